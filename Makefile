@@ -33,6 +33,7 @@ sure-static: dev  ## The gates that run no tests
 	$(BIN)/lint-imports --no-cache
 	$(BIN)/djlint templates --lint
 	$(BIN)/python -m app.devtools.docs --check
+	@$(BIN)/python -m tests.architecture.shape
 
 bench: dev  ## Measure pages and documents against their floors (docs/benchmarks.md)
 	$(BIN)/klubba bench

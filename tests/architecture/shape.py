@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
+import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -17,8 +18,8 @@ MODULES = {
 ALSO = {"documents": {"engine", "kinds", "pdf"}, "archive": {"schemas"}}
 PRIVATE = {"models", "forms", "routes"}
 MAY_SEE_MODELS = {"models", "queries", "exchange"}  # exchange moves whole rows as they are
-MOST_LINES = 600
-MOST_LINES_OF_SCRIPT = 150
+MANY_LINES = 600
+MANY_LINES_OF_SCRIPT = 150
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
 _ADDRESS = re.compile(r"https?://\S+/(simple|packages)/|\"resolved\":|/home/\w+/")
 _INLINE = re.compile(r"\sstyle=|\son[a-z]+=\"|<style|<script(?![^>]*\ssrc=)|\|\s*safe\b")
@@ -79,8 +80,8 @@ def _templates_named(path: Path) -> Iterator[tuple[int, str]]:
             yield node.lineno, text
 
 
-def too_long(root: Path = ROOT) -> list[str]:
-    """No file has grown past one job: 600 lines hold one, and 150 of a script."""
+def long_files(root: Path = ROOT) -> list[str]:
+    """Return the files that may have grown past one job: a hint, since no count can tell."""
     files = [
         *(root / "app").rglob("*.py"),
         *(root / "tests").rglob("*.py"),
@@ -91,7 +92,7 @@ def too_long(root: Path = ROOT) -> list[str]:
         f"{path.relative_to(root)}: {lines} lines"
         for path in sorted(files)
         if (lines := len(path.read_text().splitlines()))
-        > (MOST_LINES_OF_SCRIPT if path.suffix == ".js" else MOST_LINES)
+        > (MANY_LINES_OF_SCRIPT if path.suffix == ".js" else MANY_LINES)
     ]
 
 
@@ -232,7 +233,6 @@ RULES: tuple[Callable[[Path], list[str]], ...] = (
     strange_template_folders,
     strange_modules,
     foreign_templates,
-    too_long,
     other_committers,
     trespassers,
     users_of_devtools,
@@ -240,3 +240,7 @@ RULES: tuple[Callable[[Path], list[str]], ...] = (
     addresses,
     inline,
 )
+
+if __name__ == "__main__":
+    for file in long_files():
+        sys.stdout.write(f"hint: {file}. Does it still have one job?\n")

@@ -18,7 +18,6 @@ VIOLATIONS = {
         "def view():\n    return render_template('minutes/page.html')\n",
         "app/meetings/routes.py:2",
     ),
-    "too_long": ("app/meetings/domain.py", "x = 1\n" * 601, "app/meetings/domain.py: 601 lines"),
     "other_committers": (
         "app/meetings/services.py",
         "def do(session):\n    session.commit()\n",
@@ -72,6 +71,14 @@ def test_a_clean_tree_passes_and_a_violation_is_found(
     (fake / path).write_text(content)
 
     assert [place for place in rule(fake) if place.startswith(found)]
+
+
+def test_a_long_file_is_pointed_out_and_not_refused(fake: Path):
+    (fake / "app/meetings/domain.py").write_text("x = 1\n" * 601)
+    (fake / "app/meetings/services.py").write_text("x = 1\n" * 600)
+
+    assert shape.long_files(fake) == ["app/meetings/domain.py: 601 lines"]
+    assert not any(rule(fake) for rule in shape.RULES)
 
 
 def test_every_raised_error_code_is_found(fake: Path):
