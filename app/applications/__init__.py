@@ -50,7 +50,7 @@ _PLACES = (
     ("Ekonomi", "Ram", "applications.frame", 40, policies.FOLLOW_MONEY, ()),
     ("Ekonomi", "Statistik", "applications.statistics", 41, policies.FOLLOW_MONEY, ()),
     (menu.PUBLIC_PAGES, "Sök medel", "funding.public_calls", 80, PUBLIC, ("funding.",)),
-    (menu.PUBLIC_PAGES, "Beviljat", "grants.index", 85, PUBLIC, ("grants.",)),
+    (menu.PUBLIC_PAGES, "Beviljat", "grants.index", 85, PUBLIC, ("grants.", "initiatives.")),
 )
 
 

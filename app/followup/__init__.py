@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask import Flask
 
-from app.applications.services.agreeing import agreement_signed, leads_to
+from app.applications.services.agreeing import agreement_signed, leads_to, shown_at
 from app.followup import domain, routes, services
 from app.kernel import errors, menu
 from app.registry.services import case_panels
@@ -14,6 +14,8 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
+    app.register_blueprint(routes.public)
+    shown_at.subscribe(routes.public_addresses)
     agreement_signed.subscribe(services.begin_or_extend)
     leads_to.subscribe(routes.initiative_link)
     case_panels.subscribe(routes.initiative_panel)

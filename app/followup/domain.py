@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
 from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
+from app.kernel.hooks import Task
 from app.kernel.machine import Machine, Transition
 
 
@@ -41,6 +43,20 @@ class InitiativeAccess:
     """Who is on the owner's side of one initiative, by person id."""
 
     owner_side: frozenset[int] = frozenset()
+
+
+@dataclass(frozen=True, slots=True)
+class InitiativePanel:
+    """A part of an initiative's page: a template that is rendered with ``values``.
+
+    The page's own parts have the orders 20 (money), 40 (goals), 50 (reports) and 80 (decisions).
+    A panel with the order of one of them takes its place. ``tasks`` stand first on the page.
+    """
+
+    order: int
+    template: str
+    values: Mapping[str, object] = field(default_factory=dict)
+    tasks: tuple[Task, ...] = ()
 
 
 def _agreed(facts: InitiativeFacts) -> str | None:

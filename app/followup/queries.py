@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
 from sqlalchemy import ColumnElement, case, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
+from app.accounts.models import Person
 from app.applications.domain import agreeing
 from app.applications.domain.agreeing import GrantedLine, counting
 from app.applications.domain.budget import budget_of
@@ -22,8 +23,13 @@ from app.applications.models import (
 from app.applications.queries import deciding
 from app.followup.domain import InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, Permission
 from app.kernel.errors import NotFound
+from app.kernel.hooks import Hook
+from app.registry.models import Case
+
+committed: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.committed")
+"""Answers with öre by granted line (text, year) that no change can take away: it has been paid."""
 
 
 def initiative(session: Session, initiative_id: int) -> Initiative:
@@ -74,6 +80,24 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
     )
 
 
+def open_initiatives(session: Session) -> dict[int, int]:
+    """Return the initiative of each application, but none with a confidential case (rule O2)."""
+    parts = (
+        select(Initiative.application_id, Initiative.id.label("initiative_id"))
+        .union_all(select(InitiativeExtension.application_id, InitiativeExtension.initiative_id))
+        .subquery()
+    )
+    rows = session.execute(
+        select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
+        .join(Application, Application.id == parts.c.application_id)
+        .join(Case, Case.id == Application.case_id)
+    ).all()
+    marked = {row.initiative_id for row in rows if row.confidentiality_provision}
+    return {
+        row.application_id: row.initiative_id for row in rows if row.initiative_id not in marked
+    }
+
+
 def access(session: Session, found: Initiative) -> InitiativeAccess:
     """Return the facts that the policies look at."""
     people = session.scalars(
@@ -82,6 +106,22 @@ def access(session: Session, found: Initiative) -> InitiativeAccess:
         )
     )
     return InitiativeAccess(frozenset(people))
+
+
+def initiative_for(
+    session: Session, actor: Actor, initiative_id: int, needed: Permission
+) -> Initiative:
+    """Return the initiative for one who may; raises NotFound also for somebody else's."""
+    found = initiative(session, initiative_id)
+    if not actor.may(needed, access(session, found)):
+        raise NotFound
+    return found
+
+
+def owners(session: Session, found: Initiative) -> Sequence[Person]:
+    """Return the persons on the owner's side today, to whom letters about the initiative go."""
+    side = access(session, found).owner_side
+    return session.scalars(select(Person).where(Person.id.in_(side)).order_by(Person.id)).all()
 
 
 def application_ids(found: Initiative) -> list[int]:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING
 
 from flask import Blueprint, render_template, request, url_for
+from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.applications import queries as applications
+from app.applications.queries import deciding
 from app.followup import queries, services
 from app.followup.domain import (
     EXTEND_INITIATIVE,
@@ -17,24 +20,27 @@ from app.followup.domain import (
     SEE_INITIATIVES,
     STATE_WORDS,
     InitiativeEvent,
+    InitiativePanel,
     InitiativeState,
 )
 from app.followup.models import Initiative
 from app.kernel import clock, db, history
-from app.kernel.actor import Actor, Permission, auditor, board, office
-from app.kernel.authz import acting, requires
+from app.kernel.actor import Actor, auditor, board, office
+from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.hooks import PanelLink
+from app.kernel.finding import without_numbers
+from app.kernel.hooks import PanelLink, in_order
 from app.kernel.money import kronor
 from app.kernel.web import Answer, see_done
 from app.registry.domain import CasePanel, DecisionCited
-from app.registry.services import places_of
+from app.registry.services import decisions_published, places_of
 
 if TYPE_CHECKING:
     from app.applications.models import Application
     from app.registry.models import Case
 
 pages = Blueprint("followup", __name__, url_prefix="/insatser")
+public = Blueprint("initiatives", __name__, url_prefix="/beviljade-insatser")
 
 STATE_MARKS = {
     InitiativeState.AGREED: "coming",
@@ -42,15 +48,6 @@ STATE_MARKS = {
     InitiativeState.ENDED: "done",
     InitiativeState.CANCELLED: "skipped",
 }
-
-
-def _opened(initiative_id: int, needed: Permission) -> Initiative:
-    """Return the initiative for one who may; somebody else's does not exist."""
-    session = db.session()
-    found = queries.initiative(session, initiative_id)
-    if not acting().may(needed, queries.access(session, found)):
-        raise NotFound
-    return found
 
 
 @pages.get("")
@@ -74,9 +71,19 @@ def index() -> Answer:
 def initiative(initiative_id: int) -> Answer:
     """Show one initiative: who, when, goals, money, agreements, reports, extensions."""
     session = db.session()
-    found = _opened(initiative_id, READ_INITIATIVE)
-    grants = queries.grants(session, found)
+    found = queries.initiative_for(session, acting(), initiative_id, READ_INITIATIVE)
     actor, access = acting(), queries.access(session, found)
+    grants = queries.grants(session, found)
+    places = places_of(session, actor, {_cited(one.application) for one in grants})
+    panels = [
+        _money(session, found),
+        InitiativePanel(40, "followup/_goals.html"),
+        InitiativePanel(
+            50, "followup/_reports.html", {"reports": queries.report_days(session, found)}
+        ),
+        InitiativePanel(80, "followup/_grants.html", {"grants": grants, "places": places}),
+        *filter(None, services.initiative_panels(session, found, actor)),
+    ]
     return render_template(
         "followup/initiative.html",
         initiative=found,
@@ -84,16 +91,61 @@ def initiative(initiative_id: int) -> Answer:
         mark=STATE_MARKS[found.state],
         steps=_steps(found),
         grants=grants,
-        by_year=queries.granted_by_year(session, found),
-        reports=queries.report_days(session, found),
+        panels=_rendered(found, panels),
+        tasks=in_order([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
         handles=actor.may(HANDLE_INITIATIVE, access),
         extends=actor.may(EXTEND_INITIATIVE, access),
-        places=places_of(session, actor, {_cited(one.application) for one in grants}),
         reasons=_reasons(found),
         states=InitiativeState,
         events=history.events(session, found),
     )
+
+
+@public.get("/<int:initiative_id>", endpoint="show")
+@requires(PUBLIC)
+def public_initiative(initiative_id: int) -> Answer:
+    """Show everybody what holds of an initiative; one with a confidentiality mark has no page."""
+    session = db.session()
+    found = queries.initiative(session, initiative_id)
+    grants = deciding.granted(session, among=queries.application_ids(found))
+    if not all(one.open for one in grants):
+        raise NotFound
+    cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
+    panels = [_money(session, found), *filter(None, services.public_panels(session, found))]
+    return render_template(
+        "followup/public.html",
+        initiative=found,
+        owner=without_numbers(found.owner),
+        word=STATE_WORDS[found.state],
+        grants=grants[::-1],
+        pages={
+            key: page for one in decisions_published(session, cited) for key, page in one.items()
+        },
+        panels=_rendered(found, panels),
+    )
+
+
+def public_addresses(session: Session) -> dict[int, str]:
+    """Return the public page of each initiative that has one, by the ids of its applications."""
+    return {
+        application_id: url_for("initiatives.show", initiative_id=initiative_id)
+        for application_id, initiative_id in queries.open_initiatives(session).items()
+    }
+
+
+def _money(session: Session, found: Initiative) -> InitiativePanel:
+    by_year = queries.granted_by_year(session, found)
+    return InitiativePanel(20, "followup/_money.html", {"by_year": by_year})
+
+
+def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Markup]:
+    """Return the panels in their order; of two with the same order the later one is shown."""
+    placed = {panel.order: panel for panel in panels}
+    return [
+        Markup(render_template(panel.template, **{"initiative": found, **panel.values}))  # noqa: S704 -- a template's own output
+        for _, panel in sorted(placed.items())
+    ]
 
 
 def _cited(application: Application) -> DecisionCited:
@@ -153,7 +205,7 @@ def _reasons(found: Initiative) -> list[str]:
 @requires(HANDLE_INITIATIVE)
 def step(initiative_id: int) -> Answer:
     """Start or end the initiative."""
-    found = _opened(initiative_id, HANDLE_INITIATIVE)
+    found = queries.initiative_for(db.session(), acting(), initiative_id, HANDLE_INITIATIVE)
     steps = {
         "start": (services.start, "Insatsen har börjat."),
         "end": (services.end, "Insatsen är avslutad."),

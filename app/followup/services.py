@@ -15,16 +15,26 @@ from app.followup.domain import (
     INITIATIVE_MACHINE,
     InitiativeEvent,
     InitiativeFacts,
+    InitiativePanel,
     InitiativeState,
 )
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.hooks import Hook
 from app.kernel.money import kronor
 
 if TYPE_CHECKING:
     from app.applications.models import Application
+
+initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = Hook(
+    "followup.initiative_panels"
+)
+"""Answers with a part of an initiative's page, which its owner reads too, for this reader."""
+
+public_panels: Hook[[Session, Initiative], InitiativePanel | None] = Hook("followup.public_panels")
+"""Answers with a part of the page about an initiative that everybody may read."""
 
 
 def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> None:

@@ -40,6 +40,7 @@ class Granted:
     ends_on: date | None
     open: bool = True
     record_id: int = 0  # of the decision
+    application_id: int = 0
 
     @property
     def purpose_words(self) -> tuple[str, ...]:

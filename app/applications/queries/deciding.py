@@ -522,7 +522,9 @@ def years(session: Session) -> list[int]:
     return [int(one) for one in rows]
 
 
-def granted(session: Session, year: int | None = None) -> list[Granted]:
+def granted(
+    session: Session, year: int | None = None, *, among: Sequence[int] | None = None
+) -> list[Granted]:
     """Return the grants of a year, or all, the latest first.
 
     Starts from attested decisions, never from drafts: an application without an outcome cannot
@@ -543,6 +545,8 @@ def granted(session: Session, year: int | None = None) -> list[Granted]:
     )
     if year is not None:
         statement = statement.where(extract("year", Application.decided_on) == year)
+    if among is not None:
+        statement = statement.where(Application.id.in_(among))
     return [
         _row(row.Application, row.number, row.content, is_open=not row.confidentiality_provision)
         for row in session.execute(statement)
@@ -574,5 +578,6 @@ def _row(
         starts_on=application.starts_on,
         ends_on=application.ends_on,
         open=is_open,
+        application_id=application.id,
         record_id=application.decision_record_id or 0,
     )

@@ -42,6 +42,7 @@ from app.applications.queries import applications
 from app.applications.queries import deciding as queries
 from app.applications.routes.loading import pages
 from app.applications.services import drafting
+from app.applications.services.agreeing import shown_at
 from app.association import queries as association
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, auditor, office, preparatory
@@ -236,7 +237,13 @@ def granted() -> str:
         key: page for found in decisions_published(session, cited) for key, page in found.items()
     }
     return render_template(
-        "applications/granted.html", rows=rows, year=year, years=years, total=total, pages=published
+        "applications/granted.html",
+        rows=rows,
+        year=year,
+        years=years,
+        total=total,
+        pages=published,
+        initiatives={key: page for found in shown_at(session) for key, page in found.items()},
     )
 
 

@@ -127,6 +127,9 @@ def terms_of(row: Agreement) -> Terms:
 leads_to: Hook[[Session, int, Actor], PanelLink | None] = Hook("applications.leads_to")
 """Answers with the initiative that an application's money (its id) goes to, for who may read it."""
 
+shown_at: Hook[[Session], dict[int, str]] = Hook("applications.shown_at")
+"""Answers with the public pages of initiatives, by the ids of their applications."""
+
 agreement_signed: Hook[[Session, Actor, SignedAgreement], None] = Hook(
     "applications.agreement_signed"
 )

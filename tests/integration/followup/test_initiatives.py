@@ -293,7 +293,6 @@ def test_the_pages_of_initiatives(new_client, sign_in, db_session, world, initia
     assert "Vägen vidare" in page
     assert "600\xa0000\xa0kr" in page
     one = office.get(f"/insatser/{initiative.id}").text
-    assert "Utbetalningar och rapporterat utfall finns inte i Klubba ännu." in one
     assert "Ansök om förlängning eller ändring" in one
     assert "Slutrapport" in one
     assert "Insatsen kan starta 3 april 2017." in one
@@ -324,9 +323,23 @@ def test_owners_see_their_own_and_nobody_elses(new_client, sign_in, db_session, 
     assert other.get(f"/insatser/{initiative.id}").status_code == 404
 
 
+def test_everybody_follows_an_initiative_unless_it_is_confidential(client, initiative):
+    address = _leads_to(client.get("/beviljade-insatser"), "Följ insatsen Vägen vidare")
+    page = client.get(address)
+    assert page.heading == "Vägen vidare"
+    assert "600\xa0000\xa0kr" in page.text
+    assert "Fatima" not in page.text
+
+    initiative.case.confidentiality_provision = "28 kap. 12 § OSL"
+    initiative.case.confidentiality_authority = "Förbundet"
+    initiative.case.confidentiality_marked_on = date(2017, 2, 27)
+    assert client.get(address).status_code == 404
+    assert "Följ insatsen" not in client.get("/beviljade-insatser").text
+
+
 def _owner(session, initiative) -> Person:
-    (person_id,) = queries.access(session, initiative).owner_side
-    return session.get_one(Person, person_id)
+    (person,) = queries.owners(session, initiative)
+    return person
 
 
 def test_an_auditor_follows_a_krona_to_its_paragraph_its_case_and_back(
