@@ -304,8 +304,12 @@ class MinutesFacts:
         return next((person for person in self.attendees if person.id == attendee_id), None)
 
     def paragraph(self, paragraph_id: int) -> ParagraphFacts | None:
-        """Return one § by its id."""
+        """Return one § by its id, or None when it is gone."""
         return next((row for row in self.paragraphs if row.id == paragraph_id), None)
+
+    def by_id(self, paragraph_id: int) -> ParagraphFacts:
+        """Return a § that is known to be in these minutes."""
+        return next(row for row in self.paragraphs if row.id == paragraph_id)
 
     def at(self, place: int) -> ParagraphFacts:
         """Return the § at a place, counted from 1."""

@@ -25,7 +25,7 @@ from app.minutes import queries, services
 from app.minutes.documents import signed_context
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import stops
-from app.minutes.domain.immediate import signers_at
+from app.minutes.domain.immediate import immediate_problems, signers_at
 from app.minutes.domain.terms import SIGNER_WORDS, Place, Problem, label
 from app.minutes.forms.editor import FreezeForm, UnlockParagraphForm
 from app.minutes.models import MinutesVersion
@@ -273,8 +273,8 @@ def _draft(
     """Return the § as it would be frozen now, with what stops it."""
     context = services.immediate_context(db.session(), facts, one)
     form = wrong if isinstance(wrong, FreezeForm) else FreezeForm(formdata=None)
-    form.version.data = services.immediate_fingerprint(context)
-    found = stops(services.missing_at_once(facts, one))
+    form.version.data = services.fingerprint_of(context)
+    found = stops(immediate_problems(facts, one))
     return {
         "d": context,
         "people": [

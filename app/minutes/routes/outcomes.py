@@ -281,7 +281,7 @@ def substitute_words(table: PresenceTable, person: Attendee, place: int, *, firs
 def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
     """Go back to the §, say who leads it now, and where the law is silent."""
     facts = queries.minutes_whole(db.session(), meeting.id)
-    paragraph = next(one for one in facts.paragraphs if one.id == form.from_paragraph.data)
+    paragraph = facts.by_id(form.from_paragraph.data)
     table = facts.table
     leader = table.chair(paragraph.place, question)
     flash(f"Frågan om jäv är antecknad vid {paragraph.label}.", "success")

@@ -54,6 +54,7 @@ from app.minutes.services.deliberating import (
 )
 from app.minutes.services.freezing import (
     fingerprint,
+    fingerprint_of,
     freeze,
     missing,
     not_in_word,
@@ -65,8 +66,6 @@ from app.minutes.services.immediate import (
     attest_at_once,
     freeze_at_once,
     immediate_context,
-    immediate_fingerprint,
-    missing_at_once,
     revoke_at_once,
     unlock_at_once,
 )

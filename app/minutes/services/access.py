@@ -145,7 +145,7 @@ def open_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Par
     found = own_paragraph(session, meeting, paragraph_id)
     if queries.frozen_alone(session, found.id):
         facts = queries.minutes_whole(session, meeting.id)
-        raise locked(next(one for one in facts.paragraphs if one.id == found.id))
+        raise locked(facts.by_id(found.id))
     return found
 
 

@@ -28,7 +28,7 @@ from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent
 from app.minutes import queries
 from app.minutes.documents import Context, extract_context, extract_properties
-from app.minutes.domain.facts import MinutesFacts
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.sentences import long_date
 from app.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
@@ -236,22 +236,38 @@ def _register(
         content=f"Protokoll {facts.span}, justerat",
         file_version_ids=[version.file_version_id],
     )
-    frozen = {row["tal"]: row for row in (version.file_version.data or {})["paragrafer"]}
-    decided = [one for one in facts.paragraphs if frozen[one.number]["beslut"]]
+    clauses = _signed_clauses(version)
+    decided = [one for one in facts.paragraphs if clauses[one.number]]
     for one in decided:
         # What was attested at once has come back already (rule IMM).
-        if one.case_id is not None and one.alone is None:
-            registry.record_decision(
-                session,
-                actor=actor,
-                case_id=one.case_id,
-                meeting_on=facts.held_on,
-                body_name=facts.body_name,
-                paragraph_label=one.label,
-                clauses=frozen[one.number]["beslut"],
-                file_version_id=version.file_version_id,
-            )
+        if one.alone is None:
+            record_decision(session, actor, facts, one, version)
     _tell_undecided(session, actor, facts, {one.case_id for one in decided})
+
+
+def record_decision(
+    session: Session,
+    actor: Actor | None,
+    facts: MinutesFacts,
+    one: ParagraphFacts,
+    version: MinutesVersion,
+) -> None:
+    """Bring the decision of a § back to its case, if it has one, in the words signed."""
+    if one.case_id is not None:
+        registry.record_decision(
+            session,
+            actor=actor,
+            case_id=one.case_id,
+            meeting_on=facts.held_on,
+            body_name=facts.body_name,
+            paragraph_label=one.label,
+            clauses=_signed_clauses(version)[one.number],
+            file_version_id=version.file_version_id,
+        )
+
+
+def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
+    return {row["tal"]: row["beslut"] for row in (version.file_version.data or {})["paragrafer"]}
 
 
 def _tell_undecided(

@@ -25,8 +25,7 @@ from app.minutes.models import (
     Proposition,
     Statement,
 )
-from app.minutes.services.access import writable
-from app.minutes.services.immediate import open_paragraph
+from app.minutes.services.access import open_paragraph, writable
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -185,8 +184,7 @@ def hold(session: Session, meeting: Meeting, paragraph_id: int) -> Held:
     session.execute(select(Paragraph.id).where(Paragraph.id == paragraph_id).with_for_update())
     _forget(session)
     facts = queries.minutes_whole(session, meeting.id)
-    place = next(one.place for one in facts.paragraphs if one.id == paragraph_id)
-    return Held(facts, place, paragraph)
+    return Held(facts, facts.by_id(paragraph_id).place, paragraph)
 
 
 def _forget(session: Session) -> None:

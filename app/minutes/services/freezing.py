@@ -1,19 +1,25 @@
-"""Freezing the minutes: numbers, the document, who signs; and unlocking it again (NUM, K6, UNL)."""
+"""Freezing the minutes: numbers, the document, who signs; and unlocking it again (NUM, K6, UNL).
+
+A § that is frozen by itself (``immediate.py``) takes the same steps.
+"""
 
 from __future__ import annotations
 
 import hashlib
 import json
+from collections.abc import Mapping, Sequence
 from datetime import date
+from typing import TYPE_CHECKING, Any
 
+from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.documents import services as documents
-from app.documents.engine import Rendered
-from app.documents.kinds import PROTOKOLL
+from app.documents.engine import Properties, Rendered
+from app.documents.kinds import PROTOKOLL, DocumentKind
 from app.documents.services import RenderedFile
-from app.kernel import clock, history
+from app.kernel import clock, counters, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
@@ -22,15 +28,19 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries
-from app.minutes.documents import minutes_context, minutes_properties
+from app.minutes.documents import Context, minutes_context, minutes_properties
 from app.minutes.domain.facts import MinutesFacts
-from app.minutes.domain.freezing import freezing_problems, out_of_order, signers, stops
+from app.minutes.domain.freezing import SignerFacts, freezing_problems, out_of_order, signers, stops
 from app.minutes.domain.immediate import whole_problems
-from app.minutes.domain.terms import Problem
-from app.minutes.models import MinutesVersion, Signer
+from app.minutes.domain.terms import Problem, counter_name, series_of
+from app.minutes.models import MinutesVersion, Paragraph, Signer
 from app.minutes.services import access
-from app.minutes.services.immediate import give_numbers
 from app.registry import services as registry
+
+if TYPE_CHECKING:
+    from app.meetings.models import Meeting
+
+_note = history.Noting("minutes")
 
 
 def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
@@ -49,18 +59,25 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
 
 
 def fingerprint(session: Session, facts: MinutesFacts) -> str:
-    """Return a mark of everything that would be frozen, so that nobody freezes an unread text."""
-    context = minutes_context(facts, association.get_association(session))
+    """Return the fingerprint of the whole minutes, as they would be frozen now."""
+    return fingerprint_of(minutes_context(facts, association.get_association(session)))
+
+
+def fingerprint_of(context: Mapping[str, Any]) -> str:
+    """Return a mark of what would be frozen, so that nobody freezes an unread text."""
     return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
+
+
+def _document(session: Session, facts: MinutesFacts) -> tuple[Context, Properties]:
+    head = association.get_association(session)
+    return minutes_context(facts, head), minutes_properties(facts, head, created=clock.now())
 
 
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return what stands in the §§ on the page, and not in the Word document that is signed."""
     if documents.restyled(PROTOKOLL) is None:
         return []
-    head = association.get_association(session)
-    context = minutes_context(facts, head)
-    properties = minutes_properties(facts, head, created=clock.now())
+    context, properties = _document(session, facts)
     return documents.lacking(PROTOKOLL, context, properties, among=context["paragrafer"])
 
 
@@ -102,14 +119,9 @@ def freeze(
         raise DomainError("freeze.left_out", field="without_left_out")
     give_numbers(session, held)
     facts = queries.minutes_whole(session, held.id)
-    made = _make_version(session, actor, facts)
-    registry.register_record(
-        session,
-        actor=actor,
-        case_id=facts.case_id,
-        content=f"Protokoll {facts.span}, låst för justering",
-        file_version_ids=[made.file_version_id],
-    )
+    made = _add_whole(session, actor, facts)
+    content = f"Protokoll {facts.span}, låst för justering"
+    register_version(session, actor, facts.case_id, made, content)
     meeting_services.step(
         session,
         actor=actor,
@@ -130,22 +142,68 @@ def _check(session: Session, meeting_id: int, version: str | None) -> None:
         raise DomainError("freeze.changed")
 
 
-def _make_version(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
-    head = association.get_association(session)
-    context = minutes_context(facts, head)
-    properties = minutes_properties(facts, head, created=clock.now())
-    earlier = queries.versions(session, facts.meeting_id)
-    file_version = documents.make(
+def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
+    made = add_version(
         session,
+        actor,
         PROTOKOLL,
-        context,
-        properties,
-        actor=actor,
+        *_document(session, facts),
         filename=f"protokoll-{address_of(facts.held_on)}.docx",
-        after=earlier[-1].file_version if earlier else None,
+        signed_by=signers(facts),
+        meeting_id=facts.meeting_id,
+    )
+    sentence = f"låste protokollet {facts.span}, version {made.number}"
+    _note(session, actor, made, "frozen", sentence, sha256=made.sha256)
+    return made
+
+
+def give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
+    """Take numbers for the §§ that have none; those that have keep theirs (rule NUM).
+
+    ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
+    caller.
+    """
+    rows = _before(queries.unnumbered(session, meeting.id), upto)
+    if not rows:
+        return
+    series = series_of(meeting.body_id, meeting.held_on.year)
+    first = counters.take(session, counter_name(series), count=len(rows))
+    for number, row in enumerate(rows, start=first):
+        # Beside the version count: a number is no conflict for one who writes.
+        session.execute(
+            update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number)
+        )
+        session.refresh(row, ["series", "number"])
+
+
+def _before(rows: Sequence[Paragraph], upto: Paragraph | None) -> list[Paragraph]:
+    if upto is None:
+        return list(rows)
+    last = (upto.position, upto.id)
+    return [row for row in rows if (row.position, row.id) <= last]
+
+
+def add_version(
+    session: Session,
+    actor: Actor | None,
+    kind: DocumentKind,
+    context: Mapping[str, Any],
+    properties: Properties,
+    *,
+    filename: str,
+    signed_by: Sequence[SignerFacts],
+    meeting_id: int,
+    paragraph_id: int | None = None,
+) -> MinutesVersion:
+    """Make the document to sign, as the next version of the whole minutes or of one §."""
+    earlier = queries.versions(session, meeting_id, paragraph_id)
+    after = earlier[-1].file_version if earlier else None
+    file_version = documents.make(
+        session, kind, context, properties, actor=actor, filename=filename, after=after
     )
     made = MinutesVersion(
-        meeting_id=facts.meeting_id,
+        meeting_id=meeting_id,
+        paragraph_id=paragraph_id,
         number=len(earlier) + 1,
         file_version_id=file_version.id,
         sha256=file_version.sha256,
@@ -153,20 +211,31 @@ def _make_version(session: Session, actor: Actor | None, facts: MinutesFacts) ->
         frozen_by=actor.name if actor else history.SYSTEM,
         voided_at=None,
         signers=[
-            Signer(person_id=signer.person_id, role=signer.role, name=signer.name)
-            for signer in signers(facts)
+            Signer(person_id=one.person_id, role=one.role, name=one.name) for one in signed_by
         ],
     )
     session.add(made)
-    history.note(
+    return made
+
+
+def register_version(
+    session: Session, actor: Actor | None, case_id: int, version: MinutesVersion, content: str
+) -> None:
+    """Register the document of a version in the meeting's case."""
+    registry.register_record(
         session,
         actor=actor,
-        action="minutes.frozen",
-        subject=made,
-        sentence=f"låste protokollet {facts.span}, version {made.number}",
-        sha256=made.sha256,
+        case_id=case_id,
+        content=content,
+        file_version_ids=[version.file_version_id],
     )
-    return made
+
+
+def void(version: MinutesVersion, reason: str) -> None:
+    """Void a version with its signatures; refused without a reason (rule UNL)."""
+    if not reason.strip():
+        raise DomainError("unlock.no_reason", field="reason")
+    version.voided_at, version.void_reason = clock.now(), reason.strip()
 
 
 def unlock(
@@ -186,9 +255,7 @@ def unlock(
         raise DomainError("unlock.not_frozen")
     if held.state is not MeetingState.FROZEN:
         raise DomainError("unlock.attested")
-    if not reason.strip():
-        raise DomainError("unlock.no_reason", field="reason")
-    frozen.voided_at, frozen.void_reason = clock.now(), reason.strip()
+    void(frozen, reason)
     meeting_services.step(
         session,
         actor=actor,
@@ -210,7 +277,5 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> Rende
         content = documents.content(frozen.file_version)
         return RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
-    head = association.get_association(session)
-    properties = minutes_properties(facts, head, created=clock.now())
-    rendered = documents.fill(PROTOKOLL, minutes_context(facts, head), properties)
+    rendered = documents.fill(PROTOKOLL, *_document(session, facts))
     return RenderedFile(f"utkast-{filename}", rendered)

@@ -159,7 +159,7 @@ def set_outcome(
     writable(session, meeting)
     paragraph = open_paragraph(session, meeting, paragraph_id)
     facts = queries.minutes_whole(session, meeting.id)
-    here = _facts_of(facts, paragraph)
+    here = facts.by_id(paragraph.id)
     ending = _ending(session, meeting, outcome, reason, until)
     _check(facts, here, ending)
     clauses = clauses_after(ending, texts_of(paragraph), here.proposal, part)
@@ -169,10 +169,6 @@ def set_outcome(
     word = ending_words(ending) or OUTCOME_WORDS[outcome]
     _note(session, actor, paragraph, "outcome", f"angav utfallet: {word.rstrip('.')}")
     return paragraph
-
-
-def _facts_of(facts: MinutesFacts, paragraph: Paragraph) -> ParagraphFacts:
-    return next(one for one in facts.paragraphs if one.id == paragraph.id)
 
 
 def _ending(

@@ -30,9 +30,8 @@ from app.minutes.domain.sentences import (
 )
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
-from app.minutes.services.access import keep_alone, name_of, writable
+from app.minutes.services.access import keep_alone, name_of, open_paragraph, writable
 from app.minutes.services.attendance import begin_from_replies
-from app.minutes.services.immediate import open_paragraph
 from app.minutes.services.writing import write_clauses
 
 if TYPE_CHECKING:

@@ -147,7 +147,7 @@ def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_se
     meeting, one = at_once.declared(db_session, world)
     facts = cycle.facts(db_session, meeting)
     read = services.immediate_context(db_session, facts, facts.at(one.place))
-    mark = services.immediate_fingerprint(read)
+    mark = services.fingerprint_of(read)
     services.add_clause(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
     )
