@@ -13,7 +13,6 @@ from app.correction.models import Correction
 from app.documents.models import FileVersion
 from app.kernel import db
 from app.kernel.db import Statement, prepared
-from app.kernel.errors import NotFound
 from app.meetings.models import Meeting
 from app.minutes.models import Paragraph
 
@@ -92,9 +91,7 @@ def correction(session: Session, *, meeting_id: int, number: int) -> Correction:
             joinedload(Correction.file_version).joinedload(FileVersion.document),
         )
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def last_number(session: Session, meeting_id: int) -> int:

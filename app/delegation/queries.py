@@ -9,16 +9,13 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.delegation.domain import DecisionKind
 from app.delegation.models import DelegatedDecision
-from app.kernel.errors import NotFound
+from app.kernel import db
 
 
 def decision(session: Session, decision_id: int) -> DelegatedDecision:
     """Return one decision with its case and document; raises NotFound."""
     options = (joinedload(DelegatedDecision.case), joinedload(DelegatedDecision.file_version))
-    found = session.get(DelegatedDecision, decision_id, options=options)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(DelegatedDecision, decision_id, options=options))
 
 
 def decisions(

@@ -21,7 +21,6 @@ from app.dispatch.domain import Known, Sent, Way, is_applicant
 from app.dispatch.models import Dispatch, DispatchRecipient
 from app.documents.models import FileVersion
 from app.kernel import db
-from app.kernel.errors import NotFound
 from app.kernel.finding import Find, in_data, marked
 from app.kernel.outbox import OutboxMessage
 from app.meetings.models import AgendaItem, Meeting
@@ -115,9 +114,7 @@ def recipient(session: Session, *, meeting_id: int, recipient_id: int) -> Dispat
         .options(joinedload(DispatchRecipient.dispatch).joinedload(Dispatch.message))
         .execution_options(populate_existing=True)
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def frozen_rows(version: MinutesVersion) -> list[dict[str, Any]]:
@@ -174,9 +171,7 @@ def dispatch(session: Session, *, meeting_id: int, dispatch_id: int) -> Dispatch
         )
         .execution_options(populate_existing=True)
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def day_of(session: Session, message_id: int) -> date | None:

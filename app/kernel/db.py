@@ -46,6 +46,7 @@ from sqlalchemy.orm.exc import StaleDataError
 from sqlalchemy.types import TypeDecorator
 
 from app.kernel import storage
+from app.kernel.errors import NotFound
 from app.kernel.occasion import Occasion, address_of
 
 P = ParamSpec("P")
@@ -330,6 +331,13 @@ def read_one(current: Session, kind: type[R], asked: Statement | Question) -> R 
     """Return the first row in the same way, or None when there is none."""
     first = asked.limit(1) if isinstance(asked, Select) else asked
     return next(iter(read(current, kind, first)), None)
+
+
+def required(found: R | None) -> R:
+    """Return what a query found; raises NotFound when it found nothing."""
+    if found is None:
+        raise NotFound
+    return found
 
 
 def part(kind: type[R], row: Any, **rest: Any) -> R:

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from app.accounts import queries as accounts
 from app.association import queries as association_queries
 from app.association.queries import SeatRow
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.actor import Role
 from app.kernel.errors import NotFound
 from app.per_capsulam.domain import (
@@ -47,9 +47,7 @@ def decision(session: Session, decision_id: int, *, locked: bool = False) -> Per
         own = PerCapsulamDecision.id == decision_id
         session.execute(select(PerCapsulamDecision.id).where(own).with_for_update())
     found = session.get(PerCapsulamDecision, decision_id, options=_WHOLE, populate_existing=locked)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def decisions(session: Session, *, drafts: bool) -> Sequence[PerCapsulamDecision]:

@@ -16,7 +16,6 @@ from app.association.models import Body, NoticeBoard
 from app.documents.models import FileVersion
 from app.kernel import db
 from app.kernel.db import Statement, prepared
-from app.kernel.errors import NotFound
 from app.kernel.finding import without_numbers
 from app.kernel.history import AuditEntry
 from app.meetings.domain import MeetingState
@@ -157,9 +156,7 @@ def notices(session: Session, today: date) -> list[NoticeRow]:
 def notice(session: Session, posting_id: int, today: date) -> NoticeRow:
     """Return one notice that is up on the public board; raises NotFound."""
     found = next((row for row in notices(session, today) if row.id == posting_id), None)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
@@ -313,9 +310,7 @@ def posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:
             joinedload(Posting.minutes_version),
         )
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def still_up(session: Session) -> Sequence[Posting]:

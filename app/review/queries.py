@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
 from app.kernel import db
-from app.kernel.errors import NotFound
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes.models import Attestation, Minutes, MinutesVersion, Paragraph, Signer
@@ -90,10 +89,7 @@ def _written() -> Select[*tuple[Any, ...]]:
 
 def comment(session: Session, comment_id: int) -> ReviewComment:
     """Return one comment's row; raises NotFound."""
-    found = session.get(ReviewComment, comment_id)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(ReviewComment, comment_id))
 
 
 def addresses(session: Session, version_id: int) -> dict[int, str]:

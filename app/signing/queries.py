@@ -10,10 +10,12 @@ from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.documents.models import FileVersion
+from app.kernel import db
 from app.kernel.errors import NotFound
 from app.meetings.models import Meeting
 from app.minutes.domain import AttestationMethod
 from app.minutes.models import Attestation, MinutesVersion, Paragraph
+from app.minutes.queries.frozen import with_signatures
 from app.signing.domain import OPEN
 from app.signing.models import AttestedDocument, SigningRequest
 
@@ -59,19 +61,13 @@ def version_behind(session: Session, file_version_id: int) -> MinutesVersion | N
 def version_of_paragraph(session: Session, meeting_id: int, number: int) -> MinutesVersion | None:
     """Return the holding version of a § that is attested at once (rule IMM), by its number."""
     return session.scalar(
-        select(MinutesVersion)
+        with_signatures()
         .join(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(
             MinutesVersion.meeting_id == meeting_id,
             Paragraph.number == number,
             MinutesVersion.voided_at.is_(None),
         )
-        .options(
-            joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
-            selectinload(MinutesVersion.signers),
-            selectinload(MinutesVersion.attestations),
-        )
-        .execution_options(populate_existing=True)
     )
 
 
@@ -115,10 +111,7 @@ def request_for_update(session: Session, version_id: int, request_id: int) -> Si
 
 def request(session: Session, request_id: int) -> SigningRequest:
     """Return what a service was asked; raises NotFound."""
-    found = session.get(SigningRequest, request_id)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(SigningRequest, request_id))
 
 
 def own_request(
@@ -147,9 +140,7 @@ def request_by_reference(session: Session, reference: str) -> SigningRequest:
     found = session.scalar(
         select(SigningRequest).where(SigningRequest.reference == reference).with_for_update()
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def signed_versions(session: Session) -> Sequence[MinutesVersion]:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy import extract as part_of
 from sqlalchemy.orm import Session, joinedload, selectinload
 
@@ -17,7 +17,6 @@ from app.documents.models import FileVersion
 from app.kernel import db
 from app.kernel.actor import Actor
 from app.kernel.db import Statement, prepared
-from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 from app.meetings.domain import ItemKind, MeetingState
 from app.meetings.models import AgendaItem, Annex, Meeting
@@ -154,6 +153,19 @@ def waiting_signatures(session: Session) -> list[WaitingRow]:
     )
 
 
+def with_signatures() -> Select[MinutesVersion]:
+    """Select versions with file, signers and signatures, read anew: somebody may have signed."""
+    return (
+        select(MinutesVersion)
+        .options(
+            joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
+            selectinload(MinutesVersion.signers),
+            selectinload(MinutesVersion.attestations),
+        )
+        .execution_options(populate_existing=True)
+    )
+
+
 def current_version(
     session: Session, meeting_id: int, paragraph_id: int | None = None
 ) -> MinutesVersion | None:
@@ -162,16 +174,10 @@ def current_version(
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
     return session.scalar(
-        select(MinutesVersion)
+        with_signatures()
         .where(_of(meeting_id, paragraph_id), MinutesVersion.voided_at.is_(None))
         .order_by(MinutesVersion.number.desc())
         .limit(1)
-        .options(
-            joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
-            selectinload(MinutesVersion.signers),
-            selectinload(MinutesVersion.attestations),
-        )
-        .execution_options(populate_existing=True)
     )
 
 
@@ -216,24 +222,13 @@ def versions_behind(session: Session, records: Collection[int]) -> list[VersionB
             selectinload(MinutesVersion.attestations),
         )
     )
-    return [VersionBehind(*row) for row in rows]
+    return [VersionBehind(row.record_id, row.MinutesVersion, row.number) for row in rows]
 
 
 def version(session: Session, version_id: int) -> MinutesVersion:
     """Return one frozen version with signers and signatures; raises NotFound."""
-    found = session.scalar(
-        select(MinutesVersion)
-        .where(MinutesVersion.id == version_id)
-        .options(
-            joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
-            selectinload(MinutesVersion.signers),
-            selectinload(MinutesVersion.attestations),
-        )
-        .execution_options(populate_existing=True)
-    )
-    if found is None:
-        raise NotFound
-    return found
+    found = session.scalar(with_signatures().where(MinutesVersion.id == version_id))
+    return db.required(found)
 
 
 def versions(
@@ -309,9 +304,7 @@ def extract(session: Session, *, meeting_id: int, extract_id: int) -> Extract:
         .where(Extract.id == extract_id, MinutesVersion.meeting_id == meeting_id)
         .options(joinedload(Extract.file_version))
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def listed_states(*, attested_only: bool) -> list[MeetingState]:
@@ -436,16 +429,10 @@ def signs_with_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
 def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
     """Return the holding versions of the §§ attested at once, in the order of the §§ (IMM)."""
     return session.scalars(
-        select(MinutesVersion)
+        with_signatures()
         .join(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
         .where(MinutesVersion.meeting_id == meeting_id, MinutesVersion.voided_at.is_(None))
         .order_by(Paragraph.position, Paragraph.id)
-        .options(
-            joinedload(MinutesVersion.file_version).joinedload(FileVersion.document),
-            selectinload(MinutesVersion.signers),
-            selectinload(MinutesVersion.attestations),
-        )
-        .execution_options(populate_existing=True)
     ).all()
 
 
@@ -459,10 +446,6 @@ def frozen_alone(session: Session, paragraph_id: int) -> bool:
 
 def alone_versions(session: Session, meeting_id: int) -> dict[int, Alone]:
     """Return the holding version of each § that is frozen by itself, in one statement."""
-    signed = and_(
-        Attestation.minutes_version_id == Signer.minutes_version_id,
-        Attestation.person_id == Signer.person_id,
-    )
     rows = session.execute(
         select(
             MinutesVersion.paragraph_id,
@@ -471,7 +454,7 @@ def alone_versions(session: Session, meeting_id: int) -> dict[int, Alone]:
             func.max(Attestation.attested_on).label("attested_on"),
         )
         .join(Signer, Signer.minutes_version_id == MinutesVersion.id)
-        .outerjoin(Attestation, signed)
+        .outerjoin(Attestation, _given())
         .where(
             MinutesVersion.meeting_id == meeting_id,
             MinutesVersion.paragraph_id.is_not(None),
@@ -548,13 +531,15 @@ def _number_of(model: type[Signer | Attestation]) -> Any:
 
 def signatures(session: Session) -> list[SignedRow]:
     """Return every signature, the oldest first."""
-    rows = session.execute(
+    return db.read(
+        session,
+        SignedRow,
         select(
             Attestation.id,
             MinutesVersion.meeting_id,
-            Meeting.day,
-            MinutesVersion.id,
-            MinutesVersion.sha256,
+            Meeting.day.label("held_on"),
+            MinutesVersion.id.label("version_id"),
+            MinutesVersion.sha256.label("version_sha256"),
             Attestation.person_id,
             Signer.name,
             Attestation.sha256,
@@ -563,14 +548,9 @@ def signatures(session: Session) -> list[SignedRow]:
         )
         .join(MinutesVersion, MinutesVersion.id == Attestation.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .outerjoin(
-            Signer,
-            (Signer.minutes_version_id == Attestation.minutes_version_id)
-            & (Signer.person_id == Attestation.person_id),
-        )
-        .order_by(Attestation.id)
+        .outerjoin(Signer, _given())
+        .order_by(Attestation.id),
     )
-    return [SignedRow._make(row) for row in rows]
 
 
 class LoggedRow(NamedTuple):

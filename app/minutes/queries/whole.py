@@ -13,8 +13,7 @@ from app.association import queries as association_queries
 from app.association.domain import BodyKind, Charter
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel import counters, history
-from app.kernel.errors import NotFound
+from app.kernel import counters, db, history
 from app.meetings.domain import item_labels
 from app.meetings.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.minutes.domain.facts import (
@@ -219,9 +218,7 @@ def _head(session: Session, meeting_id: int) -> Row[Meeting, Minutes, str, BodyK
         .join(Case, Case.id == Meeting.case_id)
         .where(Meeting.id == meeting_id)
     ).one_or_none()
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:

@@ -14,7 +14,6 @@ from app.accounts.models import Person
 from app.association.models import Seat
 from app.kernel import db
 from app.kernel.db import Statement, prepared
-from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 from app.meetings.domain import AGENDA_OPEN, InviteePart, ItemKind, MeetingState
 from app.meetings.models import AgendaItem, Invitee, Meeting
@@ -100,10 +99,7 @@ def paragraphs_of(session: Session, meeting_id: int) -> Sequence[Paragraph]:
 
 def paragraph(session: Session, paragraph_id: int) -> Paragraph:
     """Return the row of one §; raises NotFound."""
-    found = session.get(Paragraph, paragraph_id)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(Paragraph, paragraph_id))
 
 
 def open_paragraphs_about(session: Session, case_id: int) -> list[Paragraph]:

@@ -42,10 +42,7 @@ def inside(meeting: Meeting) -> bool:
 
 def frozen_version(meeting: Meeting) -> MinutesVersion:
     """Return the frozen version that holds; 404 while the minutes are a draft."""
-    found = queries.current_version(db.session(), meeting.id)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(queries.current_version(db.session(), meeting.id))
 
 
 # What the links of meeting mode, and of the chair's page, add to an address.

@@ -239,10 +239,7 @@ def duties(day: date) -> Answer:
 
 
 def _attendee(facts: MinutesFacts, attendance_id: int) -> Attendee:
-    found = facts.attendee(attendance_id)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(facts.attendee(attendance_id))
 
 
 @requires(WRITE_MINUTES)
