@@ -17,16 +17,12 @@ from app.kernel.forms import (
     RunningText,
     Text,
     ValidationError,
+    chosen_id,
     clause_rows,
 )
 
 if TYPE_CHECKING:
     from app.registry.models import Case
-
-
-def chosen(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nothing chosen."""
-    return int(value) if str(value).isdigit() else 0
 
 
 class DecisionForm(ClauseForm):
@@ -41,7 +37,7 @@ class DecisionForm(ClauseForm):
     )
     decided_on = Day("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
     decided_by_id = SelectField(
-        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=chosen
+        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=chosen_id
     )
     heading = Text("Vad beslutet gäller", "Fyll i vad beslutet gäller.")
     ground = Text(
@@ -58,7 +54,7 @@ class DecisionForm(ClauseForm):
     )
     background = RunningText("Bakgrund")
     clauses = clause_rows()
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=chosen)
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=chosen_id)
 
     def offer(self, people: Iterable[PersonRow], cases: Iterable[Case]) -> None:
         """Let these people and cases be chosen; what the kind asks for is not told as optional."""

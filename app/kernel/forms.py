@@ -408,6 +408,11 @@ __all__ = [
 _LONGEST = 4000  # characters of one att-sats
 
 
+def chosen_id(value: Any) -> int:
+    """Read the chosen id; a broken one counts as nothing chosen."""
+    return int(value) if str(value).isdigit() else 0
+
+
 def clause_rows() -> Any:
     """Return the field ``clauses`` of a ClauseForm; each form places it among its own."""
     return FieldList(LongText("Att-sats", limit=_LONGEST), "Beslut", min_entries=1)

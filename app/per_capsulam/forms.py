@@ -18,6 +18,7 @@ from app.kernel.forms import (
     RunningText,
     StrongForm,
     Text,
+    chosen_id,
     clause_rows,
 )
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
@@ -27,11 +28,6 @@ if TYPE_CHECKING:
     from app.association.queries import SeatRow
     from app.per_capsulam.models import PerCapsulamDecision
     from app.registry.models import Case
-
-
-def chosen(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nothing chosen."""
-    return int(value) if str(value).isdigit() else 0
 
 
 class QuestionForm(ClauseForm):
@@ -53,7 +49,7 @@ class QuestionForm(ClauseForm):
         "Fyll i sista dag att svara.",
         description="Har inte alla svarat den dagen fattas inget beslut.",
     )
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=chosen)
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=chosen_id)
 
     @classmethod
     def from_question(cls, found: PerCapsulamDecision) -> QuestionForm:
@@ -104,7 +100,7 @@ class SendForm(Form):
 class CallInForm(Form):
     """Which substitute answers for a place that stands empty."""
 
-    person_id = RadioField("Ersättare", [InputRequired("Välj en ersättare.")], coerce=chosen)
+    person_id = RadioField("Ersättare", [InputRequired("Välj en ersättare.")], coerce=chosen_id)
 
     def offer(self, seats: Iterable[SeatRow], *, member: str) -> None:
         """Let these be chosen: the member's own first, each in the order of call (rule SUB)."""

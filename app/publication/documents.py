@@ -163,22 +163,10 @@ def _pause(pause: Pause) -> dict[str, str]:
     }
 
 
-def closing_properties(context: Context, *, created: datetime) -> Properties:
+def proof_properties(title: str, context: Context, *, created: datetime) -> Properties:
     """Return what the proof says about itself in its properties."""
     return Properties(
-        title=f"Bevis om anslagstid {context['sammantradesdatum']}, {context['paragrafspann']}",
-        subject=f"{context['organ']}, {context['tavla']['namn']}",
-        keywords="bevis om anslag",
-        author=context["forbund"]["namn"],
-        created=created,
-        identifier=context["dnr"],
-    )
-
-
-def proof_properties(context: Context, *, created: datetime) -> Properties:
-    """Return what the proof says about itself in its properties."""
-    return Properties(
-        title=f"Bevis om anslag {context['sammantradesdatum']}, {context['paragrafspann']}",
+        title=f"{title} {context['sammantradesdatum']}, {context['paragrafspann']}",
         subject=f"{context['organ']}, {context['tavla']['namn']}",
         keywords="bevis om anslag",
         author=context["forbund"]["namn"],

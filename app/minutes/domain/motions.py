@@ -11,13 +11,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from babel.dates import format_date
-
 from app.association.domain import in_text
 from app.kernel.errors import DomainError
 from app.minutes.domain.facts import BallotFacts, MinutesFacts, MotionFacts, PropositionFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable
-from app.minutes.domain.sentences import listed
+from app.minutes.domain.sentences import listed, long_date
 from app.minutes.domain.terms import MotionKind
 
 MOTION_WORDS = {
@@ -312,9 +310,5 @@ def _term(first: date | None, last: date | None) -> str:
     if first is None:
         return ""
     if last is None:
-        return f"från och med den {_day(first)}"
-    return f"för tiden {_day(first)}–{_day(last)}"
-
-
-def _day(day: date) -> str:
-    return str(format_date(day, "d MMMM y", locale="sv"))
+        return f"från och med den {long_date(first)}"
+    return f"för tiden {long_date(first)}–{long_date(last)}"

@@ -13,7 +13,7 @@ from babel.dates import format_date
 from app.meetings.domain import Hours
 from app.meetings.domain.states import minutes_after
 from app.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
-from app.minutes.domain.sentences import clock_words, listed
+from app.minutes.domain.sentences import clock_words, listed, long_date
 from app.minutes.domain.terms import Outcome, Place, Problem, Weight
 
 OUTCOME_WORDS = {
@@ -76,7 +76,7 @@ def outcome_clause(ending: Ending) -> str:
 def _until(ending: Ending) -> str:
     if ending.until is None:
         return _NEXT
-    day = f"den {format_date(ending.until, 'd MMMM y', locale='sv')}"
+    day = f"den {long_date(ending.until)}"
     return f"sammanträdet {day}" if ending.at_meeting else day
 
 
@@ -271,7 +271,7 @@ def at_once_sentence(paragraph: ParagraphFacts) -> str:
     said = "Paragrafen justeras omedelbart."
     if paragraph.alone is None or paragraph.alone.attested_on is None:
         return said
-    day = format_date(paragraph.alone.attested_on, "d MMMM y", locale="sv")
+    day = long_date(paragraph.alone.attested_on)
     return f"{said} Den justerades den {day} {OWN_DOCUMENT}."
 
 

@@ -5,29 +5,23 @@ from __future__ import annotations
 from flask import Blueprint, Flask
 
 from app.minutes.routes.access import inside
-from app.minutes.routes.attendance import attendance_pages, distance_pages, roll_call_pages
-from app.minutes.routes.deliberating import deliberating_pages, voting_pages
+from app.minutes.routes.attendance import attendance_pages
+from app.minutes.routes.deliberating import deliberating_pages
 from app.minutes.routes.editor import editor_pages
 from app.minutes.routes.immediate import immediate_pages
 from app.minutes.routes.leading import leading_pages
-from app.minutes.routes.outcomes import outcome_pages, recusal_pages
-from app.minutes.routes.reading import extract_pages, freezing_pages, reading_pages
+from app.minutes.routes.outcomes import outcome_pages
+from app.minutes.routes.reading import reading_pages
 from app.minutes.routes.room import room_pages
 from app.minutes.routes.wall import wall_pages
 
 pages = Blueprint("minutes", __name__, url_prefix="/sammantraden")
 
 attendance_pages(pages)
-distance_pages(pages)
-recusal_pages(pages)
-roll_call_pages(pages)
 editor_pages(pages)
 outcome_pages(pages)
 deliberating_pages(pages)
-voting_pages(pages)
 reading_pages(pages)
-freezing_pages(pages)
-extract_pages(pages)
 immediate_pages(pages)
 room_pages(pages)
 leading_pages(pages)

@@ -41,6 +41,8 @@ if TYPE_CHECKING:
 
 _PAGE = "/<day:day>/narvaro"
 _BOTH = ["GET", "POST"]
+_ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
+_ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
 
 
 def attendance_pages(pages: Blueprint) -> None:
@@ -57,6 +59,9 @@ def attendance_pages(pages: Blueprint) -> None:
     pages.add_url_rule(
         f"{person}/<int:change_id>/ta-bort", view_func=remove_change, methods=["POST"]
     )
+    pages.add_url_rule("/<day:day>/narvaro/distans", view_func=distance, methods=["GET", "POST"])
+    pages.add_url_rule(_ROLL_CALL_PAGE, view_func=roll_call)
+    pages.add_url_rule(_ONE, view_func=call, methods=["GET", "POST"])
 
 
 def _opened(meeting: Meeting) -> MinutesFacts:
@@ -356,11 +361,6 @@ def remove_change(day: date, attendance_id: int, change_id: int) -> Answer:
     )
 
 
-def distance_pages(pages: Blueprint) -> None:
-    """Add the page."""
-    pages.add_url_rule("/<day:day>/narvaro/distans", view_func=distance, methods=["GET", "POST"])
-
-
 @requires(WRITE_MINUTES)
 def distance(day: date) -> Answer:
     """Show and save the decision and everybody's way of taking part."""
@@ -391,15 +391,7 @@ def distance(day: date) -> Answer:
     )
 
 
-_ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
-_ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
 _ANSWERS = {"here": (True, False), "distance": (True, True), "away": (False, False)}
-
-
-def roll_call_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_ROLL_CALL_PAGE, view_func=roll_call)
-    pages.add_url_rule(_ONE, view_func=call, methods=["GET", "POST"])
 
 
 def _called(facts: MinutesFacts) -> list[Attendee]:

@@ -31,6 +31,7 @@ from app.minutes.domain.terms import BallotKind, Weight
 from app.minutes.forms.deliberating import (
     OPEN,
     WAY_WORDS,
+    ActForm,
     BallotForm,
     DissentForm,
     MotionForm,
@@ -74,10 +75,11 @@ _BOTH = ["GET", "POST"]
 
 def deliberating_pages(pages: Blueprint) -> None:
     """Add the pages."""
-    for view, part in ((motion, Part.MOTION), (proposition, Part.PROPOSITION)):
-        act_pages(pages, view, part)
-    for view, part in ((dissent, Part.DISSENT), (statement, Part.STATEMENT)):
-        act_pages(pages, view, part)
+    act_pages(pages, motion, Part.MOTION)
+    act_pages(pages, proposition, Part.PROPOSITION)
+    act_pages(pages, ballot, Part.BALLOT)
+    act_pages(pages, dissent, Part.DISSENT)
+    act_pages(pages, statement, Part.STATEMENT)
     pages.add_url_rule(f"{ONE}/deltar-inte", view_func=not_taking_part, methods=_BOTH)
     act = f"{ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
     pages.add_url_rule(f"{act}/ta-bort", view_func=remove_act, methods=["POST"])
@@ -132,12 +134,10 @@ def here(day: date, place: int) -> Here:
     return Here(meeting, facts, one or facts.at(place))
 
 
-def written(form: Form, at: Here, save: Callable[..., Any], **values: Any) -> Any:
+def written(form: ActForm, at: Here, save: Callable[..., Any], **fact: Any) -> Any:
     """Write something in at a §; None when it was refused, and the form tells why."""
-    made = None
-    with form.refusals(), db.transaction() as session:
-        made = save(session, actor=acting(), meeting=at.meeting, paragraph_id=at.one.id, **values)
-    return made  # noqa: RET504 -- a refusal inside the block ends it without a value
+    where = {"meeting": at.meeting, "paragraph_id": at.one.id}
+    return form.makes(save, actor=acting(), version=form.version.data, **where, **fact)
 
 
 def act_page(template: str, at: Here, part: Part, thing: Any, form: Form, **more: Any) -> Answer:
@@ -176,10 +176,10 @@ def motion(day: date, place: int, row_id: int) -> Answer:
         p for p in at.facts.attendees if stored and p.id in stored.movers and p not in people
     ]
     form = MotionForm.of(at.one, people, stored, services.seen_version(stored))
-    if form.validate_on_submit():
-        values = {"motion": form.to_fact(row_id), "version": form.version.data}
-        if written(form, at, services.save_motion, **values):
-            return back_to(at, Part.MOTION, "Yrkandet är sparat.")
+    if form.validate_on_submit() and written(
+        form, at, services.save_motion, motion=form.to_fact(row_id)
+    ):
+        return back_to(at, Part.MOTION, "Yrkandet är sparat.")
     return act_page("minutes/act_motion.html", at, Part.MOTION, stored, form)
 
 
@@ -190,10 +190,10 @@ def proposition(day: date, place: int, row_id: int) -> Answer:
     stored = at.stored(Part.PROPOSITION, row_id)
     questions = offered(at.facts, at.one.place)
     form = PropositionForm.of(at.one, questions, stored, services.seen_version(stored))
-    if form.validate_on_submit():
-        values = {"proposition": form.to_fact(row_id), "version": form.version.data}
-        if written(form, at, services.save_proposition, **values):
-            return back_to(at, Part.PROPOSITION, "Propositionen är sparad.")
+    if form.validate_on_submit() and written(
+        form, at, services.save_proposition, proposition=form.to_fact(row_id)
+    ):
+        return back_to(at, Part.PROPOSITION, "Propositionen är sparad.")
     return act_page("minutes/act_proposition.html", at, Part.PROPOSITION, stored, form)
 
 
@@ -210,10 +210,10 @@ def dissent(day: date, place: int, row_id: int) -> Answer:
     )
     version = services.seen_version(stored)
     form = DissentForm.of(at.facts, at.one, people, stored, version, now=now)
-    if form.validate_on_submit():
-        values = {"dissent": form.to_fact(row_id), "version": form.version.data}
-        if written(form, at, services.save_dissent, **values):
-            return back_to(at, Part.DISSENT, "Reservationen är sparad.")
+    if form.validate_on_submit() and written(
+        form, at, services.save_dissent, dissent=form.to_fact(row_id)
+    ):
+        return back_to(at, Part.DISSENT, "Reservationen är sparad.")
     return act_page("minutes/act_dissent.html", at, Part.DISSENT, stored, form)
 
 
@@ -224,10 +224,10 @@ def statement(day: date, place: int, row_id: int) -> Answer:
     stored = at.stored(Part.STATEMENT, row_id)
     people = at.facts.table.present(at.one.place)
     form = StatementForm.of(at.one, people, stored, services.seen_version(stored))
-    if form.validate_on_submit():
-        values = {"statement": form.to_fact(row_id), "version": form.version.data}
-        if written(form, at, services.save_statement, **values):
-            return back_to(at, Part.STATEMENT, "Yttrandet är sparat.")
+    if form.validate_on_submit() and written(
+        form, at, services.save_statement, statement=form.to_fact(row_id)
+    ):
+        return back_to(at, Part.STATEMENT, "Yttrandet är sparat.")
     return act_page("minutes/act_statement.html", at, Part.STATEMENT, stored, form)
 
 
@@ -332,11 +332,6 @@ def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def voting_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    act_pages(pages, ballot, Part.BALLOT)
-
-
 @requires(WRITE_MINUTES)
 def ballot(day: date, place: int, row_id: int) -> Answer:
     """Write in a whole ballot; a tie asks for the casting vote, or for the lot (rule F14)."""
@@ -350,8 +345,7 @@ def ballot(day: date, place: int, row_id: int) -> Answer:
         return _page(at, stored, form, replace(form.to_fact(row_id), question=shown.question))
     if form.validate_on_submit():
         typed = replace(form.to_fact(row_id), question=shown.question)
-        values = {"ballot": typed, "version": form.version.data}
-        made = written(form, at, services.save_ballot, **values)
+        made = written(form, at, services.save_ballot, ballot=typed)
         if made:
             return _saved(at, made.id)
     now = replace(form.to_fact(row_id), question=shown.question) if form.is_submitted() else shown

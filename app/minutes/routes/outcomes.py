@@ -49,6 +49,7 @@ def outcome_pages(pages: Blueprint) -> None:
     pages.add_url_rule(f"{_ONE}/dorrar", view_func=closed_doors, methods=["POST"])
     pages.add_url_rule(f"{_ONE}/omedelbart", view_func=at_once, methods=_BOTH)
     pages.add_url_rule(f"{_ONE}/val", view_func=election, methods=_BOTH)
+    pages.add_url_rule("/<day:day>/narvaro/jav", view_func=recusal, methods=["GET", "POST"])
 
 
 def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -217,11 +218,6 @@ def election(day: date, place: int) -> Answer:
 
 
 _LONG_GROUND = 200  # characters; as long as the form takes
-
-
-def recusal_pages(pages: Blueprint) -> None:
-    """Add the page."""
-    pages.add_url_rule("/<day:day>/narvaro/jav", view_func=recusal, methods=["GET", "POST"])
 
 
 @requires(WRITE_MINUTES)

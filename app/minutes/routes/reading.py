@@ -51,6 +51,7 @@ if TYPE_CHECKING:
 
 _AT_ONCE = "omedelbart_justerad"
 _CLAUSE = 160  # letters of a decision in the list
+_EXTRACTS = "/<day:day>/utdrag"
 
 
 def reading_pages(pages: Blueprint) -> None:
@@ -59,6 +60,17 @@ def reading_pages(pages: Blueprint) -> None:
     pages.add_url_rule("/<day:day>/protokoll.docx", view_func=word)
     pages.add_url_rule("/beslut", view_func=latest_decisions)
     pages.add_url_rule("/beslut/<int(fixed_digits=4):year>", view_func=decisions)
+    pages.add_url_rule("/<day:day>/las", view_func=freeze)
+    pages.add_url_rule("/<day:day>/las", view_func=do_freeze, methods=["POST"])
+    pages.add_url_rule(
+        "/<day:day>/osparat/<int:number>",
+        view_func=dismiss_unsaved,
+        methods=["POST"],
+    )
+    pages.add_url_rule(_EXTRACTS, view_func=extracts)
+    pages.add_url_rule(_EXTRACTS, view_func=make_extract, methods=["POST"])
+    pages.add_url_rule(f"{_EXTRACTS}/<int:number>", view_func=extract)
+    pages.add_url_rule(f"{_EXTRACTS}/fil/<int:extract_id>.docx", view_func=extract_file)
 
 
 @requires(READ_MINUTES)
@@ -230,17 +242,6 @@ def shorten(text: str) -> str:
     return text[:_CLAUSE].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
 
 
-def freezing_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("/<day:day>/las", view_func=freeze)
-    pages.add_url_rule("/<day:day>/las", view_func=do_freeze, methods=["POST"])
-    pages.add_url_rule(
-        "/<day:day>/osparat/<int:number>",
-        view_func=dismiss_unsaved,
-        methods=["POST"],
-    )
-
-
 @requires(FREEZE_MINUTES)
 def freeze(day: date) -> Answer:
     """Show what is missing, or the button."""
@@ -293,17 +294,6 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
         signers=[{"name": one.name, "note": SIGNER_WORDS[one.role]} for one in signers(facts)],
         dates=dates_of(facts),
     )
-
-
-_PAGE = "/<day:day>/utdrag"
-
-
-def extract_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_PAGE, view_func=extracts)
-    pages.add_url_rule(_PAGE, view_func=make_extract, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}/<int:number>", view_func=extract)
-    pages.add_url_rule(f"{_PAGE}/fil/<int:extract_id>.docx", view_func=extract_file)
 
 
 @requires(TAKE_EXTRACTS)

@@ -42,7 +42,6 @@ from app.minutes.domain.sentences import long_date
 from app.publication import domain, queries
 from app.publication.documents import (
     closing_context,
-    closing_properties,
     proof_context,
     proof_properties,
 )
@@ -91,7 +90,7 @@ def prove_posting(
         signed_by=_official(session, actor),
         replaces_broken=again,
     )
-    properties = proof_properties(context, created=posting.posted_at)
+    properties = proof_properties("Bevis om anslag", context, created=posting.posted_at)
     name = f"anslagsbevis-{_name(posting)}.docx"
     posting.proof_id = registry.register_document(
         session,
@@ -129,7 +128,7 @@ def prove_closing(
         tolerance=timedelta(hours=association.charter(session).board_shown_tolerance_hours),
         vouched=_vouched(session, posting) if posting.notice_board.digital else (),
     )
-    properties = closing_properties(context, created=clock.now())
+    properties = proof_properties("Bevis om anslagstid", context, created=clock.now())
     name = f"anslagstid-{_name(posting)}.docx"
     posting.closing_proof_id = registry.register_document(
         session,
