@@ -386,12 +386,12 @@ class Point:
     inside: list[Point] = field(default_factory=list)
 
 
-Part: TypeAlias = Mapping[str, Any]
+PageBlock: TypeAlias = Mapping[str, Any]
 
 
-def laid_out(blocks: Sequence[Any] | None) -> list[Part]:
+def laid_out(blocks: Sequence[Any] | None) -> list[PageBlock]:
     """Return what a page lays out: ``heading``, ``text``, ``table``, or ``points`` of one list."""
-    parts: list[Part] = []
+    parts: list[PageBlock] = []
     around: list[list[Point]] = []  # the lists that the next point may go on with
     for block in map(as_block, blocks or ()):
         if block.get("punkt"):
@@ -434,7 +434,7 @@ def _piece(piece: Piece) -> Markup:
     return Markup('<a href="{}">{}</a>').format(piece.link, html) if piece.link else html
 
 
-def _page_table(block: Mapping[str, Any]) -> Part:
+def _page_table(block: Mapping[str, Any]) -> PageBlock:
     table = table_of(block)
     heads = table.heads or ((),) * len(table.rows[0])
     return {

@@ -25,11 +25,11 @@ from app.minutes.domain.ballots import (
     without_vote,
 )
 from app.minutes.domain.facts import (
+    ActKind,
     BallotFacts,
     DissentFacts,
     MinutesFacts,
     ParagraphFacts,
-    Part,
     PropositionFacts,
     StatementFacts,
 )
@@ -208,12 +208,12 @@ def statement_lines(facts: MinutesFacts, one: StatementFacts) -> Iterable[str]:
     return [f"{lead}: {first}", *rest]
 
 
-PART_WORDS = {
-    Part.MOTION: "Yrkande",
-    Part.PROPOSITION: "Proposition",
-    Part.BALLOT: "Omröstning",
-    Part.DISSENT: "Reservation",
-    Part.STATEMENT: "Yttrande",
+ACT_WORDS = {
+    ActKind.MOTION: "Yrkande",
+    ActKind.PROPOSITION: "Proposition",
+    ActKind.BALLOT: "Omröstning",
+    ActKind.DISSENT: "Reservation",
+    ActKind.STATEMENT: "Yttrande",
 }
 
 
@@ -226,7 +226,7 @@ class Act:
 
     word: str
     text: str
-    part: Part | None = None
+    part: ActKind | None = None
     id: int = 0
 
 
@@ -234,12 +234,12 @@ def acts(facts: MinutesFacts, place: int) -> list[Act]:
     """Return everything that happened at a §, withdrawn motions too, as the minutes order it."""
     happened = facts.at(place).deliberation
     found = [
-        Act(PART_WORDS[part], act_words(facts, place, part, thing), part, thing.id)
+        Act(ACT_WORDS[part], act_words(facts, place, part, thing), part, thing.id)
         for part, thing in (
-            *((Part.MOTION, motion) for motion in happened.motions),
-            *((part_of(each), each) for each in happened.in_turn),
-            *((Part.DISSENT, dissent) for dissent in happened.dissents),
-            *((Part.STATEMENT, statement) for statement in happened.statements),
+            *((ActKind.MOTION, motion) for motion in happened.motions),
+            *((kind_of(each), each) for each in happened.in_turn),
+            *((ActKind.DISSENT, dissent) for dissent in happened.dissents),
+            *((ActKind.STATEMENT, statement) for statement in happened.statements),
         )
     ]
     out = [Act("Deltar inte", text) for text in outside_decision(facts, place)]
@@ -251,21 +251,21 @@ def acts(facts: MinutesFacts, place: int) -> list[Act]:
     return [*found, *out, *apart]
 
 
-def part_of(thing: PropositionFacts | BallotFacts) -> Part:
+def kind_of(thing: PropositionFacts | BallotFacts) -> ActKind:
     """Return what something put or voted on is."""
-    return Part.BALLOT if isinstance(thing, BallotFacts) else Part.PROPOSITION
+    return ActKind.BALLOT if isinstance(thing, BallotFacts) else ActKind.PROPOSITION
 
 
-def act_words(facts: MinutesFacts, place: int, part: Part, thing: Any) -> str:
+def act_words(facts: MinutesFacts, place: int, part: ActKind, thing: Any) -> str:
     """Return one motion, question, ballot, dissent or statement in a few sentences."""
-    if part is Part.MOTION:
+    if part is ActKind.MOTION:
         tell = withdrawn_sentence if thing.withdrawn else motion_sentence
         return tell(facts, thing)
-    if part is Part.PROPOSITION:
+    if part is ActKind.PROPOSITION:
         return _put(facts, place, thing)
-    if part is Part.BALLOT:
+    if part is ActKind.BALLOT:
         return _ballot(facts, place, thing)
-    if part is Part.DISSENT:
+    if part is ActKind.DISSENT:
         return "\n".join(dissent_lines(facts, place, [thing]))
     return "\n".join(statement_lines(facts, thing))
 

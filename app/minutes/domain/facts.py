@@ -41,7 +41,7 @@ def question_words(typed: str) -> str:
     return _LEAD.sub("", " ".join(typed.split())).rstrip(".")
 
 
-class Part(StrEnum):
+class ActKind(StrEnum):
     """What a § can hold several of besides its text and its decision."""
 
     MOTION = "motions"

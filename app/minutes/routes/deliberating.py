@@ -17,7 +17,7 @@ from app.kernel.web import Answer, see_other
 from app.meetings.domain import MeetingState
 from app.minutes import queries, services
 from app.minutes.domain.acts import (
-    PART_WORDS,
+    ACT_WORDS,
     Act,
     act_words,
     acts,
@@ -25,7 +25,7 @@ from app.minutes.domain.acts import (
     may_dissent,
 )
 from app.minutes.domain.ballots import entitled, result
-from app.minutes.domain.facts import BallotFacts, MinutesFacts, ParagraphFacts, Part
+from app.minutes.domain.facts import ActKind, BallotFacts, MinutesFacts, ParagraphFacts
 from app.minutes.domain.motions import may_move, meanings, offered
 from app.minutes.domain.terms import BallotKind, Weight
 from app.minutes.forms.deliberating import (
@@ -53,19 +53,19 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 PATHS = {
-    Part.MOTION: "yrkande",
-    Part.PROPOSITION: "proposition",
-    Part.BALLOT: "omrostning",
-    Part.DISSENT: "reservation",
-    Part.STATEMENT: "yttrande",
+    ActKind.MOTION: "yrkande",
+    ActKind.PROPOSITION: "proposition",
+    ActKind.BALLOT: "omrostning",
+    ActKind.DISSENT: "reservation",
+    ActKind.STATEMENT: "yttrande",
 }
 _PARTS = {path: part for part, path in PATHS.items()}
 _ENDPOINTS = {
-    Part.MOTION: "minutes.motion",
-    Part.PROPOSITION: "minutes.proposition",
-    Part.BALLOT: "minutes.ballot",
-    Part.DISSENT: "minutes.dissent",
-    Part.STATEMENT: "minutes.statement",
+    ActKind.MOTION: "minutes.motion",
+    ActKind.PROPOSITION: "minutes.proposition",
+    ActKind.BALLOT: "minutes.ballot",
+    ActKind.DISSENT: "minutes.dissent",
+    ActKind.STATEMENT: "minutes.statement",
 }
 ONE = "/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>"
 ROW = "<int:row_id>"
@@ -75,18 +75,18 @@ _BOTH = ["GET", "POST"]
 
 def deliberating_pages(pages: Blueprint) -> None:
     """Add the pages."""
-    act_pages(pages, motion, Part.MOTION)
-    act_pages(pages, proposition, Part.PROPOSITION)
-    act_pages(pages, ballot, Part.BALLOT)
-    act_pages(pages, dissent, Part.DISSENT)
-    act_pages(pages, statement, Part.STATEMENT)
+    act_pages(pages, motion, ActKind.MOTION)
+    act_pages(pages, proposition, ActKind.PROPOSITION)
+    act_pages(pages, ballot, ActKind.BALLOT)
+    act_pages(pages, dissent, ActKind.DISSENT)
+    act_pages(pages, statement, ActKind.STATEMENT)
     pages.add_url_rule(f"{ONE}/deltar-inte", view_func=not_taking_part, methods=_BOTH)
     act = f"{ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
     pages.add_url_rule(f"{act}/ta-bort", view_func=remove_act, methods=["POST"])
     pages.add_url_rule(f"{act}/flytta", view_func=move_act, methods=["POST"])
 
 
-def act_pages(pages: Blueprint, view: Any, part: Part) -> None:
+def act_pages(pages: Blueprint, view: Any, part: ActKind) -> None:
     """Add the page of something new and that of something written."""
     pages.add_url_rule(
         f"{ONE}/{PATHS[part]}", view_func=view, methods=_BOTH, defaults={"row_id": 0}
@@ -102,7 +102,7 @@ class Here:
     facts: MinutesFacts
     one: ParagraphFacts
 
-    def stored(self, part: Part, row_id: int) -> Any:
+    def stored(self, part: ActKind, row_id: int) -> Any:
         """Return what is to be changed, None for something new; 404 for what is gone.
 
         What somebody has removed while it was changed is written in anew when it is posted.
@@ -140,7 +140,7 @@ def written(form: ActForm, at: Here, save: Callable[..., Any], **fact: Any) -> A
     return form.makes(save, actor=acting(), version=form.version.data, **where, **fact)
 
 
-def act_page(template: str, at: Here, part: Part, thing: Any, form: Form, **more: Any) -> Answer:
+def act_page(template: str, at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> Answer:
     """Show the page where something is written."""
     return form.rendered(
         template,
@@ -151,13 +151,13 @@ def act_page(template: str, at: Here, part: Part, thing: Any, form: Form, **more
         kept=origin(),
         part=PATHS[part],
         row_id=thing.id if thing else 0,
-        word=PART_WORDS[part],
+        word=ACT_WORDS[part],
         reads=act_words(at.facts, at.one.place, part, thing) if thing else "",
         **more,
     )
 
 
-def back_to(at: Here, part: Part, sentence: str) -> Answer:
+def back_to(at: Here, part: ActKind, sentence: str) -> Answer:
     """Go back to the §, or on to one more of the same kind."""
     flash(sentence, "success")
     day, place = at.meeting.day, at.one.place
@@ -170,7 +170,7 @@ def back_to(at: Here, part: Part, sentence: str) -> Answer:
 def motion(day: date, place: int, row_id: int) -> Answer:
     """Write in who moves what."""
     at = here(day, place)
-    stored = at.stored(Part.MOTION, row_id)
+    stored = at.stored(ActKind.MOTION, row_id)
     people = may_move(at.facts.table, at.one.place)
     people += [
         p for p in at.facts.attendees if stored and p.id in stored.movers and p not in people
@@ -179,29 +179,29 @@ def motion(day: date, place: int, row_id: int) -> Answer:
     if form.validate_on_submit() and written(
         form, at, services.save_motion, motion=form.to_fact(row_id)
     ):
-        return back_to(at, Part.MOTION, "Yrkandet är sparat.")
-    return act_page("minutes/act_motion.html", at, Part.MOTION, stored, form)
+        return back_to(at, ActKind.MOTION, "Yrkandet är sparat.")
+    return act_page("minutes/act_motion.html", at, ActKind.MOTION, stored, form)
 
 
 @requires(WRITE_MINUTES)
 def proposition(day: date, place: int, row_id: int) -> Answer:
     """Write in how the chair put the question, and what the chair found."""
     at = here(day, place)
-    stored = at.stored(Part.PROPOSITION, row_id)
+    stored = at.stored(ActKind.PROPOSITION, row_id)
     questions = offered(at.facts, at.one.place)
     form = PropositionForm.of(at.one, questions, stored, services.seen_version(stored))
     if form.validate_on_submit() and written(
         form, at, services.save_proposition, proposition=form.to_fact(row_id)
     ):
-        return back_to(at, Part.PROPOSITION, "Propositionen är sparad.")
-    return act_page("minutes/act_proposition.html", at, Part.PROPOSITION, stored, form)
+        return back_to(at, ActKind.PROPOSITION, "Propositionen är sparad.")
+    return act_page("minutes/act_proposition.html", at, ActKind.PROPOSITION, stored, form)
 
 
 @requires(WRITE_MINUTES)
 def dissent(day: date, place: int, row_id: int) -> Answer:
     """Write in who dissents from the decision, and why."""
     at = here(day, place)
-    stored = at.stored(Part.DISSENT, row_id)
+    stored = at.stored(ActKind.DISSENT, row_id)
     people = may_dissent(at.facts, at.one.place)
     now = (
         clock.now().astimezone(clock.STOCKHOLM).time()
@@ -213,22 +213,22 @@ def dissent(day: date, place: int, row_id: int) -> Answer:
     if form.validate_on_submit() and written(
         form, at, services.save_dissent, dissent=form.to_fact(row_id)
     ):
-        return back_to(at, Part.DISSENT, "Reservationen är sparad.")
-    return act_page("minutes/act_dissent.html", at, Part.DISSENT, stored, form)
+        return back_to(at, ActKind.DISSENT, "Reservationen är sparad.")
+    return act_page("minutes/act_dissent.html", at, ActKind.DISSENT, stored, form)
 
 
 @requires(WRITE_MINUTES)
 def statement(day: date, place: int, row_id: int) -> Answer:
     """Write in a särskilt yttrande or a note for the minutes."""
     at = here(day, place)
-    stored = at.stored(Part.STATEMENT, row_id)
+    stored = at.stored(ActKind.STATEMENT, row_id)
     people = at.facts.table.present(at.one.place)
     form = StatementForm.of(at.one, people, stored, services.seen_version(stored))
     if form.validate_on_submit() and written(
         form, at, services.save_statement, statement=form.to_fact(row_id)
     ):
-        return back_to(at, Part.STATEMENT, "Yttrandet är sparat.")
-    return act_page("minutes/act_statement.html", at, Part.STATEMENT, stored, form)
+        return back_to(at, ActKind.STATEMENT, "Yttrandet är sparat.")
+    return act_page("minutes/act_statement.html", at, ActKind.STATEMENT, stored, form)
 
 
 @requires(WRITE_MINUTES)
@@ -266,7 +266,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
             part=_PARTS[path],
             row_id=row_id,
         )
-    flash(f"{PART_WORDS[_PARTS[path]]} är borttaget ur paragrafen.", "success")
+    flash(f"{ACT_WORDS[_PARTS[path]]} är borttaget ur paragrafen.", "success")
     return back_to_paragraph(day, at.one.place, SECTION)
 
 
@@ -301,11 +301,11 @@ def deliberation_section(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, 
         "add": [
             (word, url_for(_ENDPOINTS[part], **at))
             for part, word in (
-                (Part.MOTION, "Nytt yrkande"),
-                (Part.PROPOSITION, "Ny proposition"),
-                (Part.BALLOT, "Ny omröstning"),
-                (Part.DISSENT, "Ny reservation"),
-                (Part.STATEMENT, "Nytt yttrande eller anteckning"),
+                (ActKind.MOTION, "Nytt yrkande"),
+                (ActKind.PROPOSITION, "Ny proposition"),
+                (ActKind.BALLOT, "Ny omröstning"),
+                (ActKind.DISSENT, "Ny reservation"),
+                (ActKind.STATEMENT, "Nytt yttrande eller anteckning"),
             )
         ]
         + [("Deltar inte i beslutet", url_for("minutes.not_taking_part", **at))],
@@ -320,9 +320,9 @@ def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
             else url_for("minutes.not_taking_part", **at)
         )
         return {"word": act.word, "lines": [act.text], "href": href, "move": ""}
-    shared = act.part in {Part.PROPOSITION, Part.BALLOT}  # one order for both
+    shared = act.part in {ActKind.PROPOSITION, ActKind.BALLOT}  # one order for both
     alike = one.deliberation.in_turn if shared else getattr(one.deliberation, act.part)
-    several = len(alike) > 1 and act.part is not Part.DISSENT
+    several = len(alike) > 1 and act.part is not ActKind.DISSENT
     moves = url_for("minutes.move_act", path=PATHS[act.part], row_id=act.id, **at)
     return {
         "word": act.word,
@@ -336,7 +336,7 @@ def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
 def ballot(day: date, place: int, row_id: int) -> Answer:
     """Write in a whole ballot; a tie asks for the casting vote, or for the lot (rule F14)."""
     at = here(day, place)
-    stored = at.stored(Part.BALLOT, row_id)
+    stored = at.stored(ActKind.BALLOT, row_id)
     shown = _shown(at, stored)
     form = _form(at, stored, shown)
     act = request.form.get("do", "")
@@ -381,7 +381,7 @@ def _saved(at: Here, row_id: int) -> Answer:
     now = here(at.meeting.day, at.one.place)
     found = next(one for one in now.one.deliberation.ballots if one.id == row_id)
     if not result(now.facts, now.one.place, found).undecided:
-        return back_to(at, Part.BALLOT, "Omröstningen är sparad.")
+        return back_to(at, ActKind.BALLOT, "Omröstningen är sparad.")
     asks = (
         "Ange vem lotten föll på."
         if found.kind is BallotKind.ELECTION
@@ -404,7 +404,7 @@ def _page(at: Here, stored: BallotFacts | None, form: BallotForm, now: BallotFac
     return act_page(
         "minutes/act_ballot.html",
         at,
-        Part.BALLOT,
+        ActKind.BALLOT,
         stored,
         form,
         people={person.id: person for person in people},

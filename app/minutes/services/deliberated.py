@@ -15,8 +15,8 @@ from app.kernel.actor import Actor
 from app.kernel.errors import EditConflict
 from app.meetings.domain import moved
 from app.minutes import queries
-from app.minutes.domain.acts import PART_WORDS, act_words, part_of
-from app.minutes.domain.facts import MinutesFacts, Part
+from app.minutes.domain.acts import ACT_WORDS, act_words, kind_of
+from app.minutes.domain.facts import ActKind, MinutesFacts
 from app.minutes.models import (
     Ballot,
     Dissent,
@@ -30,19 +30,19 @@ from app.minutes.services.access import open_paragraph, writable
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
-_ROWS: dict[Part, type[Any]] = {
-    Part.MOTION: Motion,
-    Part.PROPOSITION: Proposition,
-    Part.BALLOT: Ballot,
-    Part.DISSENT: Dissent,
-    Part.STATEMENT: Statement,
+_ROWS: dict[ActKind, type[Any]] = {
+    ActKind.MOTION: Motion,
+    ActKind.PROPOSITION: Proposition,
+    ActKind.BALLOT: Ballot,
+    ActKind.DISSENT: Dissent,
+    ActKind.STATEMENT: Statement,
 }
 _NAMES = {
-    Part.MOTION: "ett yrkande",
-    Part.PROPOSITION: "en proposition",
-    Part.BALLOT: "en omröstning",
-    Part.DISSENT: "en reservation",
-    Part.STATEMENT: "ett yttrande",
+    ActKind.MOTION: "ett yrkande",
+    ActKind.PROPOSITION: "en proposition",
+    ActKind.BALLOT: "en omröstning",
+    ActKind.DISSENT: "en reservation",
+    ActKind.STATEMENT: "ett yttrande",
 }
 _note = history.Noting("minutes")
 
@@ -60,12 +60,12 @@ class Held:
     place: int
     paragraph: Paragraph
 
-    def stored(self, part: Part, row_id: int) -> Any:
+    def stored(self, part: ActKind, row_id: int) -> Any:
         """Return one thing as it stands now, or None."""
         things = getattr(self.facts.at(self.place).deliberation, part)
         return next((thing for thing in things if thing.id == row_id), None)
 
-    def row(self, session: Session, part: Part, row_id: int) -> Any:
+    def row(self, session: Session, part: ActKind, row_id: int) -> Any:
         """Return the row to write in: the stored one of this §, else a new one, last.
 
         What somebody has removed meanwhile is written in anew, so that nothing typed is lost.
@@ -74,11 +74,11 @@ class Held:
         if self.stored(part, row_id) is not None:
             return session.get_one(kind, row_id)
         things = getattr(self.facts.at(self.place).deliberation, part)
-        values = {} if part is Part.DISSENT else {"position": len(things) + 1}
+        values = {} if part is ActKind.DISSENT else {"position": len(things) + 1}
         return kind(paragraph_id=self.paragraph.id, **values)
 
     def same(
-        self, part: Part, mine: Any, version: int, texts: Sequence[tuple[str, str, str]]
+        self, part: ActKind, mine: Any, version: int, texts: Sequence[tuple[str, str, str]]
     ) -> bool:
         """Say whether nothing is changed; ``texts`` are (form field, label, attribute).
 
@@ -94,7 +94,7 @@ class Held:
         return False
 
     def _both(
-        self, part: Part, mine: Any, theirs: Any, texts: Sequence[tuple[str, str, str]]
+        self, part: ActKind, mine: Any, theirs: Any, texts: Sequence[tuple[str, str, str]]
     ) -> list[tuple[str, str, str, str]]:
         """Return the texts that differ, or what each says as a whole when no text does."""
         differing = [
@@ -105,7 +105,7 @@ class Held:
         return differing or [("shown", *self._said(part, mine), self._said(part, theirs)[1])]
 
     def saved(
-        self, session: Session, actor: Actor | None, part: Part, row: Any, row_id: int
+        self, session: Session, actor: Actor | None, part: ActKind, row: Any, row_id: int
     ) -> None:
         """Put the row in its place and tell it in the log, with what it said before (rule O4)."""
         before = self.stored(part, row_id)
@@ -115,41 +115,41 @@ class Held:
         verb = "skrev in" if before is None else "ändrade"
         self.tell(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=said)
 
-    def removed(self, session: Session, actor: Actor | None, part: Part, row_id: int) -> None:
+    def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
         """Take the row away and tell what it said in the log (rule O4)."""
         said = self._said(part, self.stored(part, row_id))
-        if part is Part.PROPOSITION:
+        if part is ActKind.PROPOSITION:
             self.keep_turns(session, row_id)
         session.delete(session.get_one(_ROWS[part], row_id))
         session.flush()
         self.tell(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
 
-    def _said(self, part: Part, thing: Any) -> tuple[str, str]:
-        return PART_WORDS[part], act_words(self.facts, self.place, part, thing)
+    def _said(self, part: ActKind, thing: Any) -> tuple[str, str]:
+        return ACT_WORDS[part], act_words(self.facts, self.place, part, thing)
 
     def moved(
-        self, session: Session, actor: Actor | None, part: Part, row_id: int, step: int
+        self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int
     ) -> None:
         """Change the order of things; what is gone or cannot go further stays.
 
         Propositions and ballots have one order together, the others one for each kind.
         """
         happened = self.facts.at(self.place).deliberation
-        order: list[tuple[Part, int]] = [(part, one.id) for one in getattr(happened, part)]
-        if part is Part.DISSENT or (part, row_id) not in order:
+        order: list[tuple[ActKind, int]] = [(part, one.id) for one in getattr(happened, part)]
+        if part is ActKind.DISSENT or (part, row_id) not in order:
             return
-        if part in {Part.PROPOSITION, Part.BALLOT}:
-            order = [(part_of(one), one.id) for one in happened.in_turn]
+        if part in {ActKind.PROPOSITION, ActKind.BALLOT}:
+            order = [(kind_of(one), one.id) for one in happened.in_turn]
         at = order.index((part, row_id))
         wanted = [order[place] for place in moved(range(len(order)), at, step)]
         if wanted == order:
             return
-        last = dict.fromkeys(Part, 0)
+        last = dict.fromkeys(ActKind, 0)
         for kind, key in wanted:
             row = session.get_one(_ROWS[kind], key)
             last[kind] = row.position = last[kind] + 1
-            if kind is Part.BALLOT:
-                before = last[Part.PROPOSITION]
+            if kind is ActKind.BALLOT:
+                before = last[ActKind.PROPOSITION]
                 row.put_before = before if before < len(happened.propositions) else None
         self.tell(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
 

@@ -25,12 +25,12 @@ from app.minutes.domain.ballots import (
     too_many,
 )
 from app.minutes.domain.facts import (
+    ActKind,
     BallotFacts,
     CandidateFacts,
     DissentFacts,
     MinutesFacts,
     MotionFacts,
-    Part,
     PropositionFacts,
     StatementFacts,
 )
@@ -157,12 +157,12 @@ def save_motion(
     held = hold(session, meeting, paragraph_id)
     mine = replace(motion, text=_phrase(motion.text), movers=tuple(sorted(set(motion.movers))))
     _check_motion(held.facts, held.place, mine)
-    row: Motion = held.row(session, Part.MOTION, motion.id)
-    if held.same(Part.MOTION, mine, version, [("text", "Vad som yrkas", "text")]):
+    row: Motion = held.row(session, ActKind.MOTION, motion.id)
+    if held.same(ActKind.MOTION, mine, version, [("text", "Vad som yrkas", "text")]):
         return row
     row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
     row.movers = [own_attendance(session, meeting, key) for key in mine.movers]
-    held.saved(session, actor, Part.MOTION, row, motion.id)
+    held.saved(session, actor, ActKind.MOTION, row, motion.id)
     return row
 
 
@@ -211,15 +211,15 @@ def save_proposition(
         raise DomainError("proposition.asked_missing", field="asked")
     if not found:
         raise DomainError("proposition.found_missing", field="found")
-    row: Proposition = held.row(session, Part.PROPOSITION, proposition.id)
+    row: Proposition = held.row(session, ActKind.PROPOSITION, proposition.id)
     mine = PropositionFacts(proposition.id, asked, found)
     texts = [("asked", "Frågan", "asked"), ("found", "Vad ordföranden fann", "found")]
-    if held.same(Part.PROPOSITION, mine, version, texts):
+    if held.same(ActKind.PROPOSITION, mine, version, texts):
         return row
-    if held.stored(Part.PROPOSITION, proposition.id) is None:
+    if held.stored(ActKind.PROPOSITION, proposition.id) is None:
         held.keep_turns(session)
     row.asked, row.found = asked, found
-    held.saved(session, actor, Part.PROPOSITION, row, proposition.id)
+    held.saved(session, actor, ActKind.PROPOSITION, row, proposition.id)
     return row
 
 
@@ -246,20 +246,20 @@ def save_ballot(
     """
     held = hold(session, meeting, paragraph_id)
     mine = checked_ballot(held.facts, held.place, ballot)
-    row: Ballot = held.row(session, Part.BALLOT, ballot.id)
+    row: Ballot = held.row(session, ActKind.BALLOT, ballot.id)
     texts = [
         ("yes_means", "Ja-röst innebär", "yes_means"),
         ("no_means", "Nej-röst innebär", "no_means"),
     ]
-    if held.same(Part.BALLOT, mine, version, texts):
+    if held.same(ActKind.BALLOT, mine, version, texts):
         return row
-    if held.stored(Part.BALLOT, ballot.id) is None:
+    if held.stored(ActKind.BALLOT, ballot.id) is None:
         row.put_before = put_before(held.facts, held.place, mine)
     for name in _PLAIN:
         setattr(row, name, getattr(mine, name))
     _write_votes(row, mine)
     _write_candidates(session, row, mine)
-    held.saved(session, actor, Part.BALLOT, row, ballot.id)
+    held.saved(session, actor, ActKind.BALLOT, row, ballot.id)
     return row
 
 
@@ -363,12 +363,12 @@ def save_dissent(
     held = hold(session, meeting, paragraph_id)
     mine = replace(dissent, motivation=dissent.motivation.strip())
     _check_dissent(held, mine)
-    row: Dissent = held.row(session, Part.DISSENT, dissent.id)
-    if held.same(Part.DISSENT, mine, version, [("motivation", "Motivering", "motivation")]):
+    row: Dissent = held.row(session, ActKind.DISSENT, dissent.id)
+    if held.same(ActKind.DISSENT, mine, version, [("motivation", "Motivering", "motivation")]):
         return row
     row.attendance_id, row.motion_id = mine.attendee_id, mine.motion_id
     row.notified_at, row.motivation = mine.notified_at, mine.motivation
-    held.saved(session, actor, Part.DISSENT, row, dissent.id)
+    held.saved(session, actor, ActKind.DISSENT, row, dissent.id)
     return row
 
 
@@ -409,11 +409,11 @@ def save_statement(
         raise DomainError("statement.text_missing", field="text")
     if mine.attendee_id is not None:
         own_attendance(session, meeting, mine.attendee_id)
-    row: Statement = held.row(session, Part.STATEMENT, statement.id)
-    if held.same(Part.STATEMENT, mine, version, [("text", "Texten", "text")]):
+    row: Statement = held.row(session, ActKind.STATEMENT, statement.id)
+    if held.same(ActKind.STATEMENT, mine, version, [("text", "Texten", "text")]):
         return row
     row.kind, row.text, row.attendance_id = mine.kind, mine.text, mine.attendee_id
-    held.saved(session, actor, Part.STATEMENT, row, statement.id)
+    held.saved(session, actor, ActKind.STATEMENT, row, statement.id)
     return row
 
 
@@ -423,7 +423,7 @@ def remove_from_paragraph(
     actor: Actor | None,
     meeting: Meeting,
     paragraph_id: int,
-    part: Part,
+    part: ActKind,
     row_id: int,
 ) -> None:
     """Remove a motion, a question, a ballot, a dissent or a statement; gone already is no error.
@@ -433,7 +433,7 @@ def remove_from_paragraph(
     held = hold(session, meeting, paragraph_id)
     if held.stored(part, row_id) is None:
         return
-    if part is Part.MOTION:
+    if part is ActKind.MOTION:
         for dissent in session.scalars(select(Dissent).where(Dissent.motion_id == row_id)):
             dissent.motion_id = None
         session.flush()
@@ -446,7 +446,7 @@ def move_in_paragraph(
     actor: Actor | None,
     meeting: Meeting,
     paragraph_id: int,
-    part: Part,
+    part: ActKind,
     row_id: int,
     step: int,
 ) -> None:

@@ -119,7 +119,7 @@ def _run_together(text: str) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class PaperPdf:
     """One paper as a PDF on the disk, what is stamped on it, and whether it only says why not."""
 
     stamp: str
@@ -129,7 +129,12 @@ class Part:
 
 
 def bind(
-    file: BinaryIO, contents: Contents, *, summons: Part, parts: Sequence[Part], made_at: datetime
+    file: BinaryIO,
+    contents: Contents,
+    *,
+    summons: PaperPdf,
+    parts: Sequence[PaperPdf],
+    made_at: datetime,
 ) -> int:
     """Write the packet to an open file and return its number of pages.
 

@@ -25,7 +25,7 @@ from app.kernel.storage import storage
 from app.meetings import queries as meetings
 from app.packets import documents as pdf
 from app.packets import queries
-from app.packets.documents import Part, Unreadable
+from app.packets.documents import PaperPdf, Unreadable
 from app.packets.domain import Contents, Paper, Way, way_of
 from app.packets.models import Packet, PdfCopy
 from app.packets.services.asking import contents_of, summons_as_word
@@ -43,7 +43,7 @@ _UNKNOWN = "Filer av det här slaget kan inte visas i en PDF."
 WHERE = "Öppna den från sammanträdets sida i Klubba:"
 
 
-def part_of(paper: Paper, held_on: date, folder: Path) -> Part:
+def part_of(paper: Paper, held_on: date, folder: Path) -> PaperPdf:
     """Return one annex as PDF in the folder; what cannot become one gets a page that says so.
 
     Raises:
@@ -76,10 +76,10 @@ class _CannotShow(Exception):  # noqa: N818 -- an answer: the Swedish reason on 
     """The paper cannot be shown as pages."""
 
 
-def _part(content: bytes, stamp: str, path: Path, *, left_out: bool = False) -> Part:
+def _part(content: bytes, stamp: str, path: Path, *, left_out: bool = False) -> PaperPdf:
     pages = len(pdf.opened(content).pages)
     path.write_bytes(content)
-    return Part(stamp, path, pages, left_out)
+    return PaperPdf(stamp, path, pages, left_out)
 
 
 def _pdf(paper: Paper) -> bytes:

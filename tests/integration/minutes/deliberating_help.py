@@ -8,7 +8,7 @@ from typing import Any
 from app.association import services as association
 from app.association.domain import Charter
 from app.minutes import services
-from app.minutes.domain.facts import BallotFacts, Deliberation, DissentFacts, MotionFacts, Part
+from app.minutes.domain.facts import ActKind, BallotFacts, Deliberation, DissentFacts, MotionFacts
 from app.minutes.domain.terms import BallotKind, Choice, Majority, MotionKind
 from tests.factories.minutes import (
     SeedMeeting,
@@ -70,7 +70,7 @@ def allow_qualified(made: SeedMeeting) -> None:
     association.change_settings(made.session, actor=made.actor, charter=charter)
 
 
-def seen(made: SeedMeeting, part: Part, at: int = 0) -> int:
+def seen(made: SeedMeeting, part: ActKind, at: int = 0) -> int:
     """Return the version of what is stored, as a form would have it."""
     return services.seen_version(getattr(happened(made), part)[at])
 

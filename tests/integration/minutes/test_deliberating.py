@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.kernel import history
 from app.kernel.errors import DomainError, EditConflict, NotFound, sentence
 from app.minutes import services
-from app.minutes.domain.facts import MotionFacts, Part, PropositionFacts, StatementFacts
+from app.minutes.domain.facts import ActKind, MotionFacts, PropositionFacts, StatementFacts
 from app.minutes.domain.terms import Capacity, MotionKind, StatementKind
 from app.minutes.models import Dissent, Paragraph
 from tests.factories.minutes import (
@@ -41,7 +41,7 @@ def test_a_motion_is_written_changed_and_told_in_the_log(opened: SeedMeeting) ->
     (stored,) = happened(opened).motions
     assert stored.text == "ärendet vilar"
     assert set(stored.movers) == {opened.attendee("karin"), opened.attendee("goran")}
-    version = seen(opened, Part.MOTION)
+    version = seen(opened, ActKind.MOTION)
     motion(opened, "karin", "goran", id=row.id, text="ärendet vilar", version=0)  # no change
     motion(opened, "karin", id=row.id, withdrawn=True, version=version)
     (stored,) = happened(opened).motions
@@ -74,7 +74,7 @@ def test_a_motion_needs_somebody_who_serves_and_a_change_needs_its_words(
 
 def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting) -> None:
     row = motion(opened, "karin", text="ärendet vilar")
-    version = seen(opened, Part.MOTION)
+    version = seen(opened, ActKind.MOTION)
     motion(opened, "karin", id=row.id, text="ärendet vilar ett år", version=version)
     with pytest.raises(EditConflict) as conflict:
         motion(opened, "karin", id=row.id, text="ärendet läggs ned", version=version)
@@ -93,7 +93,7 @@ def test_two_who_change_the_same_motion_both_see_both_texts(opened: SeedMeeting)
 
 def test_what_somebody_removed_meanwhile_is_written_in_anew(opened: SeedMeeting) -> None:
     row = motion(opened, "karin", text="ärendet vilar")
-    values = {"part": Part.MOTION, "row_id": row.id}
+    values = {"part": ActKind.MOTION, "row_id": row.id}
     call(opened, services.remove_from_paragraph, **values)
     call(opened, services.remove_from_paragraph, **values)
     assert happened(opened).motions == ()
@@ -103,7 +103,7 @@ def test_what_somebody_removed_meanwhile_is_written_in_anew(opened: SeedMeeting)
 
 def test_another_paragraphs_rows_are_left_alone(opened: SeedMeeting) -> None:
     row = motion(opened, "karin")
-    call(opened, services.remove_from_paragraph, 63, part=Part.MOTION, row_id=row.id)
+    call(opened, services.remove_from_paragraph, 63, part=ActKind.MOTION, row_id=row.id)
     assert len(happened(opened).motions) == 1
     with pytest.raises(NotFound):
         services.save_motion(
@@ -118,7 +118,7 @@ def test_another_paragraphs_rows_are_left_alone(opened: SeedMeeting) -> None:
 def test_a_dissent_stands_alone_when_its_motion_is_removed(opened: SeedMeeting) -> None:
     row = motion(opened, "karin")
     dissent(opened, "karin", motion_id=row.id)
-    call(opened, services.remove_from_paragraph, part=Part.MOTION, row_id=row.id)
+    call(opened, services.remove_from_paragraph, part=ActKind.MOTION, row_id=row.id)
     assert happened(opened).dissents[0].motion_id is None
 
 
@@ -126,14 +126,14 @@ def test_things_are_moved_among_their_kind(opened: SeedMeeting) -> None:
     first, second = motion(opened, "karin"), motion(opened, "goran")
     dissent(opened, "karin")
 
-    def move(row_id: int, step: int, part: Part = Part.MOTION) -> None:
+    def move(row_id: int, step: int, part: ActKind = ActKind.MOTION) -> None:
         call(opened, services.move_in_paragraph, part=part, row_id=row_id, step=step)
 
     move(second.id, -1)
     assert [one.id for one in happened(opened).motions] == [second.id, first.id]
     move(second.id, -1)
     move(999999, 1)
-    move(happened(opened).dissents[0].id, 1, Part.DISSENT)
+    move(happened(opened).dissents[0].id, 1, ActKind.DISSENT)
     assert [one.id for one in happened(opened).motions] == [second.id, first.id]
 
 
@@ -151,7 +151,7 @@ def test_rule_k3_a_proposition_is_written_without_what_the_sentence_says_already
         "styrelsen bifaller förslaget",
     )
     put("bifall respektive avslag", "styrelsen bifaller förslaget", id=row.id)
-    put("bifall", "ja", id=row.id, version=seen(opened, Part.PROPOSITION))
+    put("bifall", "ja", id=row.id, version=seen(opened, ActKind.PROPOSITION))
     for asked, found, code in (("", "x", "asked"), ("x", " ", "found")):
         with pytest.raises(DomainError, match=rf"proposition\.{code}_missing"):
             put(asked, found)
@@ -177,7 +177,7 @@ def test_rule_k2_after_the_closing_only_what_was_notified_in_time_is_written(
     with pytest.raises(DomainError, match=r"dissent\.late"):
         dissent(made, "karin", time(23, 59))
     row = dissent(made, "karin", closed)
-    version = seen(made, Part.DISSENT)
+    version = seen(made, ActKind.DISSENT)
     dissent(made, "karin", closed, id=row.id, motivation="Skälen följer här.", version=version)
     dissent(made, "karin", closed, id=row.id, motivation="Skälen följer här.", version=0)
     assert happened(made).dissents[0].motivation == "Skälen följer här."
@@ -200,7 +200,7 @@ def test_a_statement_is_by_somebody_or_by_nobody(opened: SeedMeeting) -> None:
     row = state(" Bilaga 7 ", opened.attendee("helena"))
     state("Bilaga 7", opened.attendee("helena"), id=row.id)
     assert happened(opened).statements[0].text == "Bilaga 7"
-    state("Bilaga 8", id=row.id, version=seen(opened, Part.STATEMENT))
+    state("Bilaga 8", id=row.id, version=seen(opened, ActKind.STATEMENT))
     assert happened(opened).statements[0].attendee_id is None
     with pytest.raises(DomainError, match=r"statement\.text_missing"):
         state(" ")
@@ -217,7 +217,7 @@ def test_a_paragraph_where_something_happened_is_not_removed(opened: SeedMeeting
     call(
         opened,
         services.remove_from_paragraph,
-        part=Part.MOTION,
+        part=ActKind.MOTION,
         row_id=happened(opened).motions[0].id,
     )
     services.remove_paragraph(opened.session, paragraph_id=number, **values)

@@ -15,7 +15,7 @@ from app.kernel.errors import DomainError
 from app.minutes import queries, services
 from app.minutes.domain.terms import ChangeKind, MotionKind, Outcome, RecusalGround
 from app.minutes.models import MinutesVersion, Paragraph
-from app.minutes.services.deliberated import Part
+from app.minutes.services.deliberated import ActKind
 from app.registry.models import Record
 from tests.factories import at_once, cycle
 
@@ -101,7 +101,7 @@ WRITES = {
         s, actor=None, meeting=m, paragraph_id=o.id, attendance_ids=[]
     ),
     "order of acts": lambda s, m, o: services.move_in_paragraph(
-        s, actor=None, meeting=m, paragraph_id=o.id, part=Part.MOTION, row_id=1, step=1
+        s, actor=None, meeting=m, paragraph_id=o.id, part=ActKind.MOTION, row_id=1, step=1
     ),
 }
 

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.minutes import services
 from app.minutes.domain.acts import acts, deliberation_data
-from app.minutes.domain.facts import Part, PropositionFacts
+from app.minutes.domain.facts import ActKind, PropositionFacts
 from app.minutes.domain.terms import Choice, MotionKind
 from app.minutes.models import Ballot
 from tests.factories.minutes import SeedMeeting, seed_minutes_opened
@@ -48,7 +48,9 @@ def voted(made: SeedMeeting, means: dict[str, str]) -> int:
 def order(made: SeedMeeting) -> list[str]:
     """Return what was put and voted on as the editor shows it."""
     place = made.facts.paragraph(made.paragraph(AT)).place  # type: ignore[union-attr]
-    shown = [act for act in acts(made.facts, place) if act.part in {Part.PROPOSITION, Part.BALLOT}]
+    shown = [
+        act for act in acts(made.facts, place) if act.part in {ActKind.PROPOSITION, ActKind.BALLOT}
+    ]
     return [_which(act.word, act.text) for act in shown]
 
 
@@ -106,12 +108,12 @@ def test_the_order_can_be_changed_and_stays_when_a_question_is_removed(
     voted(opened, ON_TODAY)
     put(opened, WHOLE)
     last = voted(opened, ON_WHOLE)
-    move = {"part": Part.BALLOT, "row_id": last, "step": -1}
+    move = {"part": ActKind.BALLOT, "row_id": last, "step": -1}
     call(opened, services.move_in_paragraph, **move)
     assert order(opened) == ["P1", "O1", "O2", "P2"]
     call(opened, services.move_in_paragraph, **{**move, "step": 1})
     assert order(opened) == ["P1", "O1", "P2", "O2"]
-    call(opened, services.remove_from_paragraph, part=Part.PROPOSITION, row_id=first)
+    call(opened, services.remove_from_paragraph, part=ActKind.PROPOSITION, row_id=first)
     assert order(opened) == ["O1", "P2", "O2"]
 
 

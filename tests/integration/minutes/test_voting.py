@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.kernel import history
 from app.kernel.errors import DomainError, EditConflict
 from app.minutes import services
-from app.minutes.domain.facts import BallotFacts, CandidateFacts, Part, StatementFacts
+from app.minutes.domain.facts import ActKind, BallotFacts, CandidateFacts, StatementFacts
 from app.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority, StatementKind
 from app.minutes.models import Ballot, Candidate, Paragraph, Statement, Vote
 from tests.factories.minutes import (
@@ -44,7 +44,7 @@ def opened(db_session: Session) -> SeedMeeting:
 
 def test_a_ballot_is_removed_with_its_votes_and_stays_in_the_log(opened: SeedMeeting) -> None:
     row = ballot(opened, {"ingrid": YES})
-    call(opened, services.remove_from_paragraph, part=Part.BALLOT, row_id=row.id)
+    call(opened, services.remove_from_paragraph, part=ActKind.BALLOT, row_id=row.id)
     assert happened(opened).ballots == ()
     assert opened.session.scalar(select(func.count()).select_from(Vote)) == 0
     paragraph = opened.session.get_one(Paragraph, opened.paragraph(AT))
@@ -63,7 +63,7 @@ def test_a_ballot_is_saved_as_a_whole_and_twice_is_once(opened: SeedMeeting) -> 
         {"ingrid": NO, "karin": ABSTAINS},
         id=row.id,
         majority=Majority.TWO_THIRDS,
-        version=seen(opened, Part.BALLOT),
+        version=seen(opened, ActKind.BALLOT),
     )
     (stored,) = happened(opened).ballots
     assert dict(stored.votes) == {
@@ -86,7 +86,7 @@ def test_rule_f15_a_qualified_majority_needs_its_place_in_the_charter(
 
 def test_two_who_count_the_same_ballot_are_both_told(opened: SeedMeeting) -> None:
     row = ballot(opened, {"ingrid": YES})
-    version = seen(opened, Part.BALLOT)
+    version = seen(opened, ActKind.BALLOT)
     ballot(opened, {"ingrid": YES, "karin": NO}, id=row.id, version=version)
     with pytest.raises(EditConflict) as conflict:
         ballot(opened, {"ingrid": NO}, id=row.id, version=version)
@@ -162,11 +162,11 @@ def test_rule_f14_an_election_keeps_candidates_blank_slips_and_the_lot(
     assert (stored.votes, stored.casting, stored.yes_means) == ((), None, "")
     assert (stored.lot_fell_on, stored.abstain_count) == ("Siv Ås", 1)
     again = (CandidateFacts("Bo Ek", 3), CandidateFacts("Siv Ås", 1))
-    version = seen(opened, Part.BALLOT)
+    version = seen(opened, ActKind.BALLOT)
     ballot(opened, {}, id=row.id, candidates=again, version=version, **values)
     assert happened(opened).ballots[0].lot_fell_on == ""
     shown = {"kind": BallotKind.ELECTION, "abstain_count": 1}
-    version = seen(opened, Part.BALLOT)
+    version = seen(opened, ActKind.BALLOT)
     ballot(opened, {}, id=row.id, candidates=again, version=version, **shown)
     assert happened(opened).ballots[0].abstain_count is None
 

@@ -7,12 +7,12 @@ from datetime import time
 
 from app.minutes.domain.acts import act_words, acts, deliberation_problems
 from app.minutes.domain.facts import (
+    ActKind,
     BallotFacts,
     CandidateFacts,
     Deliberation,
     DissentFacts,
     MotionFacts,
-    Part,
     PropositionFacts,
     StatementFacts,
 )
@@ -185,12 +185,12 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
         ],
     )
     assert [(act.word, act.part) for act in acts(facts, 1)] == [
-        ("Yrkande", Part.MOTION),
-        ("Yrkande", Part.MOTION),
-        ("Proposition", Part.PROPOSITION),
-        ("Omröstning", Part.BALLOT),
-        ("Reservation", Part.DISSENT),
-        ("Yttrande", Part.STATEMENT),
+        ("Yrkande", ActKind.MOTION),
+        ("Yrkande", ActKind.MOTION),
+        ("Proposition", ActKind.PROPOSITION),
+        ("Omröstning", ActKind.BALLOT),
+        ("Reservation", ActKind.DISSENT),
+        ("Yttrande", ActKind.STATEMENT),
     ]
     texts = [act.text for act in acts(facts, 1)]
     assert texts[1] == "Karin Wallmark återtar sitt yrkande om bifall."
@@ -205,7 +205,7 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
         None,
     )
     other = PropositionFacts(9, "bifall", "styrelsen bifaller förslaget")
-    assert act_words(facts, 1, Part.PROPOSITION, other) == (
+    assert act_words(facts, 1, ActKind.PROPOSITION, other) == (
         "Ordföranden ställer proposition på bifall och finner att styrelsen bifaller förslaget."
     )
     assert Deliberation().empty
