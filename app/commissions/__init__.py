@@ -7,7 +7,7 @@ from flask import Flask
 from app.commissions import domain, routes, services
 from app.kernel import errors, menu, worker
 from app.kernel.hooks import tasks
-from app.minutes.services import attested, attested_alone, paragraph_leaving, paragraph_panels
+from app.minutes.services import attested, attested_immediately, paragraph_leaving, paragraph_panels
 
 
 def init_app(app: Flask) -> None:
@@ -17,9 +17,9 @@ def init_app(app: Flask) -> None:
     paragraph_panels.subscribe(routes.given_panel)
     paragraph_leaving.subscribe(services.keep_paragraph)
     attested.subscribe(services.forget_not_given)
-    attested_alone.subscribe(services.forget_not_given)
+    attested_immediately.subscribe(services.forget_not_given)
     attested.subscribe(services.report_treated)
-    attested_alone.subscribe(services.report_treated)
+    attested_immediately.subscribe(services.report_treated)
     tasks.subscribe(routes.commission_tasks)
     worker.now_and_then.subscribe(services.bring_up_due)
     menu.add_place(

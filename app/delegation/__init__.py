@@ -8,7 +8,7 @@ from app.delegation import domain, routes, services
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.meetings.services import workspace_panels
-from app.minutes.services import attested, attested_alone
+from app.minutes.services import attested, attested_immediately
 from app.registry.services import case_panels
 
 
@@ -18,7 +18,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     attested.subscribe(services.notified)
     attested.subscribe(services.pass_on)
-    attested_alone.subscribe(services.pass_on)
+    attested_immediately.subscribe(services.pass_on)
     tasks.subscribe(routes.notification_tasks)
     workspace_panels.subscribe(routes.notification_panel)
     case_panels.subscribe(routes.decisions_panel)

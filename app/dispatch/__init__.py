@@ -10,7 +10,7 @@ from app.kernel import errors
 from app.kernel.hooks import tasks
 from app.letters import services as letters
 from app.meetings.services import workspace_panels
-from app.minutes.services import attested, attested_alone
+from app.minutes.services import attested, attested_immediately
 from app.registry.services import case_panels
 
 
@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     routes.init_app(app)
     attested.subscribe(services.list_recipients)
-    attested_alone.subscribe(services.list_recipients)
+    attested_immediately.subscribe(services.list_recipients)
     workspace_panels.subscribe(dispatch_panel)
     case_panels.subscribe(case_panel)
     tasks.subscribe(dispatch_tasks)

@@ -27,11 +27,11 @@ from app.minutes.domain.freezing import (
     signers,
 )
 from app.minutes.domain.outcomes import (
-    AT_ONCE_CLAUSE,
-    at_once_sentence,
+    IMMEDIATE_CLAUSE,
     break_sentences,
     closing_notes,
     course_sentences,
+    immediate_sentence,
     sittings,
 )
 from app.minutes.domain.roster import (
@@ -331,7 +331,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "nummer": one.label,
         "rubrik": one.heading,
         "dnr": one.case_number,
-        "omedelbart_justerad": at_once_sentence(one),
+        "omedelbart_justerad": immediate_sentence(one),
         "narvaro": told_at(facts, one.place),
         "jav": list(recusal_sentences(facts, one.place)),
         "bakgrund": prose(one.background, marked=one.marked_up),
@@ -371,7 +371,7 @@ def told_at(facts: MinutesFacts, place: int) -> list[str]:
 
 def _proposal(one: ParagraphFacts) -> list[Value]:
     """Return the proposal where the decision became another one; standing items have none."""
-    same = one.proposal == tuple(text for text in one.clauses if text != AT_ONCE_CLAUSE)
+    same = one.proposal == tuple(text for text in one.clauses if text != IMMEDIATE_CLAUSE)
     return [] if same or not one.clauses or one.standing is not Standing.NONE else [*one.proposal]
 
 

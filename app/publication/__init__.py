@@ -9,7 +9,7 @@ from app.kernel import audit, errors, menu, worker
 from app.kernel.authz import PUBLIC
 from app.kernel.hooks import tasks
 from app.meetings.services import workspace_panels
-from app.minutes.services import attested, attested_alone, notice_sentence
+from app.minutes.services import attested, attested_immediately, notice_sentence
 from app.publication import domain, routes, services
 from app.publication.routes import public
 from app.publication.routes.meeting import notice_panel, notice_tasks
@@ -22,7 +22,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     routes.init_app(app)
     attested.subscribe(services.announce)
-    attested_alone.subscribe(services.announce)
+    attested_immediately.subscribe(services.announce)
     notice_sentence.subscribe(services.announced_sentence)
     appeal_ends.subscribe(services.appeal_ends)
     worker.now_and_then.subscribe(services.take_down_due)

@@ -225,7 +225,7 @@ def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str
     if only is None:
         minutes_services.unlock(session, actor=actor, meeting=meeting, reason=reason)
     else:
-        minutes_services.unlock_at_once(
+        minutes_services.unlock_immediate(
             session, actor=actor, meeting=meeting, paragraph_id=only, reason=reason
         )
 

@@ -7,7 +7,7 @@ from flask import Flask
 from app.config import Settings
 from app.kernel import errors, worker
 from app.kernel.audit import verifications
-from app.minutes.services import attested, attested_alone, signed_files, unlocked
+from app.minutes.services import attested, attested_immediately, signed_files, unlocked
 from app.registry.services import signed_copies
 from app.sealing.services import may_read_pdf
 from app.signing import queries, routes, services
@@ -24,7 +24,7 @@ def init_app(app: Flask) -> None:
     attested.subscribe(services.make_attested_document)
     signed_files.subscribe(services.attested_document)
     signed_copies.subscribe(queries.signed_copies)
-    attested_alone.subscribe(services.make_attested_document)
+    attested_immediately.subscribe(services.make_attested_document)
     unlocked.subscribe(services.cancel_all)
     may_read_pdf.subscribe(services.may_read)
     verifications.subscribe(services.verify)

@@ -29,7 +29,7 @@ def the_paragraph(session: Session, meeting: Meeting) -> ParagraphFacts:
 def declared(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
     """Hold the meeting and declare its § attested at once."""
     meeting = cycle.drafted(session, world)
-    services.attest_at_once(
+    services.declare_immediate(
         session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -42,7 +42,7 @@ def declared(session: Session, world: World) -> tuple[Meeting, ParagraphFacts]:
 def frozen(session: Session, world: World) -> tuple[Meeting, MinutesVersion]:
     """Freeze it by itself."""
     meeting, one = declared(session, world)
-    version = services.freeze_at_once(
+    version = services.freeze_immediate(
         session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
     return meeting, version

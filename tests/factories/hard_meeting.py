@@ -346,7 +346,7 @@ def opinion(play: Play) -> None:
     play.do(services.add_change, attendance_id=rows["Ann"], kind=ChangeKind.CHAIRING, **span)
     play.do(services.set_closed_doors, paragraph_id=here, closed=True)
     decide(play, here, ITEMS[4][2])
-    play.do(services.attest_at_once, paragraph_id=here)
+    play.do(services.declare_immediate, paragraph_id=here)
 
 
 def premises(play: Play) -> None:

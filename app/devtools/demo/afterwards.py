@@ -246,9 +246,9 @@ def _attest_at_once(player: Player) -> None:
             "meeting": meeting,
             "paragraph_id": paragraph.id,
         }
-        minutes_services.attest_at_once(session, **about)
+        minutes_services.declare_immediate(session, **about)
         session.flush()
-        version = minutes_services.freeze_at_once(session, **about)
+        version = minutes_services.freeze_immediate(session, **about)
         session.flush()
         for signer in version.signers:
             player.sign(version, signer.person_id)

@@ -172,7 +172,7 @@ class AnnexFacts:
 
 
 @dataclass(frozen=True, slots=True)
-class Alone:
+class ImmediateFacts:
     """The frozen version of a § that is attested by itself (rule IMM)."""
 
     version_id: int
@@ -213,7 +213,7 @@ class ParagraphFacts:
     tabled_until: date | None = None
     behind_closed_doors: bool = False
     at_once: bool = False  # attested at once (rule IMM)
-    alone: Alone | None = None  # its own frozen version; it is not written while it has one
+    immediate_version: ImmediateFacts | None = None  # it is not written while it has one
     deliberation: Deliberation = NOTHING
 
 

@@ -150,7 +150,7 @@ def whole_problems(facts: MinutesFacts, differing: Mapping[int, Sequence[str]]) 
 
 
 def _whole(one: ParagraphFacts, differing: Sequence[str]) -> Iterator[Problem]:
-    if one.at_once and one.alone is None:
+    if one.at_once and one.immediate_version is None:
         yield Problem(
             "freeze.at_once_not_frozen",
             one.place,
@@ -159,7 +159,7 @@ def _whole(one: ParagraphFacts, differing: Sequence[str]) -> Iterator[Problem]:
             Place.PARAGRAPH,
             Weight.WARNING,
         )
-    if one.alone is not None and one.alone.attested_on is None:
+    if one.immediate_version is not None and one.immediate_version.attested_on is None:
         yield Problem(
             "freeze.at_once_not_attested",
             one.place,

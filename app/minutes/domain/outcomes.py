@@ -30,7 +30,7 @@ _WITHOUT_QUORUM = frozenset({Outcome.NONE, Outcome.TABLED, Outcome.NOTED})
 RETURNS = frozenset({Outcome.TABLED, Outcome.REFERRED_BACK})
 
 WITHDRAWN_SENTENCE = "Ärendet utgår."
-AT_ONCE_CLAUSE = "förklara paragrafen omedelbart justerad"
+IMMEDIATE_CLAUSE = "förklara paragrafen omedelbart justerad"
 OWN_DOCUMENT = "i ett eget dokument"  # what the minutes say of a § attested by itself
 _FILED_CLAUSE = "lägga redovisningen till handlingarna"
 _NOTED_CLAUSE = "anteckna informationen till protokollet"
@@ -109,14 +109,14 @@ def clauses_after(
     texts = [put_off_text(text) or text for text in clauses]
     kept = [text for text in texts if not _USUAL.match(text) or text == own]
     if own and own not in kept:
-        at = kept.index(AT_ONCE_CLAUSE) if AT_ONCE_CLAUSE in kept else len(kept)
+        at = kept.index(IMMEDIATE_CLAUSE) if IMMEDIATE_CLAUSE in kept else len(kept)
         kept.insert(at, own)
     return tuple(kept or proposal)
 
 
 def matters(clauses: Iterable[str]) -> list[str]:
     """Return the att-satser that are about the matter, and not about how the § is attested."""
-    return [text for text in clauses if text != AT_ONCE_CLAUSE]
+    return [text for text in clauses if text != IMMEDIATE_CLAUSE]
 
 
 def put_off_already(clauses: Iterable[str]) -> list[str]:
@@ -136,7 +136,7 @@ def _put_off(ending: Ending, clauses: Sequence[str], part: Sequence[str]) -> tup
     wanted = {" ".join(text.split()) for text in part}
     chosen = {text for text in about if " ".join(text.split()) in wanted}
     if not chosen or (len(chosen) == len(about) and not put_off_already(about)):
-        return (outcome_clause(ending), *(text for text in clauses if text == AT_ONCE_CLAUSE))
+        return (outcome_clause(ending), *(text for text in clauses if text == IMMEDIATE_CLAUSE))
     return tuple(
         _put_off_one(ending, text) if text in chosen else _left(ending, text) for text in clauses
     )
@@ -261,7 +261,7 @@ def closing_notes(paragraph: ParagraphFacts) -> list[str]:
     return [WITHDRAWN_SENTENCE] if paragraph.outcome is Outcome.WITHDRAWN else []
 
 
-def at_once_sentence(paragraph: ParagraphFacts) -> str:
+def immediate_sentence(paragraph: ParagraphFacts) -> str:
     """Return the sentence of a § that is attested at once, or nothing (rule IMM).
 
     Once everybody has signed it, it refers to the own document by its day.
@@ -269,9 +269,9 @@ def at_once_sentence(paragraph: ParagraphFacts) -> str:
     if not paragraph.at_once:
         return ""
     said = "Paragrafen justeras omedelbart."
-    if paragraph.alone is None or paragraph.alone.attested_on is None:
+    if paragraph.immediate_version is None or paragraph.immediate_version.attested_on is None:
         return said
-    day = long_date(paragraph.alone.attested_on)
+    day = long_date(paragraph.immediate_version.attested_on)
     return f"{said} Den justerades den {day} {OWN_DOCUMENT}."
 
 
@@ -309,7 +309,7 @@ def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
         )
     if paragraph.outcome is Outcome.WITHDRAWN and paragraph.clauses:
         yield _warning(paragraph, "withdrawn_decides", "ärendet utgår men har ett beslut.")
-    if paragraph.at_once and AT_ONCE_CLAUSE not in paragraph.clauses:
+    if paragraph.at_once and IMMEDIATE_CLAUSE not in paragraph.clauses:
         yield _warning(
             paragraph,
             "at_once_not_said",

@@ -146,8 +146,12 @@ class Mark:
 
 def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
     """Return what a § still needs, the most pressing thing first."""
-    if paragraph.alone is not None:  # frozen by itself, so nothing is missing (rule IMM)
-        return Mark("done", "låst" if paragraph.alone.attested_on is None else "justerad")
+    if (
+        paragraph.immediate_version is not None
+    ):  # frozen by itself, so nothing is missing (rule IMM)
+        return Mark(
+            "done", "låst" if paragraph.immediate_version.attested_on is None else "justerad"
+        )
     return next(_lacking(facts, paragraph), _done(facts, paragraph))
 
 

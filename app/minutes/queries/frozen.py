@@ -21,7 +21,7 @@ from app.kernel.history import AuditEntry
 from app.meetings.domain import ItemKind, MeetingState
 from app.meetings.models import AgendaItem, Annex, Meeting
 from app.meetings.queries import AnnexRow
-from app.minutes.domain.facts import Alone
+from app.minutes.domain.facts import ImmediateFacts
 from app.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.minutes.domain.terms import ATTESTED
 from app.minutes.models import (
@@ -343,7 +343,7 @@ def decisions(session: Session, *, year: int, attested_only: bool) -> list[Decis
     return [DecisionRow(**row, clauses=clauses.get(row["paragraph_id"], ())) for row in rows]
 
 
-def _attested_alone() -> ColumnElement[bool]:
+def _attested_immediately() -> ColumnElement[bool]:
     """Hold for a § that everybody has attested by itself, before the minutes are (rule IMM)."""
     unsigned = (
         select(Signer.id)
@@ -361,7 +361,7 @@ def _attested_alone() -> ColumnElement[bool]:
 
 def _numbered(states: Sequence[MeetingState], first: date, last: date) -> ColumnElement[bool]:
     return and_(
-        or_(Meeting.state.in_(states), _attested_alone()),
+        or_(Meeting.state.in_(states), _attested_immediately()),
         Meeting.held_on.between(first, last),
         Paragraph.number.is_not(None),
     )
@@ -395,7 +395,7 @@ def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -
             Paragraph.heading,
             Paragraph.case_id,
             func.coalesce(Case.number, "").label("case_number"),
-            and_(Meeting.state.not_in(ATTESTED), _attested_alone()).label("alone"),
+            and_(Meeting.state.not_in(ATTESTED), _attested_immediately()).label("alone"),
         )
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Body, Body.id == Meeting.body_id)
@@ -436,7 +436,7 @@ def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVer
     ).all()
 
 
-def frozen_alone(session: Session, paragraph_id: int) -> bool:
+def has_immediate_version(session: Session, paragraph_id: int) -> bool:
     """Say whether a § is frozen by itself right now, signed by all or not."""
     held = select(MinutesVersion.id).where(
         MinutesVersion.paragraph_id == paragraph_id, MinutesVersion.voided_at.is_(None)
@@ -444,7 +444,7 @@ def frozen_alone(session: Session, paragraph_id: int) -> bool:
     return session.scalar(held.limit(1)) is not None
 
 
-def alone_versions(session: Session, meeting_id: int) -> dict[int, Alone]:
+def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFacts]:
     """Return the holding version of each § that is frozen by itself, in one statement."""
     rows = session.execute(
         select(
@@ -463,7 +463,7 @@ def alone_versions(session: Session, meeting_id: int) -> dict[int, Alone]:
         .group_by(MinutesVersion.paragraph_id, MinutesVersion.id)
     )
     return {
-        row.paragraph_id: Alone(row.id, row.attested_on if row.signed else None)
+        row.paragraph_id: ImmediateFacts(row.id, row.attested_on if row.signed else None)
         for row in rows
         if row.paragraph_id is not None
     }
@@ -476,7 +476,7 @@ class FrozenRow(NamedTuple):
     meeting_id: int
     held_on: date
     number: int
-    alone: bool  # one § attested at once
+    immediate: bool  # of one §
     sha256: str
     file_sha256: str
     holds: bool
@@ -510,7 +510,7 @@ def frozen_versions(session: Session) -> list[FrozenRow]:
             MinutesVersion.meeting_id,
             Meeting.day.label("held_on"),
             MinutesVersion.number,
-            MinutesVersion.paragraph_id.is_not(None).label("alone"),
+            MinutesVersion.paragraph_id.is_not(None).label("immediate"),
             MinutesVersion.sha256,
             FileVersion.sha256.label("file_sha256"),
             MinutesVersion.voided_at.is_(None).label("holds"),

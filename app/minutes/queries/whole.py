@@ -47,7 +47,7 @@ from app.minutes.models import (
     Vote,
     motion_mover,
 )
-from app.minutes.queries.frozen import alone_versions
+from app.minutes.queries.frozen import immediate_facts
 from app.registry.models import Case
 
 T = TypeVar("T")
@@ -293,7 +293,7 @@ def _paragraphs(
     proposals = _proposals(session, meeting.id)
     annexes = _annexes(session, meeting.id)
     happened = deliberations(session, meeting.id)
-    alone = alone_versions(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
+    frozen = immediate_facts(session, meeting.id) if any(row.at_once for row in paragraphs) else {}
     numbers = _numbers(session, series, [row.number for row in paragraphs])
     on_agenda = _agenda_numbers(session, meeting.id, [row.agenda_position for row in rows])
     pattern = charter.pattern_of(meeting.body_id, meeting.held_on.year)
@@ -314,7 +314,7 @@ def _paragraphs(
             presenter=about.presenter or "",
             annexes=tuple(annexes.get(row.agenda_item_id, ())),
             version=row.version_id,
-            alone=alone.get(row.id),
+            immediate_version=frozen.get(row.id),
             deliberation=happened.get(row.id, Deliberation()),
         )
         for place, (row, about, number) in enumerate(

@@ -79,7 +79,7 @@ def _hold(paragraph: ParagraphFacts, typed: str) -> None:
 
 
 COURSE = "arendets-gang"  # the section of the matter's course on the page of the §
-ALONE = "omedelbar"  # the section of an immediate attestation there
+IMMEDIATE = "omedelbar"  # the section of an immediate attestation there
 QUORUM = "kvorum"
 
 _PAGES = {
@@ -105,9 +105,9 @@ ANCHORS = {
     "earlier_not_frozen": "heading",
     "withdrawn_decides": "clauses",
     "at_once_not_said": "clauses",
-    "at_once_differs": ALONE,
-    "at_once_not_frozen": ALONE,
-    "at_once_not_attested": ALONE,
+    "at_once_differs": IMMEDIATE,
+    "at_once_not_frozen": IMMEDIATE,
+    "at_once_not_attested": IMMEDIATE,
     "no_quorum": QUORUM,
     "break_outside": COURSE,
     "tabled_no_day": COURSE,

@@ -89,7 +89,11 @@ def immediate_panel(
     """Return the panel of a § that has been declared attested at once, else None."""
     if not paragraph.at_once:
         return None
-    held = queries.current_version(session, meeting.id, paragraph.id) if paragraph.alone else None
+    held = (
+        queries.current_version(session, meeting.id, paragraph.id)
+        if paragraph.immediate_version
+        else None
+    )
     return ImmediatePanel(
         label=paragraph.label,
         href=url_for("minutes.immediate", day=meeting.day, number=paragraph.number),
@@ -193,7 +197,7 @@ def freeze_at_once(day: date, number: int) -> Answer:
     authorize(FREEZE_MINUTES, meeting)
     form = FreezeForm()
     if form.validate_on_submit() and form.does(
-        services.freeze_at_once,
+        services.freeze_immediate,
         actor=acting(),
         meeting=meeting,
         paragraph_id=one.id,
@@ -212,7 +216,7 @@ def unlock_at_once(day: date, number: int) -> Answer:
     authorize(FREEZE_MINUTES, meeting)
     form = UnlockParagraphForm(prefix="las-upp-")
     if form.validate_on_submit() and form.does(
-        services.unlock_at_once,
+        services.unlock_immediate,
         actor=acting(),
         meeting=meeting,
         paragraph_id=one.id,

@@ -180,7 +180,7 @@ def at_once(day: date, place: int) -> Answer:
         return see_other("minutes.read", day=day)
     one = _chosen(facts, place)
     if request.method == "POST":
-        act = services.attest_at_once if not one.at_once else services.revoke_at_once
+        act = services.declare_immediate if not one.at_once else services.revoke_immediate
         with db.transaction() as session:
             act(session, actor=acting(), meeting=meeting, paragraph_id=one.id)
         word = "med de andra" if one.at_once else "omedelbart"

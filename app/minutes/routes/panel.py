@@ -221,13 +221,13 @@ def treatment_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     if not rows:
         return CasePanel()
     charter = association.charter(session)
-    alone = _alone(session, rows, actor)
+    alone = _immediate(session, rows, actor)
     met = any(row.meeting.state in _HELD for row in rows)
     heading = "Behandlat vid" if met else "Tas upp vid"
     return CasePanel(heading, tuple(_link(row, actor, charter, alone) for row in rows))
 
 
-def _alone(
+def _immediate(
     session: Session, rows: Sequence[TreatmentRow], actor: Actor
 ) -> dict[tuple[int, int], bool]:
     """Return the §§ frozen by themselves before their minutes, and whether all have signed (IMM).

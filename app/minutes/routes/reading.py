@@ -49,7 +49,7 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
     from app.minutes.models import MinutesVersion
 
-_AT_ONCE = "omedelbart_justerad"
+_IMMEDIATE = "omedelbart_justerad"
 _CLAUSE = 160  # letters of a decision in the list
 _EXTRACTS = "/<day:day>/utdrag"
 
@@ -94,7 +94,7 @@ def read(day: date) -> Answer:
         attested=meeting.state in ATTESTED,
         signs=version is not None and _waits_for(version, actor.person_id),
         notes=_notes(meeting) if version else {},
-        alone=_attested_alone(meeting, context),
+        alone=_attested_immediately(meeting, context),
         earlier=queries.voided_versions(session, meeting.id)
         if actor.may(FREEZE_MINUTES, meeting)
         else [],
@@ -116,10 +116,10 @@ def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
     }
 
 
-def _attested_alone(meeting: Meeting, context: Context) -> list[int]:
+def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
     """Return the numbers of the §§ that the minutes refer to and that are kept here (rule IMM)."""
     rows = cast("list[dict[str, Any]]", context["paragrafer"])
-    said = {row["tal"] for row in rows if OWN_DOCUMENT in row[_AT_ONCE]}
+    said = {row["tal"] for row in rows if OWN_DOCUMENT in row[_IMMEDIATE]}
     kept = queries.immediate_versions(db.session(), meeting.id) if said else ()
     return [
         n for one in kept if (n := (one.file_version.data or {})["paragrafer"][0]["tal"]) in said

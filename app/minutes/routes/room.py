@@ -176,7 +176,7 @@ def room_save(day: date) -> Answer:
         return gone(meeting, form)
     form = ParagraphForm.of(paragraph)
     act = request.form.get("do", "")
-    if paragraph.alone is not None and not wants_json():
+    if paragraph.immediate_version is not None and not wants_json():
         return _go_on(meeting, facts, paragraph, act)
 
     def go(session: Session) -> None:

@@ -29,7 +29,7 @@ from app.minutes.services.attestation import (
     Proof,
     all_have_signed,
     attested,
-    attested_alone,
+    attested_immediately,
     attested_minutes,
     attested_version,
     extract_data,
@@ -63,11 +63,11 @@ from app.minutes.services.freezing import (
     unlock,
 )
 from app.minutes.services.immediate import (
-    attest_at_once,
-    freeze_at_once,
+    declare_immediate,
+    freeze_immediate,
     immediate_context,
-    revoke_at_once,
-    unlock_at_once,
+    revoke_immediate,
+    unlock_immediate,
 )
 from app.minutes.services.outcomes import (
     add_clause,

@@ -143,7 +143,7 @@ def open_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Par
         NotFound: for another meeting's §.
     """
     found = own_paragraph(session, meeting, paragraph_id)
-    if queries.frozen_alone(session, found.id):
+    if queries.has_immediate_version(session, found.id):
         facts = queries.minutes_whole(session, meeting.id)
         raise locked(facts.by_id(found.id))
     return found
@@ -151,13 +151,13 @@ def open_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Par
 
 def locked(one: ParagraphFacts) -> DomainError:
     """Return the refusal of a § that is frozen by itself: what may be done depends on how far."""
-    done = one.alone is not None and one.alone.attested_on is not None
+    done = one.immediate_version is not None and one.immediate_version.attested_on is not None
     return DomainError("immediate.attested" if done else "immediate.frozen", label=one.label)
 
 
 def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
     """Return what is no longer as it was frozen, by the id of each § that is frozen by itself."""
-    if all(one.alone is None for one in facts.paragraphs):
+    if all(one.immediate_version is None for one in facts.paragraphs):
         return {}
     versions = queries.immediate_versions(session, facts.meeting_id)
     now = minutes_context(facts, association.get_association(session))
@@ -171,13 +171,13 @@ def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
     }
 
 
-def keep_alone(session: Session, meeting: Meeting) -> None:
+def protect_immediate(session: Session, meeting: Meeting) -> None:
     """Refuse a change of the attendance that would reach a § that is frozen by itself (rule IMM).
 
     Raises:
         DomainError: ``immediate.would_change``.
     """
-    if not queries.alone_versions(session, meeting.id):
+    if not queries.immediate_facts(session, meeting.id):
         return
     facts = queries.minutes_whole(session, meeting.id)
     changed = differing(session, facts)

@@ -18,7 +18,7 @@ from app.meetings.queries import ReplyRow
 from app.minutes import queries
 from app.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.minutes.models import Attendance
-from app.minutes.services.access import keep_alone, name_of, own_attendance, writable
+from app.minutes.services.access import name_of, own_attendance, protect_immediate, writable
 from app.minutes.services.changes import new_change
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ def set_distance(
         return
     minutes.distance_basis = basis.strip()
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     _note(session, actor, meeting, "distance", "ändrade vilka som deltar på distans")
 
 
@@ -101,7 +101,7 @@ def set_attendance(
     changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
     if changed:
         session.flush()
-        keep_alone(session, meeting)
+        protect_immediate(session, meeting)
         _note(session, actor, meeting, "attendance", _attendance_sentence(len(changed)))
 
 
@@ -205,7 +205,7 @@ def add_person(
             )
         )
         session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     _note(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
     return made
 
@@ -263,7 +263,7 @@ def edit_person(
         return
     row.capacity, row.title, row.organisation = after
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     _note(session, actor, meeting, "person_edited", f"ändrade {name_of(session, row)} i närvaron")
 
 
@@ -287,7 +287,7 @@ def remove_person(
         raise DomainError("attendance.raised_recusal", name=name)
     session.delete(row)
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     _note(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
 
 
@@ -343,7 +343,7 @@ def answer_call(
         return
     row.present = present
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     name = name_of(session, row)
     _note(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
 

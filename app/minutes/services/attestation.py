@@ -44,8 +44,8 @@ if TYPE_CHECKING:
 attested: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook("minutes.attested")
 """Called in the same transaction when the last one has signed the whole minutes."""
 
-attested_alone: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook(
-    "minutes.attested_alone"
+attested_immediately: Hook[[Session, Actor | None, AttestedMinutes], None] = Hook(
+    "minutes.attested_immediately"
 )
 """Called in the same transaction when the last one has signed one § at once (rule IMM)."""
 
@@ -176,7 +176,7 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
         return
     told = attested_version(session, version)
     if version.paragraph_id is not None:
-        attested_alone(session, actor, told)
+        attested_immediately(session, actor, told)
         return
     facts = queries.minutes_whole(session, version.meeting_id)
     meeting_services.step(
@@ -240,7 +240,7 @@ def _register(
     decided = [one for one in facts.paragraphs if clauses[one.number]]
     for one in decided:
         # What was attested at once has come back already (rule IMM).
-        if one.alone is None:
+        if one.immediate_version is None:
             record_decision(session, actor, facts, one, version)
     _tell_undecided(session, actor, facts, {one.case_id for one in decided})
 
@@ -462,14 +462,14 @@ def _wrong_versions(versions: Sequence[FrozenRow], logged: dict[int, Any]) -> It
             yield Finding(place, f"{_words(one)} har en annan kontrollsumma än den som loggen har.")
         if not _same_bytes(one.sha256):
             yield Finding(place, f"{_words(one)}: filen är inte längre den som undertecknades.")
-        if one.holds and not one.alone and one.state in ATTESTED and one.signed < one.signers:
+        if one.holds and not one.immediate and one.state in ATTESTED and one.signed < one.signers:
             lacking = one.signers - one.signed
             yield Finding(place, f"{_words(one)} är justerat, men {lacking} underskrift saknas.")
 
 
 def _without_version(versions: Sequence[FrozenRow]) -> Iterator[Finding]:
     """Name the meetings whose minutes are attested although no version holds (rule UNL)."""
-    whole = [one for one in versions if not one.alone]
+    whole = [one for one in versions if not one.immediate]
     held = {one.meeting_id for one in whole if one.holds}
     lost = {one.meeting_id: one for one in whole if one.state in ATTESTED}
     for meeting_id in sorted(lost.keys() - held):
@@ -479,7 +479,7 @@ def _without_version(versions: Sequence[FrozenRow]) -> Iterator[Finding]:
 
 
 def _words(one: FrozenRow) -> str:
-    what = "Den omedelbart justerade paragrafen" if one.alone else "Protokollet"
+    what = "Den omedelbart justerade paragrafen" if one.immediate else "Protokollet"
     return f"{what} från {one.held_on.isoformat()}, version {one.number},"
 
 

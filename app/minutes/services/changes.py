@@ -25,7 +25,13 @@ from app.minutes.domain.terms import (
     runs,
 )
 from app.minutes.models import Attendance, AttendanceChange
-from app.minutes.services.access import keep_alone, name_of, own_attendance, own_paragraph, writable
+from app.minutes.services.access import (
+    name_of,
+    own_attendance,
+    own_paragraph,
+    protect_immediate,
+    writable,
+)
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -83,7 +89,7 @@ def add_change(
         _check_duty(session, meeting, row, made)
     row.changes.append(made)
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     note_change(session, actor, meeting, row)
     return made
 
@@ -209,7 +215,7 @@ def remove_change(
         return
     row.changes.remove(found)
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     name = name_of(session, row)
     _note(session, actor, meeting, "change_removed", f"ändrade närvaron för {name}")
 
@@ -266,7 +272,7 @@ def recuse(
         _let_serve(session, meeting, facts, person, change, substitute_id, made)
     row.changes.append(made)
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     note_change(session, actor, meeting, row)
     return made
 

@@ -46,8 +46,8 @@ _note = history.Noting("minutes")
 def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return everything that is missing before the minutes can be frozen (rule K6)."""
     left_out = queries.items_left_out(session, facts.meeting_id)
-    at_once = whole_problems(facts, access.differing(session, facts))
-    return [*freezing_problems(facts, left_out), *at_once]
+    immediate = whole_problems(facts, access.differing(session, facts))
+    return [*freezing_problems(facts, left_out), *immediate]
 
 
 def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:

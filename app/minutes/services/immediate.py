@@ -20,7 +20,7 @@ from app.minutes.documents import minutes_context
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes, stops
 from app.minutes.domain.immediate import immediate_data, immediate_problems, signers_at
-from app.minutes.domain.outcomes import AT_ONCE_CLAUSE
+from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.models import MinutesVersion, Paragraph
 from app.minutes.services import access
 from app.minutes.services.access import locked, open_paragraph, own_paragraph, writable
@@ -46,7 +46,7 @@ def immediate_context(session: Session, facts: MinutesFacts, one: ParagraphFacts
     return immediate_data(facts, one, whole)
 
 
-def freeze_at_once(
+def freeze_immediate(
     session: Session,
     *,
     actor: Actor | None,
@@ -113,7 +113,7 @@ def _properties(facts: MinutesFacts, one: ParagraphFacts, context: dict[str, Any
     )
 
 
-def unlock_at_once(
+def unlock_immediate(
     session: Session, *, actor: Actor | None, meeting: HasIdentity, paragraph_id: int, reason: str
 ) -> MinutesVersion:
     """Void the frozen version of a § with the signatures given, so that it can be written (UNL).
@@ -136,7 +136,7 @@ def unlock_at_once(
     return frozen
 
 
-def bring_back_alone(session: Session, actor: Actor | None, told: AttestedMinutes) -> None:
+def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMinutes) -> None:
     """Bring the decision of a § that everybody has signed back to its case at once (rule IMM).
 
     The whole minutes leave it out when they are attested, so that it comes once.
@@ -152,7 +152,7 @@ def bring_back_alone(session: Session, actor: Actor | None, told: AttestedMinute
     record_decision(session, actor, facts, one, version)
 
 
-def attest_at_once(
+def declare_immediate(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
 ) -> Paragraph:
     """Declare a § attested at once: it says so, and gets its number now (rules IMM, NUM).
@@ -178,14 +178,14 @@ def attest_at_once(
     give_numbers(session, meeting, upto=paragraph)
     paragraph.at_once = True
     add_clause(
-        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=AT_ONCE_CLAUSE
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
     )
     sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
     _note(session, actor, paragraph, "at_once", sentence)
     return paragraph
 
 
-def revoke_at_once(
+def revoke_immediate(
     session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
 ) -> Paragraph:
     """Let a § be attested with the others after all; a number that was given stays (rule NUM).
@@ -199,7 +199,7 @@ def revoke_at_once(
         return paragraph
     paragraph.at_once = False
     remove_clause(
-        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=AT_ONCE_CLAUSE
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
     )
     sentence = "angav att paragrafen justeras med de andra"
     _note(session, actor, paragraph, "with_the_others", sentence)

@@ -18,7 +18,7 @@ from app.minutes import queries
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.outcomes import (
-    AT_ONCE_CLAUSE,
+    IMMEDIATE_CLAUSE,
     OUTCOME_WORDS,
     RETURNS,
     Ending,
@@ -88,7 +88,9 @@ def write_decision(
         DomainError: ``minutes.not_open``.
     """
     paragraph = open_paragraph(session, meeting, paragraph_id)
-    kept = [text for text in texts_of(paragraph) if text == AT_ONCE_CLAUSE and text not in clauses]
+    kept = [
+        text for text in texts_of(paragraph) if text == IMMEDIATE_CLAUSE and text not in clauses
+    ]
     return decide(
         session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=[*clauses, *kept]
     )
@@ -108,7 +110,7 @@ def add_clause(
     texts = texts_of(paragraph)
     if clause in texts:
         return paragraph
-    at = texts.index(AT_ONCE_CLAUSE) if AT_ONCE_CLAUSE in texts else len(texts)
+    at = texts.index(IMMEDIATE_CLAUSE) if IMMEDIATE_CLAUSE in texts else len(texts)
     wanted = [*texts[:at], clause, *texts[at:]]
     return decide(session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=wanted)
 
@@ -216,7 +218,7 @@ def follow_words(session: Session, actor: Actor | None, paragraph: Paragraph) ->
             actor=actor,
             meeting=meeting,
             paragraph_id=paragraph.id,
-            clause=AT_ONCE_CLAUSE,
+            clause=IMMEDIATE_CLAUSE,
         )
     session.flush()
 
@@ -248,7 +250,7 @@ def bring_back(session: Session, _actor: Actor | None, minutes: AttestedMinutes)
     facts = queries.minutes_whole(session, minutes.meeting_id)
     for one in facts.paragraphs:
         told = one.id == minutes.paragraph_id or (
-            minutes.paragraph_id is None and one.alone is None
+            minutes.paragraph_id is None and one.immediate_version is None
         )
         if told and one.outcome in RETURNS and not _returns_itself(session, one):
             for count, back in enumerate(returning(one), start=1):

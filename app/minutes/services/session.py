@@ -30,7 +30,7 @@ from app.minutes.domain.sentences import (
 )
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
-from app.minutes.services.access import keep_alone, name_of, open_paragraph, writable
+from app.minutes.services.access import name_of, open_paragraph, protect_immediate, writable
 from app.minutes.services.attendance import begin_from_replies
 from app.minutes.services.writing import write_clauses
 
@@ -255,7 +255,9 @@ def _tell_closing(session: Session, meeting: Meeting, sentence: str) -> None:
 
 def _tell_closing_anew(session: Session, meeting: Meeting, told: str, now: str) -> None:
     for row in queries.paragraphs_of(session, meeting.id):
-        if told in f"{row.background}\n{row.notes}" and not queries.frozen_alone(session, row.id):
+        if told in f"{row.background}\n{row.notes}" and not queries.has_immediate_version(
+            session, row.id
+        ):
             row.background = row.background.replace(told, now)
             row.notes = row.notes.replace(told, now)
 
@@ -408,7 +410,7 @@ def set_duties(
     if attesters:
         _tell_attesters(session, meeting, told, _Attesting.of(session, minutes, attesters))
     session.flush()
-    keep_alone(session, meeting)
+    protect_immediate(session, meeting)
     history.note(
         session,
         actor=actor,
@@ -467,7 +469,11 @@ def _tell_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _
     for row in queries.paragraphs_of(session, meeting.id):
         clauses = [one.text for one in row.clauses]
         own = row.from_proposal or clauses in ([_PROPOSED], [told.clause])
-        if row.standing is Standing.ATTESTERS and own and not queries.frozen_alone(session, row.id):
+        if (
+            row.standing is Standing.ATTESTERS
+            and own
+            and not queries.has_immediate_version(session, row.id)
+        ):
             if clauses != [now.clause]:
                 write_clauses(row, [now.clause])
                 flag_modified(row, "heading")  # a new version for whoever has the § open

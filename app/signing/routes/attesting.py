@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from app.minutes.models import MinutesVersion, Signer
 
 WHOLE = "/<day:day>/justering"
-ALONE = "/<day:day>/justering/paragraf/<int:number>"
+IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
 
 
 def both(
@@ -43,7 +43,7 @@ def both(
     """Add a view for the whole minutes and for a § attested at once (rule IMM)."""
     methods = ["POST"] if posts else ["GET"]
     pages.add_url_rule(WHOLE + below, view_func=view, methods=methods)
-    pages.add_url_rule(ALONE + below, view_func=view, methods=methods)
+    pages.add_url_rule(IMMEDIATE + below, view_func=view, methods=methods)
 
 
 def frozen_version(day: date, number: int | None) -> MinutesVersion:
@@ -209,7 +209,7 @@ def attesting_pages(pages: Blueprint) -> None:
     both(pages, register_paper, below="/papper", posts=True)
     both(pages, ask_for_pdf, below="/pdf", posts=True)
     both(pages, scan, below="/underskrift/<int:person_id>")
-    for add in (WHOLE, ALONE):
+    for add in (WHOLE, IMMEDIATE):
         rule = f"{add}/underskrift/<int:person_id>/byt"
         pages.add_url_rule(rule, view_func=replace_scan, methods=["GET", "POST"])
     both(pages, frozen_word, below="/last.docx")

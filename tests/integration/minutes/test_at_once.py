@@ -11,7 +11,7 @@ from app.kernel import counters
 from app.kernel.errors import DomainError
 from app.meetings.domain import Standing
 from app.minutes import services
-from app.minutes.domain.outcomes import AT_ONCE_CLAUSE
+from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
 from tests.factories import cycle
@@ -37,11 +37,11 @@ def numbers(held):
 def test_rule_imm_a_paragraph_attested_at_once_gets_its_number_at_once(opened):
     place = opened.about("Förlängning").place
     before = opened.about("Förlängning").number
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
 
     one = opened.about("Förlängning")
     assert (one.number, one.numbered, one.at_once) == (before, True, True)
-    assert one.clauses[-1] == AT_ONCE_CLAUSE
+    assert one.clauses[-1] == IMMEDIATE_CLAUSE
     assert [numbered for _, numbered in numbers(opened)] == [
         at <= place for at in range(1, len(numbers(opened)) + 1)
     ]
@@ -51,7 +51,7 @@ def test_rule_imm_a_paragraph_attested_at_once_gets_its_number_at_once(opened):
 
 
 def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
     given = numbers(opened)
     cycle.read_every_decision(opened.session, world, opened.meeting)
     rows = {p.person_id: p.id for p in opened.facts.attendees}
@@ -64,11 +64,11 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
         attester_ids=[rows[world.board_users[2].person_id]],
     )
     other = Held(opened.session, world, cycle.drafted(opened.session, world, date(2016, 12, 9)))
-    other.do(services.attest_at_once)  # another meeting of the same year takes numbers between
+    other.do(services.declare_immediate)  # another meeting of the same year takes numbers between
     services.close_meeting(
         opened.session, actor=opened.actor, meeting=opened.meeting, closed_at=time(14)
     )
-    opened.do(services.attest_at_once)  # once more changes nothing
+    opened.do(services.declare_immediate)  # once more changes nothing
     services.freeze(opened.session, actor=opened.actor, meeting=opened.meeting)
 
     place = opened.about("Förlängning").place
@@ -81,7 +81,7 @@ def test_rule_num_numbers_given_later_go_on_and_never_collide(opened, world):
 
 
 def test_rule_num_a_paragraph_with_a_number_is_neither_moved_nor_removed(opened):
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
     for act in (services.move_paragraph, services.remove_paragraph):
         values = {"step": 1} if act is services.move_paragraph else {}
         with pytest.raises(DomainError) as refused:
@@ -90,7 +90,7 @@ def test_rule_num_a_paragraph_with_a_number_is_neither_moved_nor_removed(opened)
 
 
 def test_those_after_it_are_still_moved_but_never_before_it(opened):
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
     place = opened.about("Förlängning").place
     after = opened.about("Förstudie")
     assert after.place == place + 1
@@ -110,7 +110,7 @@ def test_those_after_it_are_still_moved_but_never_before_it(opened):
 
 def test_a_text_that_somebody_writes_meanwhile_is_no_conflict(opened):
     first = opened.facts.at(1)
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
     saved = services.save_paragraph(
         opened.session,
         actor=opened.actor,
@@ -124,26 +124,26 @@ def test_a_text_that_somebody_writes_meanwhile_is_no_conflict(opened):
 
 
 def test_attestation_at_once_can_be_taken_back_but_not_the_number(opened):
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
     for _ in range(2):
-        opened.do(services.revoke_at_once)
+        opened.do(services.revoke_immediate)
     one = opened.about("Förlängning")
     assert (one.at_once, one.numbered) == (False, True)
-    assert AT_ONCE_CLAUSE not in one.clauses
+    assert IMMEDIATE_CLAUSE not in one.clauses
 
 
 def test_what_has_no_decision_is_not_attested_at_once(opened):
     with pytest.raises(DomainError) as refused:
-        opened.do(services.attest_at_once, "Förstudie")
+        opened.do(services.declare_immediate, "Förstudie")
     assert refused.value.code == "at_once.no_decision"
-    opened.do(services.attest_at_once)
+    opened.do(services.declare_immediate)
     with pytest.raises(DomainError) as refused:
         opened.do(services.set_outcome, outcome=Outcome.WITHDRAWN)
     assert refused.value.code == "outcome.numbered_at_once"
 
 
 def test_rule_imm_the_minutes_say_that_it_is_attested_at_once(held):
-    held.do(services.attest_at_once)
+    held.do(services.declare_immediate)
     version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
     rows = version.file_version.data["paragrafer"]
     said = {row["rubrik"]: row["omedelbart_justerad"] for row in rows}

@@ -83,7 +83,7 @@ def test_rule_imm_one_paragraph_is_frozen_by_itself_with_its_own_signers(db_sess
 def test_rule_imm_freezing_the_same_paragraph_twice_changes_nothing(db_session, world):
     meeting, version = at_once.frozen(db_session, world)
 
-    again = services.freeze_at_once(
+    again = services.freeze_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id
     )
 
@@ -105,9 +105,11 @@ def test_rule_imm_it_can_be_frozen_while_the_meeting_goes_on(db_session, world):
         attester_ids=[rows[world.board_users[2].person_id]],
     )
     one = at_once.the_paragraph(db_session, meeting)
-    services.attest_at_once(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
+    services.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
 
-    version = services.freeze_at_once(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
+    version = services.freeze_immediate(
+        db_session, actor=actor, meeting=meeting, paragraph_id=one.id
+    )
 
     assert meeting.state is MeetingState.IN_SESSION
     assert version.file_version.data["plats_och_tid"].endswith("öppnat kl. 09.05")
@@ -125,7 +127,7 @@ def test_rule_imm_without_an_elected_attester_it_says_where_to_elect_one(db_sess
     )
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze_at_once(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+        services.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
 
     assert refusal.value.code == "immediate.incomplete"
     facts = cycle.facts(db_session, meeting)
@@ -138,7 +140,7 @@ def test_rule_imm_a_paragraph_that_was_not_declared_is_not_frozen_by_itself(db_s
     one = at_once.the_paragraph(db_session, meeting)
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze_at_once(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+        services.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
 
     assert refusal.value.code == "immediate.incomplete"
 
@@ -153,7 +155,7 @@ def test_rule_imm_nobody_freezes_a_text_that_was_changed_since_it_was_read(db_se
     )
 
     with pytest.raises(DomainError) as refusal:
-        services.freeze_at_once(
+        services.freeze_immediate(
             db_session, actor=None, meeting=meeting, paragraph_id=one.id, version=mark
         )
 
@@ -239,8 +241,10 @@ def test_rule_imm_a_tabled_matter_waits_once_the_paragraph_is_attested(db_sessio
         outcome=Outcome.TABLED,
         until=date(2016, 12, 9),
     )
-    services.attest_at_once(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
-    version = services.freeze_at_once(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
+    services.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=one.id)
+    version = services.freeze_immediate(
+        db_session, actor=actor, meeting=meeting, paragraph_id=one.id
+    )
     for user in cycle.signers(world):
         at_once.sign(db_session, version, user)
 
@@ -298,8 +302,8 @@ def test_rule_imm_a_paragraph_without_a_case_is_attested_at_once_too(db_session,
         for one in cycle.facts(db_session, meeting).paragraphs
         if one.clauses and one.case_id is None
     )
-    services.attest_at_once(db_session, actor=actor, meeting=meeting, paragraph_id=other.id)
-    version = services.freeze_at_once(
+    services.declare_immediate(db_session, actor=actor, meeting=meeting, paragraph_id=other.id)
+    version = services.freeze_immediate(
         db_session, actor=actor, meeting=meeting, paragraph_id=other.id
     )
 
@@ -316,7 +320,9 @@ def test_rule_imm_an_extract_holds_one_such_paragraph_at_a_time(db_session, worl
     with pytest.raises(DomainError) as refusal:
         services.extract_data(db_session, **values, numbers=[one.number])
     assert refusal.value.code == "extract.not_attested"
-    version = services.freeze_at_once(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+    version = services.freeze_immediate(
+        db_session, actor=None, meeting=meeting, paragraph_id=one.id
+    )
     for user in cycle.signers(world):
         at_once.sign(db_session, version, user)
 

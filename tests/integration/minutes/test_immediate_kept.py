@@ -78,10 +78,12 @@ WRITES = {
     "remove a clause": lambda s, m, o: services.remove_clause(
         s, actor=None, meeting=m, paragraph_id=o.id, clause=o.clauses[0]
     ),
-    "declare again": lambda s, m, o: services.attest_at_once(
+    "declare again": lambda s, m, o: services.declare_immediate(
         s, actor=None, meeting=m, paragraph_id=o.id
     ),
-    "revoke": lambda s, m, o: services.revoke_at_once(s, actor=None, meeting=m, paragraph_id=o.id),
+    "revoke": lambda s, m, o: services.revoke_immediate(
+        s, actor=None, meeting=m, paragraph_id=o.id
+    ),
     "remove": lambda s, m, o: services.remove_paragraph(
         s, actor=None, meeting=m, paragraph_id=o.id
     ),
@@ -168,7 +170,7 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
     meeting, version = at_once.frozen(db_session, world)
     at_once.sign(db_session, version, world.chair)
 
-    services.unlock_at_once(
+    services.unlock_immediate(
         db_session,
         actor=cycle.office(world),
         meeting=meeting,
@@ -178,11 +180,11 @@ def test_rule_unl_unlocking_voids_the_signatures_and_makes_a_new_version(db_sess
 
     assert (version.void_reason, version.voided_at is not None) == ("Fel belopp", True)
     one = at_once.the_paragraph(db_session, meeting)
-    assert one.alone is None
+    assert one.immediate_version is None
     services.add_clause(
         db_session, actor=None, meeting=meeting, paragraph_id=one.id, clause="be om en rapport"
     )
-    second = services.freeze_at_once(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
+    second = services.freeze_immediate(db_session, actor=None, meeting=meeting, paragraph_id=one.id)
     assert (second.number, second.attestations) == (2, [])
     assert second.file_version.document_id == version.file_version.document_id
     told = [e.sentence for e in history.events(db_session, db_session.get(Paragraph, one.id))]
@@ -194,12 +196,12 @@ def test_rule_unl_unlocking_needs_a_reason_and_something_frozen(db_session, worl
     values = {"actor": None, "meeting": meeting, "paragraph_id": version.paragraph_id}
 
     with pytest.raises(DomainError) as refusal:
-        services.unlock_at_once(db_session, **values, reason="  ")
+        services.unlock_immediate(db_session, **values, reason="  ")
     assert (refusal.value.code, refusal.value.field) == ("unlock.no_reason", "reason")
 
-    services.unlock_at_once(db_session, **values, reason="Fel")
+    services.unlock_immediate(db_session, **values, reason="Fel")
     with pytest.raises(DomainError) as refusal:
-        services.unlock_at_once(db_session, **values, reason="Fel")
+        services.unlock_immediate(db_session, **values, reason="Fel")
     assert refusal.value.code == "immediate.not_frozen"
 
 
@@ -207,7 +209,7 @@ def test_rule_unl_what_everybody_has_signed_is_not_unlocked(db_session, world):
     meeting, version = at_once.attested(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
-        services.unlock_at_once(
+        services.unlock_immediate(
             db_session,
             actor=None,
             meeting=meeting,
@@ -238,7 +240,7 @@ def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_sessio
 
 def test_rule_unl_the_database_lets_nothing_that_was_voided_hold_again(db_session, world):
     meeting, version = at_once.frozen(db_session, world)
-    services.unlock_at_once(
+    services.unlock_immediate(
         db_session, actor=None, meeting=meeting, paragraph_id=version.paragraph_id, reason="Fel"
     )
     db_session.flush()
@@ -298,7 +300,7 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
         if whole:
             services.unlock(session, **values)
         else:
-            services.unlock_at_once(session, **values, paragraph_id=paragraph_id)
+            services.unlock_immediate(session, **values, paragraph_id=paragraph_id)
 
     def sign(session):
         at_once.sign(session, queries.version(session, version_id), session.merge(last))

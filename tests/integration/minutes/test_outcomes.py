@@ -15,7 +15,7 @@ from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
 from app.meetings.models import WaitingMatter
 from app.minutes import services
-from app.minutes.domain.outcomes import AT_ONCE_CLAUSE
+from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Adjournment, Paragraph
 from app.minutes.services import outcomes
@@ -89,7 +89,7 @@ def test_rule_f13_without_quorum_only_tabling_and_noting_are_taken(held):
     held.do(services.set_outcome, outcome=Outcome.TABLED)
     assert held.row().outcome is Outcome.TABLED
     with pytest.raises(DomainError) as refused:
-        held.do(services.attest_at_once)
+        held.do(services.declare_immediate)
     assert refused.value.code == "at_once.no_quorum"
 
 
@@ -184,10 +184,10 @@ def test_words_that_come_through_the_register_set_the_outcome_too(held):
 
     one = say("bordlägga ärendet till sammanträdet den 24 februari 2017")
     assert (one.outcome, one.tabled_until) == (Outcome.TABLED, NEXT)
-    held.do(services.attest_at_once)
+    held.do(services.declare_immediate)
     one = say("bevilja hela beloppet")
     assert (one.outcome, one.tabled_until) == (Outcome.DECIDED, None)
-    assert one.clauses == ("bevilja hela beloppet", AT_ONCE_CLAUSE)
+    assert one.clauses == ("bevilja hela beloppet", IMMEDIATE_CLAUSE)
 
 
 def test_the_database_itself_lets_only_what_is_tabled_wait(held):

@@ -332,8 +332,10 @@ def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, 
     meeting = cycle.drafted(db_session, world)
     office = cycle.office(world)
     one = next(p for p in cycle.facts(db_session, meeting).paragraphs if "Förlängning" in p.heading)
-    minutes_services.attest_at_once(db_session, actor=office, meeting=meeting, paragraph_id=one.id)
-    version = minutes_services.freeze_at_once(
+    minutes_services.declare_immediate(
+        db_session, actor=office, meeting=meeting, paragraph_id=one.id
+    )
+    version = minutes_services.freeze_immediate(
         db_session, actor=office, meeting=meeting, paragraph_id=one.id
     )
     db_session.commit()

@@ -82,10 +82,10 @@ def test_rule_att_nobody_signs_a_paragraph_by_itself_that_they_were_recused_from
         to_paragraph_id=one.id,
         ground_kind=RecusalGround.PARTY,
     )
-    minutes_services.attest_at_once(
+    minutes_services.declare_immediate(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
-    version = minutes_services.freeze_at_once(
+    version = minutes_services.freeze_immediate(
         db_session, actor=cycle.office(world), meeting=meeting, paragraph_id=one.id
     )
     db_session.flush()

@@ -12,14 +12,14 @@ from hypothesis import strategies as st
 from app.minutes.domain.facts import Break
 from app.minutes.domain.freezing import freezing_problems
 from app.minutes.domain.outcomes import (
-    AT_ONCE_CLAUSE,
+    IMMEDIATE_CLAUSE,
     OUTCOME_WORDS,
     Ending,
-    at_once_sentence,
     clauses_after,
     closing_notes,
     ending_said,
     ending_words,
+    immediate_sentence,
     outcome_clause,
     outcome_problems,
     outcomes_offered,
@@ -65,24 +65,24 @@ def test_rule_f13_without_quorum_a_matter_is_tabled_or_noted_and_nothing_else():
 
 def test_what_is_tabled_or_referred_back_is_not_decided():
     for ending in (TABLED, BACK):
-        assert clauses_after(ending, ["bevilja 100 kronor", AT_ONCE_CLAUSE]) == (
+        assert clauses_after(ending, ["bevilja 100 kronor", IMMEDIATE_CLAUSE]) == (
             outcome_clause(ending),
-            AT_ONCE_CLAUSE,
+            IMMEDIATE_CLAUSE,
         )
 
 
 def test_what_is_filed_or_noted_keeps_the_rest_of_the_decision():
-    noted = clauses_after(Ending(Outcome.NOTED), ["tacka för rapporten", AT_ONCE_CLAUSE])
+    noted = clauses_after(Ending(Outcome.NOTED), ["tacka för rapporten", IMMEDIATE_CLAUSE])
     assert noted == (
         "tacka för rapporten",
         "anteckna informationen till protokollet",
-        AT_ONCE_CLAUSE,
+        IMMEDIATE_CLAUSE,
     )
     assert clauses_after(Ending(Outcome.NOTED), noted) == noted
     assert clauses_after(Ending(Outcome.FILED), noted) == (
         "tacka för rapporten",
         "lägga redovisningen till handlingarna",
-        AT_ONCE_CLAUSE,
+        IMMEDIATE_CLAUSE,
     )
 
 
@@ -154,7 +154,7 @@ TABLING = "bordlägga ärendet till nästa sammanträde"
         ({"clauses": (TABLING,)}, ["outcome_missing"]),
         ({"outcome": Outcome.WITHDRAWN, "clauses": ("bevilja",)}, ["withdrawn_decides"]),
         ({"at_once": True, "clauses": ("bevilja",)}, ["at_once_not_said"]),
-        ({"at_once": True, "clauses": ("bevilja", AT_ONCE_CLAUSE)}, []),
+        ({"at_once": True, "clauses": ("bevilja", IMMEDIATE_CLAUSE)}, []),
         ({"outcome": Outcome.DECIDED, "clauses": ("bevilja",)}, []),
     ],
 )
@@ -166,8 +166,8 @@ def test_an_outcome_that_lacks_something_is_pointed_out(values, codes):
 
 
 def test_rule_imm_a_paragraph_attested_at_once_says_so():
-    assert at_once_sentence(paragraph(1, at_once=True)) == "Paragrafen justeras omedelbart."
-    assert at_once_sentence(paragraph(1)) == ""
+    assert immediate_sentence(paragraph(1, at_once=True)) == "Paragrafen justeras omedelbart."
+    assert immediate_sentence(paragraph(1)) == ""
 
 
 def test_an_adjournment_outside_the_meeting_stops_the_freezing():

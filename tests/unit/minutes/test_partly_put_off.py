@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import date
 
 from app.minutes.domain.outcomes import (
-    AT_ONCE_CLAUSE,
+    IMMEDIATE_CLAUSE,
     Ending,
     clauses_after,
     course_words,
@@ -31,10 +31,10 @@ STAFF_BACK = (
 
 
 def test_what_is_approved_stays_when_another_point_is_tabled():
-    after = clauses_after(TABLED, [PLAN, BUDGET, AT_ONCE_CLAUSE], part=[BUDGET])
-    assert after == (PLAN, BUDGET_LATER, AT_ONCE_CLAUSE)
+    after = clauses_after(TABLED, [PLAN, BUDGET, IMMEDIATE_CLAUSE], part=[BUDGET])
+    assert after == (PLAN, BUDGET_LATER, IMMEDIATE_CLAUSE)
     assert clauses_after(TABLED, after) == after
-    assert clauses_after(Ending(Outcome.DECIDED), after) == (PLAN, BUDGET, AT_ONCE_CLAUSE)
+    assert clauses_after(Ending(Outcome.DECIDED), after) == (PLAN, BUDGET, IMMEDIATE_CLAUSE)
 
 
 def test_the_words_of_the_secretary_stay_when_the_outcome_is_told_afterwards():
