@@ -149,12 +149,12 @@ def correct(
     )
     session.add(kept)
     session.flush()
-    _tell(session, actor, meeting, kept, made)
+    _register(session, actor, meeting, kept, made)
     sealing.ask(session, source=file_version, sealed=True)
     return kept
 
 
-def _tell(
+def _register(
     session: Session, actor: Actor, meeting: Meeting, kept: Correction, made: Prepared
 ) -> None:
     """Register it on the case of the minutes and on that of the §, and write the log (rule O4)."""

@@ -67,7 +67,9 @@ def remind(session: Session, found: PerCapsulamDecision, voter: PerCapsulamVoter
     _send(session, found, voter.person.email, voter.name, "Påminnelse", _REMINDER)
 
 
-def tell(session: Session, found: PerCapsulamDecision, *, email: str, name: str, told: str) -> None:
+def queue_outcome(
+    session: Session, found: PerCapsulamDecision, *, email: str, name: str, told: str
+) -> None:
     """Tell somebody how it ended."""
     _send(session, found, email, name, found.label, _ENDED, told)
 

@@ -26,7 +26,7 @@ def init_app(app: Flask) -> None:
     notice_sentence.subscribe(services.announced_sentence)
     appeal_ends.subscribe(services.appeal_ends)
     worker.now_and_then.subscribe(services.take_down_due)
-    worker.now_and_then.subscribe(services.tell_when_unseen)
+    worker.now_and_then.subscribe(services.queue_warning_when_unseen)
     public.init_app(app)
     register_renderer("anslagsbevis", services.render_proof)
     workspace_panels.subscribe(notice_panel)

@@ -15,8 +15,8 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    minutes.frozen.subscribe(services.tell_signers)
-    minutes.unlocked.subscribe(services.tell_those_who_signed)
+    minutes.frozen.subscribe(services.queue_to_signers)
+    minutes.unlocked.subscribe(services.queue_to_those_who_signed)
     minutes.own_comments.subscribe(routes.own_comments)
     minutes.paragraph_panels.subscribe(routes.comment_panel)
     workspace_panels.subscribe(routes.review_panel)

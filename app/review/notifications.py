@@ -89,7 +89,7 @@ class Letter:
         )
 
 
-def tell_frozen(session: Session, letter: Letter, to: tuple[str, str], own: str) -> None:
+def queue_frozen(session: Session, letter: Letter, to: tuple[str, str], own: str) -> None:
     """Tell a signer that a version waits for them, with the first and the last day (rule K7).
 
     ``own`` are the §§ that the signature is for, nothing when it is for all.
@@ -116,7 +116,7 @@ def _when(letter: Letter) -> str:
     return f"Första dag: {long_date(frozen_at)}\nSista dag: {last}"
 
 
-def tell_unlocked(session: Session, letter: Letter, to: tuple[str, str]) -> None:
+def queue_unlocked(session: Session, letter: Letter, to: tuple[str, str]) -> None:
     """Tell somebody who had signed that the signature no longer holds, and why (rule UNL)."""
     heading = f"Din underskrift gäller inte längre: {letter.thing}"
     letter.send(session, to, heading, _UNLOCKED.format(letter=letter), "du hade justerat.")
@@ -131,7 +131,7 @@ def remind(session: Session, letter: Letter, to: tuple[str, str]) -> None:
     letter.send(session, to, heading, text, "du ska justera protokollet.")
 
 
-def tell_sent_back(
+def queue_sent_back(
     session: Session, letter: Letter, to: tuple[str, str], *, signer: str, reason: str
 ) -> None:
     """Tell somebody of the office that a signer has sent the minutes back, and why."""

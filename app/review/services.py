@@ -54,7 +54,7 @@ def signs(version: MinutesVersion, person_id: int) -> bool:
     return any(signer.person_id == person_id for signer in version.signers)
 
 
-def tell_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
+def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
     """Write to everybody who is to sign a version that was just frozen, where they have mail."""
     del actor
     session.flush()
@@ -62,10 +62,12 @@ def tell_signers(session: Session, actor: Actor | None, version: MinutesVersion)
     spans = signed_for(version.file_version.data or {})
     for signer, own in zip(version.signers, spans, strict=True):
         if email := addresses[signer.person_id]:
-            notifications.tell_frozen(session, letter, (signer.name, email), own)
+            notifications.queue_frozen(session, letter, (signer.name, email), own)
 
 
-def tell_those_who_signed(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
+def queue_to_those_who_signed(
+    session: Session, actor: Actor | None, version: MinutesVersion
+) -> None:
     """Write to those whose signatures no longer hold since the version was unlocked (UNL)."""
     given = {one.person_id for one in version.attestations} - {actor.person_id if actor else 0}
     if not given:
@@ -73,7 +75,7 @@ def tell_those_who_signed(session: Session, actor: Actor | None, version: Minute
     letter, addresses = _letter(session, version), queries.addresses(session, version.id)
     for signer in version.signers:
         if signer.person_id in given and (email := addresses[signer.person_id]):
-            notifications.tell_unlocked(session, letter, (signer.name, email))
+            notifications.queue_unlocked(session, letter, (signer.name, email))
 
 
 def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Letter:
@@ -216,7 +218,7 @@ def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> R
     )
     session.add(made)
     _unlock(session, actor, version, f"{actor.name} skickade tillbaka texten: {made.reason}")
-    _tell_office(session, version, made)
+    _queue_to_office(session, version, made)
     return made
 
 
@@ -230,11 +232,11 @@ def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str
         )
 
 
-def _tell_office(session: Session, version: MinutesVersion, refusal: ReviewRefusal) -> None:
+def _queue_to_office(session: Session, version: MinutesVersion, refusal: ReviewRefusal) -> None:
     letter = _letter(session, version, WRITE_PATH)
     office = association.office_at(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
-        notifications.tell_sent_back(
+        notifications.queue_sent_back(
             session, letter, (name, email), signer=refusal.name, reason=refusal.reason
         )
 

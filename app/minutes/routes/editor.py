@@ -60,22 +60,24 @@ def save_typed(
                     confirmed=confirmed,
                     **form.to_values(),
                 )
-                services.let_go(session, actor=acting(), paragraph_id=paragraph.id)
+                services.forget_unsaved(session, actor=acting(), paragraph_id=paragraph.id)
                 if form.left:
-                    services.hold(session, actor=acting(), paragraph_id=paragraph.id, text=typed)
+                    services.keep_unsaved(
+                        session, actor=acting(), paragraph_id=paragraph.id, text=typed
+                    )
                 also(session)
         except EditConflict:
-            _hold(paragraph, typed)
+            _keep_unsaved(paragraph, typed)
             raise
         if not form.summary_errors:
             return row
-    _hold(paragraph, typed)
+    _keep_unsaved(paragraph, typed)
     return None
 
 
-def _hold(paragraph: ParagraphFacts, typed: str) -> None:
+def _keep_unsaved(paragraph: ParagraphFacts, typed: str) -> None:
     with db.transaction() as session:
-        services.hold(session, actor=acting(), paragraph_id=paragraph.id, text=typed)
+        services.keep_unsaved(session, actor=acting(), paragraph_id=paragraph.id, text=typed)
 
 
 COURSE = "arendets-gang"  # the section of the matter's course on the page of the §

@@ -88,8 +88,8 @@ from app.minutes.services.session import (
 from app.minutes.services.writing import (
     add_paragraph,
     dismiss,
-    hold,
-    let_go,
+    forget_unsaved,
+    keep_unsaved,
     move_paragraph,
     name_additions,
     put_back,

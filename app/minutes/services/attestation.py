@@ -242,7 +242,7 @@ def _register(
         # What was attested at once has come back already (rule IMM).
         if one.immediate_version is None:
             record_decision(session, actor, facts, one, version)
-    _tell_undecided(session, actor, facts, {one.case_id for one in decided})
+    _release_undecided(session, actor, facts, {one.case_id for one in decided})
 
 
 def record_decision(
@@ -270,7 +270,7 @@ def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
     return {row["tal"]: row["beslut"] for row in (version.file_version.data or {})["paragrafer"]}
 
 
-def _tell_undecided(
+def _release_undecided(
     session: Session, actor: Actor | None, facts: MinutesFacts, decided: set[int | None]
 ) -> None:
     """Say of every case that the meeting had and nothing was decided about that it goes on."""

@@ -53,7 +53,7 @@ def seen_version(fact: object) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class Held:
+class LockedParagraph:
     """A § that nobody else changes these things at until the commit, as it stands now."""
 
     facts: MinutesFacts
@@ -113,7 +113,7 @@ class Held:
         session.flush()
         said = [] if before is None else [self._said(part, before)]
         verb = "skrev in" if before is None else "ändrade"
-        self.tell(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=said)
+        self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=said)
 
     def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
         """Take the row away and tell what it said in the log (rule O4)."""
@@ -122,7 +122,7 @@ class Held:
             self.keep_turns(session, row_id)
         session.delete(session.get_one(_ROWS[part], row_id))
         session.flush()
-        self.tell(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
+        self.note(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
 
     def _said(self, part: ActKind, thing: Any) -> tuple[str, str]:
         return ACT_WORDS[part], act_words(self.facts, self.place, part, thing)
@@ -151,7 +151,7 @@ class Held:
             if kind is ActKind.BALLOT:
                 before = last[ActKind.PROPOSITION]
                 row.put_before = before if before < len(happened.propositions) else None
-        self.tell(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
+        self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
 
     def keep_turns(self, session: Session, proposition_id: int = 0) -> None:
         """Keep the ballots in their turn when a new proposition comes last, or one is removed."""
@@ -165,7 +165,7 @@ class Held:
             elif gone is not None and before is not None and before > gone:
                 row.put_before = before - 1
 
-    def tell(
+    def note(
         self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any
     ) -> None:
         """Write a row about the § in the log."""
@@ -173,7 +173,7 @@ class Held:
         _note(session, actor, self.paragraph, action, where, **details)
 
 
-def hold(session: Session, meeting: Meeting, paragraph_id: int) -> Held:
+def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> LockedParagraph:
     """Return a § of a meeting whose minutes are written, held until the commit.
 
     Raises:
@@ -184,7 +184,7 @@ def hold(session: Session, meeting: Meeting, paragraph_id: int) -> Held:
     session.execute(select(Paragraph.id).where(Paragraph.id == paragraph_id).with_for_update())
     _forget(session)
     facts = queries.minutes_whole(session, meeting.id)
-    return Held(facts, facts.by_id(paragraph_id).place, paragraph)
+    return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)
 
 
 def _forget(session: Session) -> None:

@@ -49,7 +49,7 @@ from app.minutes.models import (
     Vote,
 )
 from app.minutes.services.access import own_attendance
-from app.minutes.services.deliberated import Held, hold
+from app.minutes.services.deliberated import LockedParagraph, lock_paragraph
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -154,7 +154,7 @@ def save_motion(
         DomainError: ``motion.mover_missing`` or ``motion.mover_not_serving`` on ``movers``,
             ``motion.text_missing`` on ``text``; ``minutes.not_open``.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(motion, text=_phrase(motion.text), movers=tuple(sorted(set(motion.movers))))
     _check_motion(held.facts, held.place, mine)
     row: Motion = held.row(session, ActKind.MOTION, motion.id)
@@ -205,7 +205,7 @@ def save_proposition(
         DomainError: ``proposition.asked_missing`` on ``asked``, ``proposition.found_missing`` on
             ``found``; ``minutes.not_open``.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     asked, found = proposition.asked.strip().rstrip("."), _phrase(proposition.found)
     if not asked:
         raise DomainError("proposition.asked_missing", field="asked")
@@ -244,7 +244,7 @@ def save_ballot(
             ``ballot.lot_outside``, ``ballot.majority_not_in_charter`` on ``majority`` (rule F15);
             ``minutes.not_open``.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     mine = checked_ballot(held.facts, held.place, ballot)
     row: Ballot = held.row(session, ActKind.BALLOT, ballot.id)
     texts = [
@@ -315,7 +315,7 @@ def set_not_taking_part(
         DomainError: ``deliberating.not_serving``, ``deliberating.has_voted`` or
             ``deliberating.has_dissented`` on ``people``; ``minutes.not_open``.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     wanted = set(attendance_ids)
     happened = held.facts.at(held.place).deliberation
     if wanted == set(happened.not_taking_part):
@@ -332,7 +332,7 @@ def set_not_taking_part(
     session.add_all(
         NonParticipation(paragraph_id=paragraph_id, attendance_id=key) for key in sorted(wanted)
     )
-    held.tell(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
+    held.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
 
 
 def _refuse_those_in(code: str, facts: MinutesFacts, wrong: set[int]) -> None:
@@ -360,7 +360,7 @@ def save_dissent(
         DomainError: ``dissent.not_taking_part`` or ``dissent.twice`` on ``person``,
             ``dissent.late`` on ``notified_at``; ``minutes.not_open``.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(dissent, motivation=dissent.motivation.strip())
     _check_dissent(held, mine)
     row: Dissent = held.row(session, ActKind.DISSENT, dissent.id)
@@ -372,7 +372,7 @@ def save_dissent(
     return row
 
 
-def _check_dissent(held: Held, dissent: DissentFacts) -> None:
+def _check_dissent(held: LockedParagraph, dissent: DissentFacts) -> None:
     facts, happened = held.facts, held.facts.at(held.place).deliberation
     may = may_dissent(facts, held.place)
     _refuse_outsiders("dissent.not_taking_part", "person", facts, [dissent.attendee_id], may)
@@ -403,7 +403,7 @@ def save_statement(
         EditConflict: when somebody else changed it since ``version``.
         DomainError: ``statement.text_missing`` on ``text``; ``minutes.not_open``.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(statement, text=statement.text.strip())
     if not mine.text:
         raise DomainError("statement.text_missing", field="text")
@@ -430,7 +430,7 @@ def remove_from_paragraph(
 
     What it said stays in the log (rule O4). A dissent in favour of a removed motion stands alone.
     """
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     if held.stored(part, row_id) is None:
         return
     if part is ActKind.MOTION:
@@ -451,5 +451,5 @@ def move_in_paragraph(
     step: int,
 ) -> None:
     """Move a motion, question, ballot or statement ``step`` places, as far as it goes."""
-    held = hold(session, meeting, paragraph_id)
+    held = lock_paragraph(session, meeting, paragraph_id)
     held.moved(session, actor, part, row_id, step)

@@ -201,7 +201,7 @@ def close_meeting(
         sentence=f"avslutade sammanträdet kl. {clock_words(closed_at)}",
     )
     minutes.closed_at, minutes.closed_on = closed_at, ended
-    _tell_closing(session, meeting, _closing(meeting, minutes))
+    _write_closing(session, meeting, _closing(meeting, minutes))
     session.flush()
 
 
@@ -244,7 +244,7 @@ def _closing(meeting: Meeting, minutes: Minutes) -> str:
     return closing_sentence(minutes.closed_at, hours.other_day)
 
 
-def _tell_closing(session: Session, meeting: Meeting, sentence: str) -> None:
+def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
     paragraphs = queries.paragraphs_of(session, meeting.id)
     last = next((p for p in paragraphs if p.standing is Standing.CLOSING), None)
     if last is not None and not last.background:
@@ -253,7 +253,7 @@ def _tell_closing(session: Session, meeting: Meeting, sentence: str) -> None:
         paragraphs[-1].notes = f"{paragraphs[-1].notes}\n\n{sentence}".strip()
 
 
-def _tell_closing_anew(session: Session, meeting: Meeting, told: str, now: str) -> None:
+def _rewrite_closing(session: Session, meeting: Meeting, told: str, now: str) -> None:
     for row in queries.paragraphs_of(session, meeting.id):
         if told in f"{row.background}\n{row.notes}" and not queries.has_immediate_version(
             session, row.id
@@ -291,7 +291,7 @@ def set_times(
     told = _closing(meeting, minutes)
     minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
     if told:
-        _tell_closing_anew(session, meeting, told, _closing(meeting, minutes))
+        _rewrite_closing(session, meeting, told, _closing(meeting, minutes))
     history.note(
         session,
         actor=actor,
@@ -408,7 +408,7 @@ def set_duties(
     minutes.attestation_place = attestation_place.strip()
     minutes.attestation_on, minutes.attestation_time = attestation_on, attestation_time
     if attesters:
-        _tell_attesters(session, meeting, told, _Attesting.of(session, minutes, attesters))
+        _write_attesters(session, meeting, told, _Attesting.of(session, minutes, attesters))
     session.flush()
     protect_immediate(session, meeting)
     history.note(
@@ -464,7 +464,7 @@ class _Attesting(NamedTuple):
         )
 
 
-def _tell_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _Attesting) -> None:
+def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: _Attesting) -> None:
     """Write ``now`` where the § reads as proposed or as ``told`` before, read through or not."""
     for row in queries.paragraphs_of(session, meeting.id):
         clauses = [one.text for one in row.clauses]

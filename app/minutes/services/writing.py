@@ -346,11 +346,11 @@ def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -
     )
 
 
-def hold(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
+def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
     """Keep what somebody has written in a § and could not save; the latest takes the place."""
     if not text.strip():
         return
-    let_go(session, actor=actor, paragraph_id=paragraph_id)
+    forget_unsaved(session, actor=actor, paragraph_id=paragraph_id)
     session.add(
         UnsavedText(
             paragraph_id=paragraph_id,
@@ -363,7 +363,7 @@ def hold(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> Non
     session.flush()
 
 
-def let_go(session: Session, *, actor: Actor, paragraph_id: int) -> None:
+def forget_unsaved(session: Session, *, actor: Actor, paragraph_id: int) -> None:
     """Forget what was kept: the § has been saved by the one who wrote it."""
     own = (UnsavedText.paragraph_id == paragraph_id, UnsavedText.user_id == actor.user_id)
     session.execute(delete(UnsavedText).where(*own))

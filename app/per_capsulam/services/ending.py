@@ -66,7 +66,7 @@ def end(
     sentence, told = _ENDS[event]
     found.ended_because = because
     advance(session, actor, found, event, sentence)
-    _tell(session, found, told.format(because=because, name=actor.name if actor else ""))
+    _queue_outcome(session, found, told.format(because=because, name=actor.name if actor else ""))
 
 
 def advance(
@@ -89,7 +89,7 @@ def advance(
     )
 
 
-def _tell(session: Session, found: PerCapsulamDecision, told: str) -> None:
+def _queue_outcome(session: Session, found: PerCapsulamDecision, told: str) -> None:
     if found.sent_at is None:
         return
     places = queries.places(session, found)
@@ -97,7 +97,7 @@ def _tell(session: Session, found: PerCapsulamDecision, told: str) -> None:
     office = association_queries.office_at(session, clock.today())
     addressees |= {seat.email: seat.name for seat in office}
     for email, name in addressees.items():
-        notifications.tell(session, found, email=email, name=name, told=told)
+        notifications.queue_outcome(session, found, email=email, name=name, told=told)
 
 
 def decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) -> None:
@@ -130,7 +130,7 @@ def decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) ->
     )
     result = "Förslaget är beslutat" if found.carried else "Förslaget har fallit"
     told = f"Alla har svarat och godtagit formen. {result}: {votes_words(answers)}."
-    _tell(session, found, told)
+    _queue_outcome(session, found, told)
 
 
 def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:

@@ -22,7 +22,7 @@ from app.publication.services.proving import (
     board_address,
     keep_watch,
     note_seen,
+    queue_warning_when_unseen,
     render_proof,
     shown,
-    tell_when_unseen,
 )

@@ -269,7 +269,7 @@ Med vänlig hälsning
 """
 
 
-def tell_when_unseen(session: Session) -> None:
+def queue_warning_when_unseen(session: Session) -> None:
     """Write to the office once when the board, with notices on it, has not been seen for a while.
 
     Waits until this process has gone for a while too: after a standstill the web comes back first.
