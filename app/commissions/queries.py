@@ -18,8 +18,7 @@ from app.commissions.models import Commission
 from app.kernel import history
 from app.kernel.errors import NotFound
 from app.meetings.models import Meeting, WaitingMatter
-from app.minutes.domain import label
-from app.minutes.domain.terms import ATTESTED
+from app.minutes.domain.terms import ATTESTED, label
 from app.minutes.models import Paragraph
 from app.registry.models import Case
 

@@ -34,7 +34,7 @@ from app.kernel.hooks import PanelLink, Task
 from app.kernel.web import Answer, download, see_done, see_other
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
-from app.minutes.domain import MinutesFacts, ParagraphFacts
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.terms import ParagraphPanel
 from app.minutes.policies import FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES
 

@@ -31,8 +31,7 @@ from app.meetings import queries as meetings
 from app.meetings.domain import Panel
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
-from app.minutes.domain import label
-from app.minutes.domain.terms import ATTESTED
+from app.minutes.domain.terms import ATTESTED, label
 from app.registry.domain import CasePanel
 from app.sealing import queries as sealing
 

@@ -29,8 +29,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
-from app.minutes.domain import label
-from app.minutes.domain.terms import ATTESTED, ParagraphNote
+from app.minutes.domain.terms import ATTESTED, ParagraphNote, label
 from app.registry import services as registry
 from app.sealing import services as sealing
 

@@ -22,7 +22,7 @@ from app.kernel.forms import (
     clause_rows,
 )
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
-from app.per_capsulam.services import QuestionFacts
+from app.per_capsulam.services.asking import QuestionFacts
 
 if TYPE_CHECKING:
     from app.association.queries import SeatRow

@@ -21,7 +21,7 @@ from app.kernel.hooks import PanelLink, Task
 from app.kernel.ui import swedish_date
 from app.kernel.web import Answer, download, see_done, see_other
 from app.meetings import queries as meetings
-from app.per_capsulam import queries, services
+from app.per_capsulam import queries
 from app.per_capsulam.domain import (
     FORM_WORDS,
     MATTER_WORDS,
@@ -44,6 +44,7 @@ from app.per_capsulam.policies import (
     PREPARE_PER_CAPSULAM,
     READ_PER_CAPSULAM,
 )
+from app.per_capsulam.services import asking, ending
 from app.registry.domain import CasePanel
 from app.sealing import queries as sealing
 
@@ -111,7 +112,7 @@ def _lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
     """Return in words what stops a draft from being sent."""
     if found.state is not PcState.DRAFT:
         return []
-    reasons = services.lacking(session, found)
+    reasons = asking.lacking(session, found)
     return sentences(DomainError("transition.blocked", reasons=reasons))
 
 
@@ -151,7 +152,7 @@ def answer(decision_id: int) -> Answer:
     authorize(ANSWER_PER_CAPSULAM, found)
     form = AnswerForm()
     if form.validate_on_submit() and form.does(
-        services.answer, actor=actor, decision_id=decision_id, **form.to_values()
+        asking.answer, actor=actor, decision_id=decision_id, **form.to_values()
     ):
         return see_done("Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered(
@@ -172,7 +173,7 @@ def call_in(decision_id: int, voter_id: int) -> Answer:
     form = CallInForm()
     form.offer(places.substitutes, member=before.member)
     if form.validate_on_submit() and form.does(
-        services.call_in,
+        ending.call_in,
         actor=acting(),
         decision_id=decision_id,
         voter_id=voter_id,
@@ -205,9 +206,7 @@ def new() -> Answer:
     if not association_queries.charter(db.session()).per_capsulam:
         return see_other("per_capsulam.index")
     form = QuestionForm()
-    if _sent(form) and (
-        made := form.makes(services.prepare, actor=acting(), facts=form.to_facts())
-    ):
+    if _sent(form) and (made := form.makes(asking.prepare, actor=acting(), facts=form.to_facts())):
         return see_other("per_capsulam.papers", decision_id=made.id)
     return form.rendered("per_capsulam/question.html", found=None)
 
@@ -234,7 +233,7 @@ def edit(decision_id: int) -> Answer:
     found = _draft(decision_id)
     form = QuestionForm.from_question(found)
     if _sent(form) and form.does(
-        services.edit, actor=acting(), decision_id=decision_id, facts=form.to_facts()
+        asking.edit, actor=acting(), decision_id=decision_id, facts=form.to_facts()
     ):
         return see_done("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/question.html", found=found)
@@ -249,7 +248,7 @@ def papers(decision_id: int) -> Answer:
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             for file in form.file.data:
-                services.add_paper(
+                asking.add_paper(
                     session,
                     actor=acting(),
                     decision_id=decision_id,
@@ -268,7 +267,7 @@ def papers(decision_id: int) -> Answer:
 def remove_paper(decision_id: int, paper_id: int) -> Answer:
     """Take a paper from a draft."""
     with db.transaction() as session:
-        services.remove_paper(session, actor=acting(), decision_id=decision_id, paper_id=paper_id)
+        asking.remove_paper(session, actor=acting(), decision_id=decision_id, paper_id=paper_id)
     return see_other("per_capsulam.papers", decision_id=decision_id)
 
 
@@ -280,7 +279,7 @@ def send(decision_id: int) -> Answer:
     form = SendForm()
     voters = queries.regulars(db.session(), found.body_id)
     if form.validate_on_submit() and form.does(
-        services.send,
+        asking.send,
         actor=acting(),
         decision_id=decision_id,
         nobody_recused=bool(form.nobody_recused.data),
@@ -299,7 +298,7 @@ def withdraw(decision_id: int) -> Answer:
         return see_other("per_capsulam.decision", decision_id=decision_id)
     form = WithdrawForm()
     if form.validate_on_submit() and form.does(
-        services.withdraw, actor=acting(), decision_id=decision_id, reason=form.reason.data or ""
+        asking.withdraw, actor=acting(), decision_id=decision_id, reason=form.reason.data or ""
     ):
         return see_done("Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/withdraw.html", found=found)

@@ -11,8 +11,8 @@ from app.applications.domain.form import CONTACT_ROLES
 from app.association.domain import ROLE_WORDS
 from app.kernel.actor import office, permission, signed_in
 from app.meetings.domain import ANSWER_WORDS
-from app.minutes.domain import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
 from app.minutes.domain.ballots import CHOICE_WORDS
+from app.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
 
 
 @dataclass(frozen=True, slots=True)

@@ -24,9 +24,9 @@ from app.meetings.domain import MeetingState, Panel, PanelLack
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
-from app.minutes.domain import SIGNER_WORDS, MinutesFacts, ParagraphFacts
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import attestation_dates
-from app.minutes.domain.terms import PanelAct, ParagraphPanel
+from app.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
 from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES
 from app.review import queries, services
 from app.review.domain import (

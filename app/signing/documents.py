@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from app.documents.engine import Properties
 from app.minutes.documents import Context, signed_context
-from app.minutes.domain import AttestationMethod
+from app.minutes.domain.terms import AttestationMethod
 from app.signing.domain import how_signed, initials, sha256_groups
 
 if TYPE_CHECKING:

@@ -15,8 +15,7 @@ from urllib.parse import urlsplit
 from app.accounts.domain import assurance_words
 from app.kernel.clock import STOCKHOLM
 from app.kernel.errors import DomainError
-from app.minutes.domain import AttestationMethod
-from app.minutes.domain.terms import METHOD_WORDS
+from app.minutes.domain.terms import METHOD_WORDS, AttestationMethod
 
 if TYPE_CHECKING:
     from app.minutes.models import Attestation

@@ -18,7 +18,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, refuse_unless
 from app.kernel.db import Base, in_enum
-from app.minutes.domain import AttestationMethod
+from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import MinutesVersion
 from app.signing.domain import SigningState
 

@@ -13,7 +13,7 @@ from app.documents.models import FileVersion
 from app.kernel import db
 from app.kernel.errors import NotFound
 from app.meetings.models import Meeting
-from app.minutes.domain import AttestationMethod
+from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import Attestation, MinutesVersion, Paragraph
 from app.minutes.queries.frozen import with_signatures
 from app.signing.domain import OPEN

@@ -32,7 +32,7 @@ from app.delegation import queries as delegation
 from app.documents import queries as documents
 from app.kernel import clock
 from app.kernel.occasion import told_apart
-from app.minutes.domain import SIGNER_WORDS, AttestationMethod, SignerRole
+from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
 from app.per_capsulam import queries as per_capsulam
 from app.publication import queries as publication
 from app.sealing import queries as sealing

@@ -24,8 +24,9 @@ from app.kernel.web import Answer, download, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.minutes import services as minutes_services
-from app.minutes.domain import listed, terms
+from app.minutes.domain import terms
 from app.minutes.domain.freezing import AttestedMinutes
+from app.minutes.domain.sentences import listed
 from app.minutes.domain.terms import ATTESTED
 from app.publication import domain, queries, services
 from app.publication.forms import SHOWN, ConfirmForm, PostingForm, ShownForm, TakenDownForm

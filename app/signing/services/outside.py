@@ -23,7 +23,7 @@ from app.kernel.errors import DomainError
 from app.kernel.machine import JobState
 from app.kernel.making import TakenOver, Turn, Turns
 from app.minutes import queries as minutes
-from app.minutes.domain import AttestationMethod
+from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing_queries
 from app.sealing import services as sealing
 from app.signing import queries

@@ -18,8 +18,8 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
-from app.minutes.domain import AttestationMethod
 from app.minutes.domain.freezing import AttestedMinutes
+from app.minutes.domain.terms import AttestationMethod
 from app.minutes.services import Proof
 from app.sealing import queries as sealing_queries
 from app.sealing import services as sealing

@@ -18,7 +18,7 @@ from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError, NotFound
-from app.minutes.domain import AttestationMethod
+from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing
 from app.signing import queries
 from app.signing.domain import Checked, Proven, Returned, Unreadable, in_words, told

@@ -17,9 +17,9 @@ from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
 from app.minutes import services as minutes
 from app.minutes.domain.terms import AttestationMethod
-from app.per_capsulam import services as per_capsulam
 from app.per_capsulam.domain import FormAnswer, MatterAnswer
-from app.per_capsulam.services import QuestionFacts
+from app.per_capsulam.services import asking
+from app.per_capsulam.services.asking import QuestionFacts
 from app.signing import services as signing
 from tests.factories import at_once, cycle
 from tests.factories.people import PASSWORD, actor_for
@@ -75,14 +75,14 @@ def decide_per_capsulam(session, world):
         considered=True,
     )
     actor = cycle.office(world)
-    asked = per_capsulam.prepare(session, actor=actor, facts=facts)
-    per_capsulam.send(session, actor=actor, decision_id=asked.id, nobody_recused=True)
+    asked = asking.prepare(session, actor=actor, facts=facts)
+    asking.send(session, actor=actor, decision_id=asked.id, nobody_recused=True)
     users = {user.person_id: user for user in world.board_users} | {
         world.chair.person_id: world.chair
     }
     for voter in asked.voters:
         user = users[voter.person_id]
-        per_capsulam.answer(
+        asking.answer(
             session,
             actor=actor_for(user),
             decision_id=asked.id,
