@@ -31,7 +31,7 @@ class Evidenced:
     sent: FileVersion | None
 
 
-def attested_file(session: Session, version_id: int) -> FileVersion | None:
+def attested_document(session: Session, version_id: int) -> FileVersion | None:
     """Return the Word file of a frozen version with its signatures; None before all have signed."""
     return session.scalar(
         select(FileVersion)

@@ -1,6 +1,6 @@
 """Every thing that can be done about signing; each function is one of them."""
 
-from app.signing.queries import attested_file as attested_document
+from app.signing.queries import attested_document
 from app.signing.services.outside import answer_remote, remote_form, work_on_next
 from app.signing.services.recording import (
     ask_for_print,

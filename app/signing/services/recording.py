@@ -296,7 +296,7 @@ def replace_scan(
 
 def sealed_pdf(session: Session, version_id: int) -> FileVersion | None:
     """Return the sealed PDF of the attested document; None while it is not ready."""
-    source = queries.attested_file(session, version_id)
+    source = queries.attested_document(session, version_id)
     export = sealing_queries.export_of(session, source.id, sealed=True) if source else None
     return export.file_version if export else None
 
@@ -308,7 +308,7 @@ def make_attested_document(
 
     Safe to run again: what has been made stays, and its PDF is asked for once.
     """
-    found = queries.attested_file(session, attested.version_id)
+    found = queries.attested_document(session, attested.version_id)
     made = found or _make(session, actor, attested.version_id)
     sealing.ask(session, source=made, sealed=True)
 
