@@ -10,7 +10,6 @@ import platform
 import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
 from pathlib import Path
 
 from app.config import ROOT
@@ -103,10 +102,7 @@ def note(rows: Sequence[Row]) -> None:
     head = [
         MEASURED,
         "",
-        (
-            f"{datetime.now(UTC):%Y-%m-%d %H:%M} UTC, Python {platform.python_version()}, "
-            f"{platform.machine()}, {os.cpu_count()} cores"
-        ),
+        f"Python {platform.python_version()}, {platform.machine()}, {os.cpu_count()} cores",
         "",
         "| what | floor, ms | Klubba, ms | ratio | budget | within | note |",
         "|---|---:|---:|---:|---:|---|---|",
