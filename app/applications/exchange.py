@@ -296,7 +296,7 @@ def _taken(session: Session, document: Json) -> Iterator[Problem]:
 def _form(document: Json) -> Iterator[Problem]:
     version = document["application"]["form_version"]
     if version not in FORMS:
-        known = ", ".join(map(str, FORMS))
+        known = " eller ".join(map(str, FORMS))
         yield Problem("$.application.form_version", f"väntade {known}, fann {version}.")
     call = document["application"]["call"] or {}
     sent = document["submissions"]

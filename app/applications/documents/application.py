@@ -22,7 +22,7 @@ from app.applications.domain.budget import (
 from app.applications.domain.completing import every_title, lead_in
 from app.applications.domain.differences import day_words
 from app.applications.domain.form import BUDGET, Content, Field, Section, Sort
-from app.applications.domain.tailoring import sections
+from app.applications.domain.tailoring import as_answered, sections
 from app.applications.models import Application, CompletionRequest, Submission
 from app.association import queries as association_queries
 from app.association.domain import letterhead
@@ -319,7 +319,7 @@ def application_context(
         "sammanfattning": _summary(application),
         "sektioner": [
             {"rubrik": section.title, "svar": section_parts(section, content.get(section.key))}
-            for section in sections(application.form)
+            for section in sections(as_answered(application.form, content))
         ],
         "bilagor": [
             {"nr": str(nr), "titel": one.title, "fil": one.filename, "sha256": one.sha256}

@@ -30,6 +30,7 @@ from app.applications.domain.tailoring import (
     FILES,
     AnyForm,
     Ask,
+    as_answered,
     attachments_missing,
     section,
     sections,
@@ -51,6 +52,7 @@ def missing(
     an initiative that has been granted; ``attached`` are the titles of its attachments. An
     application may be sent without errors.
     """
+    form = as_answered(form, content)
     pages = sections(form)
     found = [lack for page in pages for lack in _required(page, content)]
     checked = [lack for check in _CHECKS for lack in check(content, today)]

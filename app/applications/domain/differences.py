@@ -29,7 +29,7 @@ from app.applications.domain.form import (
     ShownTable,
     Sort,
 )
-from app.applications.domain.tailoring import AnyForm, sections
+from app.applications.domain.tailoring import AnyForm, as_answered, sections
 from app.kernel.money import kronor
 
 
@@ -86,7 +86,7 @@ def shown(form: AnyForm, content: Content, *, empty: bool = False) -> tuple[Show
     ``empty`` also shows what has not been answered, as an empty text.
     """
     found = []
-    for section in sections(form):
+    for section in sections(as_answered(form, content)):
         answers = shown_section(section, content.get(section.key), empty=empty)
         found.append(ShownSection(section.key, section.title, answers))
     return tuple(found)

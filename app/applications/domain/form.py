@@ -9,7 +9,7 @@ A new version of the form is a new entry in ``FORMS``; earlier applications keep
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any
 
@@ -93,6 +93,7 @@ class Field:
     fields: tuple[Field, ...] = ()
     row_word: str = ""
     at_least: int = 0
+    of_participants: bool = False  # not asked of a strukturövergripande initiative, which has none
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,6 +147,11 @@ FOLLOW_UP_METHODS = {
     "sus": "SUS, med registrering av deltagare",
     "sus_volume": "SUS, med antal deltagare utan personuppgifter",
     "own": "Egen uppföljning",
+}
+# Uppföljning Finsam took the place of SUS in 2023. The keys stay: an extension inherits its answer.
+_FOLLOW_UP_SINCE_2023 = FOLLOW_UP_METHODS | {
+    "sus": "Uppföljning Finsam, med uppgifter om deltagarna",
+    "sus_volume": "Uppföljning Finsam, bara med uppgifter om insatsen och antal",
 }
 COST_CATEGORIES = {
     "staff": "Personal",
@@ -482,13 +488,24 @@ SECTIONS = (
 )
 
 
+def _in_version_2(page: Section, question: Field) -> Field:
+    if question.choices is FOLLOW_UP_METHODS:
+        return replace(question, choices=_FOLLOW_UP_SINCE_2023)
+    return replace(question, of_participants=page is _TARGET_GROUP and question.sort is Sort.WHOLE)
+
+
+_VERSION_2 = tuple(
+    replace(page, fields=tuple(_in_version_2(page, one) for one in page.fields))
+    for page in SECTIONS
+)
+
 Answers = Mapping[str, Any]
 """The answers of one section, by field name."""
 
 Content = Mapping[str, Answers]
 """The answers of a whole application, by section key."""
 
-FORMS: Mapping[int, tuple[Section, ...]] = {1: SECTIONS}
+FORMS: Mapping[int, tuple[Section, ...]] = {1: SECTIONS, 2: _VERSION_2}
 LATEST_FORM = max(FORMS)
 BUDGET = "budget"
 """The key of the page that is a table of its own kind."""

@@ -14,7 +14,8 @@ from functools import lru_cache
 from typing import Any
 
 from app.applications.domain import form as whole
-from app.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Field, Section, Sort
+from app.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Content, Field, Section, Sort
+from app.applications.domain.states import Direction
 
 FILES = "files"
 """The page of the attachments, which is no page of the form but can be asked about too."""
@@ -94,6 +95,7 @@ class Form:
     categories: tuple[str, ...] = ()
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
+    has_participants: bool = True  # follows from the answers (``as_answered``), and is never kept
 
     def ask(self, page: str, name: str) -> Ask | None:
         """Return what the association has said of a question, None when it is as it was."""
@@ -118,6 +120,13 @@ def section(form: AnyForm, key: str) -> Section | None:
     return next((one for one in sections(form) if one.key == key), None)
 
 
+def as_answered(form: AnyForm, content: Content) -> AnyForm:
+    """Return the form without the questions that other answers have made pointless."""
+    if (content.get("initiative") or {}).get("direction") != Direction.STRUCTURAL:
+        return form
+    return replace(Form(form) if isinstance(form, int) else form, has_participants=False)
+
+
 def every_section(version: int) -> tuple[Section, ...]:
     """Return the pages that an association can choose among."""
     pages = list(whole.sections(version))
@@ -128,7 +137,12 @@ def every_section(version: int) -> tuple[Section, ...]:
 @lru_cache(maxsize=128)
 def _tailored(form: Form) -> tuple[Section, ...]:
     pages = (_page(form, one) for one in every_section(form.version))
-    return tuple(page for page in pages if page.fields and page.key not in form.left_out)
+    asked = (page for page in pages if page.fields and page.key not in form.left_out)
+    return tuple(asked if form.has_participants else map(_without_participants, asked))
+
+
+def _without_participants(page: Section) -> Section:
+    return replace(page, fields=tuple(one for one in page.fields if not one.of_participants))
 
 
 def _page(form: Form, page: Section) -> Section:

@@ -19,7 +19,7 @@ from app.applications.domain.completing import titles
 from app.applications.domain.differences import shown_section
 from app.applications.domain.form import BUDGET, Answers, Section, Sort
 from app.applications.domain.refusals import Lack
-from app.applications.domain.tailoring import FILES, attachments
+from app.applications.domain.tailoring import FILES, AnyForm, as_answered, attachments
 from app.applications.domain.tailoring import section as page_of
 from app.applications.forms.applying import AttachmentForm
 from app.applications.forms.budget import BudgetForm, budget_form, moved_form
@@ -140,8 +140,8 @@ _PAGE = f"{ONE}/del/<key>"
 def section(application_id: int, key: str) -> Answer:
     """Show one part: for writing to those who may, for reading to the others."""
     found, access = opened(application_id, COMMENT_APPLICATION)
-    page = _page_of(found, key)
     rows = applicant.section_rows(db.session(), found.id)
+    page = _page_of(found, key, rows)
     parts = _parts(found, access, rows)
     if key in parts.writable and acting().may(WRITE_APPLICATION, access):
         return _shown(page, parts, _form(found, page, rows))
@@ -159,8 +159,8 @@ def save_section(application_id: int, key: str) -> Answer:
     """Save one part, for a person or for autosave; rows are added and moved here without script."""
     found, access = opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
-    page = _page_of(found, key)
     rows = applicant.section_rows(db.session(), found.id)
+    page = _page_of(found, key, rows)
     form = _form(found, page, rows)
     act = request.form.get("do", "")
     if moved := moved_form(form, MultiDict(request.form), act):
@@ -187,8 +187,12 @@ def save_section(application_id: int, key: str) -> Answer:
     return _shown(page, _parts(found, access, rows), form)
 
 
-def _page_of(application: Application, key: str) -> Section:
-    page = page_of(application.form, key)
+def _asked(application: Application, rows: Rows) -> AnyForm:
+    return as_answered(application.form, {key: row.content for key, row in rows.items()})
+
+
+def _page_of(application: Application, key: str, rows: Rows) -> Section:
+    page = page_of(_asked(application, rows), key)
     if page is None:
         raise NotFound
     return page
@@ -207,7 +211,8 @@ def _form(application: Application, page: Section, rows: Rows) -> SectionForm:
         answers = {"kind": str(application.kind)}
     asks_places = any(field.sort is Sort.MUNICIPALITIES for field in page.fields)
     places = applicant.places(db.session(), clock.today()) if asks_places else []
-    return form_of(application.form, page.key, places=places, answers=answers, version=version)
+    asked = _asked(application, rows)
+    return form_of(asked, page.key, places=places, answers=answers, version=version)
 
 
 def _kept(page: Section, form: SectionForm, row: ApplicationSection) -> Answer:

@@ -87,7 +87,7 @@ def create_draft(
     made = Application(
         call_id=call_id,
         extends_id=extends_id,
-        form_version=earlier.form_version if earlier else LATEST_FORM,
+        form_version=LATEST_FORM,
         own_form=stored(replace(ready(Start.FILE), own=()))
         if as_file
         else asks_as and asks_as.own_form,

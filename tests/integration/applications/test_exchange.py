@@ -228,7 +228,7 @@ def test_a_draft_without_case_survives_the_move(app, db_session, shared_database
         ),
         (
             lambda d: d["application"].update(form_version=7),
-            "$.application.form_version: väntade 1, fann 7.",
+            "$.application.form_version: väntade 1 eller 2, fann 7.",
         ),
         (
             lambda d: d["sections"]["budget"]["content"]["applied"].update({"2017": -5}),
