@@ -50,7 +50,8 @@ export function start(place) {
   const say = (/** @type {Iterable<HTMLOutputElement>} */ sums, /** @type {string} */ text) => {
     for (const output of sums) if (output.value !== text) output.value = text;
   };
-  const fields = (/** @type {ParentNode} */ part) => [...part.querySelectorAll("input.budget-amount")];
+  // A call may leave a table out.
+  const fields = (/** @type {ParentNode | null} */ part) => [...(part?.querySelectorAll("input.budget-amount") ?? [])];
   const sum = (/** @type {HTMLInputElement[]} */ inputs) => inputs.reduce((all, input) => all + (ore(input.value) ?? 0), 0);
 
   /** Sums the costs by row and by period; returns all of them. */

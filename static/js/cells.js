@@ -6,7 +6,7 @@
  */
 import { bodyOf, cellsOf } from "./clipboard.js";
 import { choiceOf, choose, fitted } from "./fits.js";
-import { columns, isSumOf, NOTHING, NUMBER, sorted } from "./ledger.js";
+import { byPhase, columns, isSumOf, namePeriods, NOTHING, NUMBER, sorted } from "./ledger.js";
 
 const LABEL = /^(?:[•·▪o*–-]|\(?(?:\d{1,2}|[a-z])[.)])$/; // what a point begins with, before its tab
 const FIELDS = "input[name]:not([type=hidden], [type=radio], [type=checkbox]), textarea";
@@ -88,7 +88,15 @@ export function start(editor) {
     const column = fieldsOf(row).indexOf(field);
     const free = fieldsOf(row).slice(column);
     const isChoice = (/** @type {string} */ cell) => Boolean(choiceOf(row, cell));
-    const { heading, wanted, takes } = budget ? costs(rows, free, isChoice) : others(rows, free, isChoice);
+    const phased = editor.id === "costs" && column === 0 ? byPhase(rows) : null;
+    const lacking = phased ? namePeriods(field.form, phased.periods) : 0;
+    if (lacking) {
+      event.preventDefault();
+      told.textContent = `Tabellen behöver en kolumn för varje period: ${phased.periods.join(", ")}. `
+        + `Lägg till ${lacking === 1 ? "en period" : `${lacking} perioder`} och klistra in igen.`;
+      return;
+    }
+    const { heading, wanted, takes } = budget ? costs(phased?.rows ?? rows, free, isChoice) : others(rows, free, isChoice);
     if (!takes.some((to) => to !== undefined)) return; // ordinary text
     event.preventDefault();
 
@@ -109,6 +117,7 @@ export function start(editor) {
     told.textContent = [
       wanted.length === 1 ? "En rad är inklistrad." : `${wanted.length} rader är inklistrade.`,
       wanted.length < rows.length ? "Rubriker och summor är inte med, för sidan har egna." : "",
+      phased?.left.length ? `Det här står utanför periodernas kostnader och är inte med: ${[...new Set(phased.left)].join(", ")}.` : "",
       over.length ? `Ingen plats fanns för ${[...new Set(over)].join(", ")}. ${budget ? "Lägg till det som saknas och klistra in igen." : "Skriv in det där det hör hemma."}` : "",
     ].filter(Boolean).join(" ");
   });

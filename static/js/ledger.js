@@ -8,6 +8,7 @@ export const NUMBER = /^[-−]?\d[\d\s\u00a0\u202f.,']*(?:[tm]?kr|sek|:-)?$/i;
 export const NOTHING = /^[-–−]\s*(?:kr)?$/; // how a sheet shows 0 kr
 const YEAR = /^(?:år )?(?:19|20)\d\d$/i;
 const SUM = /^(?:del|slut)?(?:summa|total)|^s:a\b|\b(?:summa|totalt?|s:a)[:.]?$/i;
+const PHASE = /^kostnader\b(?! för)/i;
 const CHOICE = /slag|typ|form|kategori/i; // what is chosen in a list
 const NO_AMOUNT = /konto|antal|nummer|\bnr\b|omfattning|procent|%|timmar|månader|pris/i;
 const PAYS = /betal|finansi/i;
@@ -55,6 +56,58 @@ function withSum(rows, heading) {
     return amounts.length > 1 && amounts.reduce((sum, one) => sum + one, 0) === value(row[last]);
   });
   return last > 0 && isSum && !heading[last] ? Array.from({ length: last + 1 }, (_, at) => (at < last ? heading[at] ?? "" : "Summa")) : heading;
+}
+
+/**
+ * Turns a budget that is one long list, each phase with its sum above its costs, into a table with a column for
+ * each phase. A sum can be chance, so a phase is also called "Kostnader …" or has a cost that another has too.
+ * @param {string[][]} rows
+ * @returns {{periods: string[], rows: string[][], left: string[]} | null} left: amounts outside the phases
+ */
+export function byPhase(rows) {
+  const filled = rows.map((row) => row.filter(Boolean));
+  if (filled.some((row) => row.length > 2)) return null;
+  const lines = filled.filter(([, cell]) => NUMBER.test(cell ?? "") && value(cell))
+    .map(([name, cell]) => ({ name: name.replace(/\s+/g, " "), cell, ore: Math.round(value(cell) * (/^[-−]/.test(cell) ? -100 : 100)) }));
+  const groups = [];
+  for (let at = 0; at < lines.length; at += 1) {
+    let sum = 0;
+    const count = lines.slice(at + 1).findIndex(({ ore }) => (sum += ore) === lines[at].ore) + 1;
+    if (count < 2 || SUM.test(lines[at].name)) continue;
+    groups.push({ head: lines[at], costs: lines.slice(at + 1, at + 1 + count) });
+    at += count;
+  }
+  const phases = groups.filter((one) => PHASE.test(one.head.name)
+    || groups.some((other) => other !== one && other.costs.some(({ name }) => one.costs.some((cost) => cost.name === name))));
+  if (!phases.length) return null;
+
+  const table = [];
+  phases.forEach(({ costs }, at) => costs.forEach(({ name, cell }) => {
+    const isFree = (/** @type {string[]} */ row) => row[0] === name && !row[at + 1];
+    if (!table.some(isFree)) table.push([name, ...phases.map(() => "")]);
+    table.find(isFree)[at + 1] = cell;
+  }));
+  const periods = phases.map(({ head }) => (/\((.+)\)/.exec(head.name)?.[1] ?? head.name).replace(/^(?:kostnader|år) (?=\d)/i, ""));
+  const taken = phases.flatMap(({ head, costs }) => [head, ...costs]);
+  const left = lines.filter((line) => !taken.includes(line) && !SUM.test(line.name)).map(({ name }) => name);
+  return { periods, rows: [["", ...periods], ...table], left };
+}
+
+/**
+ * Gives each phase a column: the one that is called so, or one without amounts. Empty ones that are over lose
+ * their names, and go away when the budget is saved.
+ * @param {HTMLFormElement} form
+ * @param {string[]} periods
+ * @returns {number} how many columns are lacking; nothing is changed then
+ */
+export function namePeriods(form, periods) {
+  const heads = [...form.querySelectorAll("input[name^=periods-]")];
+  const wanted = periods.filter((name) => !heads.some((head) => head.value === name));
+  const free = heads.filter((head, at) => !periods.includes(head.value)
+    && [...form.querySelectorAll(`input[name$=-amounts-${at}]`)].every((amount) => !amount.value));
+  if (free.length < wanted.length) return wanted.length - free.length;
+  if (wanted.length) free.forEach((head, at) => { head.value = wanted[at] ?? ""; });
+  return 0;
 }
 
 /** The period that a field of amounts is for. */
