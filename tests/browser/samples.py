@@ -23,6 +23,7 @@ from app.applications.models import (
     GroupMeeting,
     Opinion,
     Preparation,
+    Question,
     Submission,
 )
 from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
@@ -285,6 +286,17 @@ def _attachments(session: Session) -> Iterator[Values]:
         yield {"application_id": one.application_id, "file_id": one.id}
 
 
+def _parts_of_calls(session: Session) -> Iterator[Values]:
+    for call_id in session.scalars(select(Call.id).order_by(Call.id).limit(1)):
+        for key in ("initiative", "budget", "files"):
+            yield {"call_id": call_id, "key": key}
+
+
+def _questions(session: Session) -> Iterator[Values]:
+    for one in session.scalars(select(Question).order_by(Question.id)):
+        yield {"application_id": one.application_id, "question_id": one.id}
+
+
 # Sample values by the route's arguments, or by its endpoint where those say too little.
 def _first_pages(session: Session) -> Iterator[Values]:
     """The first page of an annex in every meeting that has one."""
@@ -317,6 +329,8 @@ BY_ARGUMENTS: dict[frozenset[str], Maker] = {
     frozenset({"suffix"}): lambda _session: [{"suffix": "xlsx"}, {"suffix": "csv"}],
     frozenset({"application_id", "file_id"}): _attachments,
     frozenset({"call_id"}): _every(Call, "call_id"),
+    frozenset({"call_id", "key"}): _parts_of_calls,
+    frozenset({"application_id", "question_id"}): _questions,
     frozenset({"call_id", "application_id"}): _drafts_in_calls,
     frozenset({"application_id", "opinion_id"}): _opinions,
     frozenset({"meeting_id"}): _every(GroupMeeting, "meeting_id"),

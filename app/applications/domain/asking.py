@@ -167,7 +167,8 @@ def about_part(form: Form, page: Section) -> Section:
         Field(f"{_ASK}{one.name}", one.label, Sort.CHOICE, choices=_choices(page, one))
         for one in _free(form, page)
     ]
-    return replace(page, fields=(*asks, _own_rows(page)))
+    own = () if page.key == BUDGET else (_own_rows(page),)  # the budget is its tables alone
+    return replace(page, fields=(*asks, *own))
 
 
 def _choices(page: Section, question: Field) -> Mapping[str, str]:

@@ -14,7 +14,15 @@ from functools import lru_cache
 from typing import Any
 
 from app.applications.domain import form as whole
-from app.applications.domain.form import BUDGET, COST_CATEGORIES, LATEST_FORM, Content, Field, Section, Sort
+from app.applications.domain.form import (
+    BUDGET,
+    COST_CATEGORIES,
+    LATEST_FORM,
+    Content,
+    Field,
+    Section,
+    Sort,
+)
 from app.applications.domain.states import Direction
 
 FILES = "files"
@@ -146,7 +154,7 @@ def _without_participants(page: Section) -> Section:
 
 
 def _page(form: Form, page: Section) -> Section:
-    own = (question.field for question in form.own_of(page.key))
+    own = (question.field for question in form.own_of(page.key) if page.key != BUDGET)
     return replace(page, fields=(*_fields(form, page), *own))
 
 
@@ -243,7 +251,7 @@ def ready(start: Start, version: int = LATEST_FORM) -> Form:
                 asks[page.key, one.name] = Ask.OPTIONAL
             elif one.name not in names:
                 asks[page.key, one.name] = Ask.OFF
-    left_out = frozenset(page.key for page in whole.sections(version)) - asked.keys()
+    left_out = frozenset(page.key for page in whole.sections(version) if page.key not in asked)
     own = ((FILES, _THE_FILE),) if start is Start.FILE else ()
     return Form(version, start, left_out, frozenset(asks.items()), own)
 

@@ -1,0 +1,75 @@
+"""What a form asks: by its version, by what a call has changed, and by other answers."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+import pytest
+
+from app.applications.domain import asking
+from app.applications.domain.checking import missing
+from app.applications.domain.differences import shown
+from app.applications.domain.tailoring import (
+    FILES,
+    Form,
+    OwnQuestion,
+    Start,
+    always_asked,
+    attachments_missing,
+    read,
+    ready,
+    section,
+    sections,
+    stored,
+)
+
+
+def words(form, content):
+    return [one.words for page in shown(form, content) for one in page.answers]
+
+
+def test_an_answer_about_sus_keeps_its_question():
+    content = {"follow_up": {"method": "sus"}}
+    assert words(read(1, None), content) == ["SUS, med registrering av deltagare"]
+    assert words(Form(), content) == ["Uppföljning Finsam, med uppgifter om deltagarna"]
+
+
+@pytest.mark.parametrize(
+    ("form", "direction", "asked"),
+    [(Form(), "individual", True), (Form(), "structural", False), (1, "structural", True)],
+)
+def test_ages_and_genders_are_asked_where_there_are_participants(form, direction, asked):
+    group = {"description": "Chefer", "age_to": 70}
+    content = {"initiative": {"direction": direction}, "target_group": group}
+    lacks = missing(form, content, today=date(2017, 2, 15), goes_on=False)
+    fields = {one.field for one in lacks if one.section == "target_group"}
+    assert fields == ({"age_from", "women", "men"} if asked else set())
+    assert ("70" in words(form, content)) is asked
+
+
+@pytest.mark.parametrize("start", Start)
+def test_a_ready_form_asks_what_is_needed_and_survives_being_saved_as_shown(start):
+    form = ready(start)
+    asked = {(page.key, one.name) for page in sections(form) for one in page.fields}
+    assert always_asked(start) <= asked
+    assert read(form.version, stored(form)) == form
+    assert asking.with_parts(form, asking.answers_about_parts(form)) == form
+    for page in asking.parts(form):
+        assert asking.with_part(form, page, asking.answers_about_part(form, page)) == form
+
+
+def test_the_budget_takes_no_questions_that_its_page_would_not_show():
+    page = asking.about_part(Form(), section(Form(), "budget"))
+    assert [one.label for one in page.fields] == ["Kostnader", "Andra som betalar"]
+
+
+def test_only_required_attachments_are_missed():
+    own = [OwnQuestion("Stadgar"), OwnQuestion("Avtal"), OwnQuestion("Bild", required=False)]
+    form = replace(Form(), own=tuple((FILES, one) for one in own))
+    assert attachments_missing(form, ["Avtal"]) == own[:1]
+
+
+def test_what_is_no_form_is_refused():
+    with pytest.raises(ValueError, match="short"):
+        read(1, {"start": "short"})
