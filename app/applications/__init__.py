@@ -12,7 +12,7 @@ from app.applications.routes.tasks import (
     preparation_tasks,
 )
 from app.applications.routes.workspace import application_panel, matter_panel
-from app.applications.services import calls, deciding, preparing, proposing, reminding
+from app.applications.services import calls, deciding, paper, preparing, proposing, reminding
 from app.kernel import errors, menu, worker
 from app.kernel.authz import PUBLIC
 from app.kernel.hooks import tasks
@@ -75,5 +75,6 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(applicant_tasks)
     awaited.subscribe(reminding.awaited)
     worker.now_and_then.subscribe(calls.tidy)
+    worker.now_and_then.subscribe(paper.queue_pdfs)
     for door, label, endpoint, order, needed, covers in _PLACES:
         menu.add_place(app, door, label, endpoint, order=order, needed=needed, covers=covers)

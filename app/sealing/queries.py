@@ -33,6 +33,17 @@ def export_of(session: Session, source_id: int, *, sealed: bool) -> PdfExport | 
     )
 
 
+def export_of_bytes(session: Session, sha256: str) -> PdfExport | None:
+    """Return the making of an unsealed PDF of a file with these bytes; None when nobody asked."""
+    return session.scalar(
+        select(PdfExport)
+        .join(PdfExport.source)
+        .where(FileVersion.sha256 == sha256, PdfExport.sealed.is_(False))
+        .order_by(PdfExport.id)
+        .options(joinedload(PdfExport.file_version))
+    )
+
+
 def export(session: Session, export_id: int) -> PdfExport:
     """Return one making with its document and its PDF; raises NotFound."""
     found = session.get(

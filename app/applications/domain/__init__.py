@@ -9,6 +9,7 @@ from app.applications.domain.calls import SENTENCES as FRAMING
 from app.applications.domain.checking import SENDING
 from app.applications.domain.completing import COMPLETING
 from app.applications.domain.granting import SENTENCES as GRANTING
+from app.applications.domain.paper import PAPER
 from app.applications.domain.preparing import PREPARING
 from app.applications.domain.refusals import HANDLING, REFUSALS, WRITERS_ACTS
 from app.applications.domain.states import (
@@ -79,6 +80,7 @@ SENTENCES = {
     **FRAMING,
     **GRANTING,
     **HANDLING,
+    **PAPER,
     **PREPARING,
     **REFUSALS,
     **CALLS,

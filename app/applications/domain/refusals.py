@@ -86,6 +86,7 @@ REFUSALS = {
 WRITERS_ACTS = (
     "application.draft_created",
     "application.section_saved",
+    "application.form_brought_in",
     "application.file_added",
     "application.file_removed",
     "application.add_collaborator",

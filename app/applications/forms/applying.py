@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from pathlib import PurePath
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from flask_wtf.file import FileField
+from flask_wtf.file import FileField, FileRequired
 from sqlalchemy.orm import Session
 from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
 from wtforms.validators import InputRequired
@@ -252,3 +252,14 @@ class AttachmentForm(NumbersForm):
         """Return the title and the names of the files."""
         names = [one.filename for one in self.file.data or ()]
         return {"title": self.title.data, "file": names}
+
+
+class FilledInForm(Form):
+    """A Word form that somebody has filled in."""
+
+    file = FileField(
+        "Ifylld blankett",
+        [FileRequired("Välj den ifyllda blanketten.")],
+        description="En Word-fil (.docx).",
+        render_kw={"accept": ".docx"},
+    )

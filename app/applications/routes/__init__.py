@@ -15,6 +15,7 @@ from app.applications.routes import (
     completing,
     drafting,
     opinions,
+    paper,
     preparation,
     submitting,
     talking,

@@ -95,6 +95,7 @@ _SECTION_WORDS = {
 _OWN = (
     "application.draft_created",
     "application.section_saved",
+    "application.form_brought_in",
     "application.file_added",
     "application.file_removed",
     "application.add_collaborator",

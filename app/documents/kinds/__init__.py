@@ -19,6 +19,7 @@ from collections.abc import Mapping
 from app.documents.kinds import applications, decisions, meetings
 from app.documents.kinds.applications import (
     ANSOKAN,
+    ANSOKNINGSBLANKETT,
     BEREDNINGSUNDERLAG,
     BESLUTSMEDDELANDE,
     GRUPPRAPPORT,

@@ -124,6 +124,66 @@ ANSOKAN = DocumentKind(
 )
 
 
+_BLANK_COLUMNS = (2, 3, 4, 5)
+_QUESTION: Mapping[str, Entry] = {
+    "fraga": need("Frågan. Den ska stå ensam på rutans första rad, så att svaret kan läsas in."),
+    "hjalp": may("Frågans hjälptext."),
+}
+
+
+def _blank_table(number: int) -> Rows:
+    rows = Rows("Tomma rader.", {"svar": pen("Plats att skriva på.")})
+    return Rows(
+        f"En tabell med {number} kolumner att fylla i, eller ingen.",
+        {**columns(number, "Rubriken"), "rader": rows},
+    )
+
+
+ANSOKNINGSBLANKETT = DocumentKind(
+    name="ansokningsblankett",
+    title="Ansökningsblankett",
+    template=PurePosixPath("applications/ansokningsblankett.docx"),
+    fields={
+        **HEAD,
+        "sista_dag": may("”Sista dag att söka är den 31 mars 2017.”"),
+        "anvisning": lines("Hur blanketten fylls i och lämnas in."),
+        "delar": Rows(
+            "Formulärets delar i ordning.",
+            {
+                "rubrik": need("Delens rubrik. Den ska stå ensam i ett stycke utanför tabellerna."),
+                "inledning": may("Vad delen handlar om."),
+                "fragor": Rows(
+                    "Frågorna i ordning: några korta, en lång eller en tabell.",
+                    {
+                        "korta": Rows(
+                            "Frågor med svaret i rutan bredvid.",
+                            {**_QUESTION, "val": lines("Alternativ att kryssa för.")},
+                        ),
+                        "lang": Rows("En fråga med svaret i rutan under, eller ingen.", _QUESTION),
+                        "rubrik": may("Tabellens rubrik."),
+                        "hjalp": may("Hur tabellen fylls i."),
+                        **{f"tabell{n}": _blank_table(n) for n in _BLANK_COLUMNS},
+                    },
+                ),
+            },
+        ),
+        "bilagor": lines("Bilagor som förbundet vill ha."),
+        "villkor": prose("Villkoren som överenskommelsen börjar med."),
+    },
+    required=(
+        "forbund.namn",
+        "rubrik",
+        "delar.rubrik",
+        "delar.fragor.korta.fraga",
+        "delar.fragor.korta.val.text",
+        "delar.fragor.lang.fraga",
+        *(f"delar.fragor.tabell{n}.k{k}" for n in _BLANK_COLUMNS for k in range(1, n + 1)),
+        "bilagor.text",
+    ),
+    styles=ANSOKAN.styles,
+)
+
+
 KOMPLETTERING = DocumentKind(
     name="komplettering",
     title="Begäran om komplettering",
@@ -401,6 +461,7 @@ OVERENSKOMMELSE = DocumentKind(
 )
 
 KINDS = (
+    ANSOKNINGSBLANKETT,
     ANSOKAN,
     KOMPLETTERING,
     GRUPPRAPPORT,

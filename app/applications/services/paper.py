@@ -1,0 +1,97 @@
+"""The form as a file: given out empty as Word and PDF, and brought in again filled in."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.applications.documents.blank import blank_context, blank_properties
+from app.applications.domain import paper
+from app.applications.domain.tailoring import Form
+from app.applications.models import Call
+from app.applications.queries import applicant
+from app.applications.services.drafting import save_section
+from app.applications.services.recording import note
+from app.documents import services as documents
+from app.documents.domain import DOCX, in_a_name
+from app.documents.engine.blocks import blocks
+from app.documents.kinds import ANSOKNINGSBLANKETT
+from app.documents.services import RenderedFile
+from app.kernel import clock
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.sealing import services as sealing
+from app.sealing.queries import export_of_bytes
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
+
+
+def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
+    """Return the empty Word form; nothing is kept."""
+    context = blank_context(session, form, call)
+    rendered = documents.fill(ANSOKNINGSBLANKETT, context, blank_properties(context))
+    return RenderedFile(f"Blankett {in_a_name(context['rubrik'])}.docx", rendered)
+
+
+def blank_pdf(session: Session, call: Call) -> FileVersion | None:
+    """Return the PDF of what a call asks now, once the worker has made it."""
+    export = export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
+    return export.file_version if export else None
+
+
+def queue_pdfs(session: Session) -> None:
+    """Queue a PDF of each public form that has none; the worker calls it.
+
+    Questions, address, kommuner and template all change the form, so its bytes say whether it is
+    new. No visitor ever starts LibreOffice.
+    """
+    for call in applicant.public_calls(session, clock.today()):
+        made = blank(session, call.form, call)
+        if export_of_bytes(session, made.rendered.sha256) is None:
+            source = documents.store(
+                session,
+                actor=None,
+                kind=ANSOKNINGSBLANKETT.name,
+                title=f"{ANSOKNINGSBLANKETT.title}, {call.title}",
+                filename=made.filename,
+                media_type=DOCX,
+                content=made.rendered.content,
+            )
+            sealing.ask(session, source=source, sealed=False)
+
+
+def bring_in(
+    session: Session, *, actor: Actor, application_id: int, filename: str, content: bytes
+) -> paper.Brought:
+    """Save the answers of a filled-in Word form; what it leaves empty stays as it is.
+
+    The file is not kept: it may hold a personnummer that the answers were refused for (rule F4).
+
+    Raises:
+        DomainError: on ``file`` when it is no filled-in form; ``application.not_writable``.
+    """
+    if documents.check_upload(filename, content) != DOCX:
+        raise DomainError("paper.not_word", field="file")
+    filled = blocks(content)
+    application = applicant.application_for_update(session, application_id)
+    rows = applicant.section_rows(session, application_id)
+    begun = {"initiative": {"kind": str(application.kind)}}
+    brought = paper.bring_in(
+        paper.printed(application.form, applicant.places(session, clock.today())),
+        filled,
+        blank=blocks(blank(session, application.form, application.call).rendered.content),
+        before=begun | {key: row.content for key, row in rows.items()},
+    )
+    for key, answers in brought.content.items():
+        save_section(
+            session,
+            actor=actor,
+            application_id=application_id,
+            key=key,
+            version=rows[key].version_id if key in rows else 0,
+            content=answers,
+        )
+    note(session, actor, application, "form_brought_in", "läste in en ifylld blankett")
+    return brought
