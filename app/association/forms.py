@@ -378,6 +378,19 @@ class SettingsForm(Form):
         "Brev till kansliet när något kommer in",
         description="Det som kommer tätt står i samma brev. Breven går på vardagar.",
     )
+    report_days_before = Whole(
+        "Första påminnelsen om en rapport",
+        [InputRequired("Skriv ett antal dagar.")],
+        description="Räknat från rapportens sista dag. En påminnelse går också på den dagen.",
+    )
+    report_days_after = Whole(
+        "Påminnelse om en sen rapport", [InputRequired("Skriv ett antal dagar.")]
+    )
+    smallest_group = Whole(
+        "Minsta grupp deltagare som visas",
+        [InputRequired("Skriv ett antal personer.")],
+        description="Mindre grupper döljs i sammanställningar för styrelsen och allmänheten.",
+    )
     board_shown_tolerance_hours = Whole(
         "Längsta avbrott på anslagstavlan",
         [InputRequired("Skriv ett antal timmar.")],

@@ -49,7 +49,7 @@ class InitiativeAccess:
 class InitiativePanel:
     """A part of an initiative's page: a template that is rendered with ``values``.
 
-    The page's own parts have the orders 20 (money), 40 (goals), 50 (reports) and 80 (decisions).
+    The page's own parts have the orders 20 (money), 40 (goals) and 80 (decisions).
     A panel with the order of one of them takes its place. ``tasks`` stand first on the page.
     """
 

@@ -78,9 +78,6 @@ def initiative(initiative_id: int) -> Answer:
     panels = [
         _money(session, found),
         InitiativePanel(40, "followup/_goals.html"),
-        InitiativePanel(
-            50, "followup/_reports.html", {"reports": queries.report_days(session, found)}
-        ),
         InitiativePanel(80, "followup/_grants.html", {"grants": grants, "places": places}),
         *filter(None, services.initiative_panels(session, found, actor)),
     ]

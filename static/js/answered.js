@@ -5,16 +5,20 @@
  */
 
 /** @typedef {{name: string, label: string, text: string}} Wrong */
-/** @typedef {{saved_at: string, version?: number, hidden?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
+/** @typedef {{saved_at: string, version?: number, hidden?: Record<string, string>, told?: Record<string, string>, address?: string, wrong?: Wrong[]}} Saved */
 
 /**
- * Takes over what the next save builds on.
+ * Takes over what the next save builds on, and the sums that the server has counted.
  * @param {HTMLFormElement} form
  * @param {Saved} answer
  */
 export function renew(form, answer) {
   for (const [name, value] of Object.entries(answer.hidden ?? {})) form.elements[name].value = value;
   if (form.elements.version && answer.version !== undefined) form.elements.version.value = String(answer.version);
+  for (const place of answer.told ? form.querySelectorAll("[data-told]") : []) {
+    const text = answer.told[place.dataset.told] ?? "";
+    if (place.textContent !== text) place.textContent = text; // or a screen reader says it again
+  }
   if (!answer.address || new URL(form.action).pathname === answer.address) return;
   form.action = answer.address;
   form.elements.copy?.remove(); // the next new one begins empty

@@ -202,6 +202,9 @@ class Charter:
     proposal_words: str = "Samordningsförbundet föreslås besluta:"
     qualified_majorities: str = ""  # rule F15: what needs one, by the charter; none when empty
     arrivals_by_mail: bool = True  # whether the office is mailed about what comes in
+    report_days_before: int = 14  # rule LATE
+    report_days_after: int = 7
+    smallest_group: int = 5  # rule SMALL
     case_pattern: str = "{year}/{serial:04d}"  # rule O9
     appeal_text: str = APPEAL_TEXT  # rule F28
     appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
@@ -290,6 +293,11 @@ SETTINGS: Mapping[str, Mapping[str, tuple[str, str]]] = {
     "Ansökningar": {
         "arrivals_by_mail": ("Förbundets val", ""),
     },
+    "Rapporter": {
+        "report_days_before": ("Förbundets val", "dagar före"),
+        "report_days_after": ("Förbundets val", "dagar efter"),
+        "smallest_group": ("Förbundets val", "personer"),
+    },
     "Diarium": {
         "case_pattern": ("Diarieplanen", ""),
     },
@@ -333,6 +341,9 @@ _RANGES = {
     "attestation_reminder_days": (1, 60),
     "board_shown_tolerance_hours": (1, 168),
     "published_months": (0, 240),
+    "report_days_before": (0, 60),
+    "report_days_after": (0, 60),
+    "smallest_group": (3, 50),
 }
 
 

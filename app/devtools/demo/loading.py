@@ -17,6 +17,7 @@ from app.devtools.demo.between import between_meetings
 from app.devtools.demo.people import FOUNDED, NAME, load_association
 from app.devtools.demo.plans import plan_the_years
 from app.devtools.demo.play import Player
+from app.devtools.demo.reporting import report
 from app.kernel import clock
 from app.publication.models import BoardWatch
 
@@ -48,6 +49,7 @@ def load(session: Session) -> None:
     answer_the_summons(session, cast, clock.today())
     plan_the_years(session, cast.director, clock.today())
     desk.pending()
+    report(session, cast.director, clock.today())
     player.mail_has_left()
 
 

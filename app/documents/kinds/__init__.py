@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from app.documents.kinds import applications, decisions, meetings
+from app.documents.kinds import applications, decisions, meetings, reports
 from app.documents.kinds.applications import (
     ANSOKAN,
     ANSOKNINGSBLANKETT,
@@ -41,5 +41,6 @@ from app.documents.kinds.meetings import ANSLAGSBEVIS, KALLELSE, PROTOKOLL, PROT
 from app.documents.kinds.parts import DocumentKind
 
 KINDS: Mapping[str, DocumentKind] = {
-    kind.name: kind for kind in (*meetings.KINDS, *applications.KINDS, *decisions.KINDS)
+    kind.name: kind
+    for kind in (*meetings.KINDS, *applications.KINDS, *decisions.KINDS, *reports.KINDS)
 }

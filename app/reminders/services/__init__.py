@@ -156,12 +156,9 @@ Du får det här brevet för att {why}.
 """
 
 
-def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
-    today, filed = clock.today(), one.filed or one.subject
-    letter = one.letter(today)
+def queue_letter(session: Session, letter: Letter, filed: HasIdentity) -> list[str]:
+    """Queue a letter once to each address, and return the names of those who get it."""
     people = {email.lower(): name for name, email in letter.people if email}
-    if not people:
-        return 0
     found = association.find_association(session)
     for email, name in people.items():
         queue_mail(
@@ -177,6 +174,15 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
             subject_type=filed.__tablename__,
             subject_id=filed.id,
         )
+    return list(people.values())
+
+
+def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
+    today = clock.today()
+    letter = one.letter(today)
+    people = queue_letter(session, letter, one.filed or one.subject)
+    if not people:
+        return 0
     session.add(
         Reminder(
             subject_type=one.key[0],
@@ -184,7 +190,7 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
             sent_on=today,
             sent_at=clock.now(),
             sent_by=actor.name if actor else history.SYSTEM,
-            people=", ".join(people.values()),
+            people=", ".join(people),
             heading=letter.heading,
             text=letter.text,
         )

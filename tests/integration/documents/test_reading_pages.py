@@ -34,6 +34,7 @@ from app.documents.kinds import (
     TJANSTESKRIVELSE,
     UPPDRAGSLISTA,
 )
+from app.documents.kinds.reports import INSATSRAPPORT, LAGET
 from tests.support.page_lint import problems, text_of
 
 ROOT = Path(__file__).parents[3]
@@ -55,9 +56,9 @@ PAGES = {
     BEREDNINGSUNDERLAG: "applications/_brief_document.html",
     GRUPPRAPPORT: "applications/_report_document.html",
 }
-# Lists whose own page shows the same rows; published minutes and decisions per capsulam have tests
-# of their pages elsewhere.
-LISTS = {PER_CAPSULAM, PUBLICERAT_PROTOKOLL, SAMMANTRADESPLAN, UPPDRAGSLISTA}
+# Lists whose own page shows the same rows; reports, published minutes and decisions per capsulam
+# have tests of their pages elsewhere.
+LISTS = {INSATSRAPPORT, LAGET, PER_CAPSULAM, PUBLICERAT_PROTOKOLL, SAMMANTRADESPLAN, UPPDRAGSLISTA}
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
 every_page = pytest.mark.parametrize("name", [n for n, kind in KINDS.items() if kind not in LISTS])
 

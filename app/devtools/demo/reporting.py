@@ -1,0 +1,78 @@
+"""The demonstration's reports: all are accepted but the latest, which waits for the office."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, timedelta
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.devtools.demo.plans import at
+from app.figures.domain.goals import reaches
+from app.kernel.actor import Actor
+from app.reports import queries, services
+from app.reports.domain.sheet import Sheet
+
+_TEXTS = {
+    "happened": "Två grupper har startat. Parterna har träffats varje månad och gått igenom kön.",
+    "obstacles": "Det har varit svårt att hitta platser för arbetsträning.",
+    "ahead": "Vi besöker fler arbetsgivare och tar in en ny grupp.",
+    "learned": "En gemensam plan från första mötet har kortat väntan mellan parternas insatser.",
+    "taken_over": "Kommunen tar över gruppverksamheten. De gemensamma mötena fortsätter.",
+}
+_ENDED = {
+    "work": (4, 3),
+    "studies": (3, 2),
+    "other_lasting": (3, 3),
+    "health": (1, 1),
+    "back_to_referrer": (2, 1),
+}
+
+
+def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
+    """Return answers that add up: 31 new and 23 ended, and ``more`` women besides."""
+    found: dict[str, Any] = {**_TEXTS, "attended": 64 + more}
+    found |= {"new-women": 18 + more, "new-men": 13, "ended-women": 13 + more, "ended-men": 10}
+    found |= {"from-af": 8, "from-fk": 6, "from-municipality": 12 + more, "from-region": 5}
+    for key, (women, men) in _ENDED.items():
+        found |= {f"why-{key}-women": women, f"why-{key}-men": men}
+    found["why-other_lasting-women"] += more
+    for key, goal in sheet.goals.items():
+        if sheet.individual and "arbete eller studier" in goal["goal"]:
+            found[f"{key}-measure"] = "work"
+        else:
+            found[f"{key}-result"] = f"15 av {20 + more % 2 * 4} svarande"
+        result = replace(sheet, answers=found).result(key)
+        missed = reaches(goal.get("target") or "", result)
+        missed = bool(more % 2) if missed is None else not missed
+        found[f"{key}-verdict"] = "missed" if missed else "reached"
+        found[f"{key}-comment"] = "Många behöver längre tid än vi räknade med." if missed else ""
+    for name, line in sheet.lines.items():
+        months = 12 if line.year < sheet.year or sheet.period.final else sheet.period.ends_on.month
+        found[name] = line.ore * months // 1200 * 100
+    found["forecast"] = sum(one.ore for one in sheet.granted if one.year == sheet.forecast_year)
+    return found
+
+
+def report(session: Session, office: Actor, today: date) -> None:
+    """Enter the reports whose day has passed."""
+    due = [
+        (own.initiative, [one for one in own.periods if one.due_on < today])
+        for own in queries.every_schedule(session)
+    ]
+    due = sorted((one for one in due if one[1]), key=lambda one: one[1][-1].due_on, reverse=True)
+    for place, (initiative, periods) in enumerate(due):
+        for period in periods:
+            sheet = queries.sheet(session, queries.schedule(session, initiative), period.number)
+            which: dict[str, Any] = {
+                "actor": office,
+                "initiative": initiative,
+                "number": period.number,
+            }
+            with at(period.due_on - timedelta(days=2)):
+                row = services.save(session, version=0, answers=invented(sheet, 3 * place), **which)
+                services.send(session, version=row.version_id, **which)
+            if place or period is not periods[-1]:
+                with at(period.due_on):
+                    services.accept(session, version=row.version_id, **which)

@@ -1,0 +1,107 @@
+"""The documents of follow-up: an owner's report, and Läget i insatserna."""
+
+from __future__ import annotations
+
+from pathlib import PurePosixPath
+
+from app.documents.engine.vocabulary import Group, Rows
+from app.documents.kinds.parts import HEAD, DocumentKind, lines, may, need, prose
+
+_ROW = {"rad": need("Vad raden gäller.")}
+_GENDERS = {
+    "kvinnor": need("Antal kvinnor."),
+    "man": need("Antal män."),
+    "annat": need("Antal med annat eller okänt kön."),
+}
+_ALL = {"alla": need("Antal sammanlagt.")}
+_USED = {"beviljat": need("Beviljat belopp."), "anvant": need("Använt enligt huvudmannen.")}
+_LINE = {**_ROW, **_USED, "kvar": need("Beviljat minus använt.")}
+_YEAR = {**_USED, "prognos": need("Prognos för hela året.")}
+_PARTICIPANTS = {
+    **_ROW,
+    "deltagare": need("Antal deltagare under året, eller ”dolt”."),
+    **_GENDERS,
+    "avslutade": need("Antal avslutade."),
+    "arbete": need("Antal avslutade till arbete eller studier."),
+    "pagaende": need("Antal pågående."),
+}
+
+INSATSRAPPORT = DocumentKind(
+    name="insatsrapport",
+    title="Lägesrapport och slutrapport",
+    template=PurePosixPath("reports/insatsrapport.docx"),
+    fields={
+        **HEAD,
+        "huvudman": need("Den som driver insatsen."),
+        "period": need("Tiden som rapporten gäller."),
+        "lamnad_av": need("Den som skickade in rapporten."),
+        "rattelse": may("Vilken version det är och vad som är ändrat."),
+        "deltagare": Rows(
+            "Deltagarna under perioden, i en slutrapport också under hela tiden.",
+            {
+                "rubrik": need("Vilken tid det gäller."),
+                "flode": Rows("Pågående, nya och avslutade.", {**_ROW, **_GENDERS, **_ALL}),
+                "antal": may("En mening om dem som bara räknas som antal."),
+                "orsaker": Rows("Varför de slutade.", {**_ROW, **_GENDERS, **_ALL}),
+                "remittenter": Rows("Vem som remitterade.", {**_ROW, **_ALL}),
+            },
+        ),
+        "mal": Rows(
+            "Målen i överenskommelsen.",
+            {
+                "mal": need("Målet."),
+                "varde": may("Indikator och målvärde."),
+                "resultat": may("Resultatet sedan starten."),
+                "bedomning": need("Om målet är uppnått."),
+                "kommentar": may("Huvudmannens kommentar."),
+            },
+        ),
+        "pengar": Rows("En beviljad kostnad ett år per rad.", _LINE),
+        "summa": Group("Alla rader sammanlagt.", _LINE),
+        "om_pengar": lines("Prognos, avvikelser och det som inte är använt."),
+        "texter": Rows(
+            "Huvudmannens egna ord.", {"rubrik": need("Frågan."), "text": prose("Svaret.")}
+        ),
+    },
+    required=("rubrik", "huvudman", "period", "rattelse", "mal.bedomning", "pengar.anvant"),
+)
+
+LAGET = DocumentKind(
+    name="laget",
+    title="Läget i insatserna",
+    template=PurePosixPath("reports/laget.docx"),
+    fields={
+        **HEAD,
+        "inledning": need("Tabellerna i några meningar."),
+        "insatser": Rows(
+            "Årets insatser.",
+            {
+                **_ROW,
+                "rapporterat": need("Hur långt rapporterna räcker."),
+                "mal": need("”3 av 5 uppnådda”."),
+                **_YEAR,
+            },
+        ),
+        "summa": Group("Alla insatsers pengar.", _YEAR),
+        "deltagare": Rows("Deltagarna per insats.", _PARTICIPANTS),
+        "alla": Group("Alla insatsers deltagare.", _PARTICIPANTS),
+        "noter": lines("Hur talen ska läsas."),
+        "diagram": Rows(
+            "Varför deltagare slutade och vem som remitterade.",
+            {
+                "rubrik": need("Frågan."),
+                "rader": Rows(
+                    "Svaren.",
+                    {
+                        **_ROW,
+                        "antal": need("Antal, eller ”dolt”."),
+                        "stapel": may("Antalet som stapel."),
+                    },
+                ),
+            },
+        ),
+    },
+    required=("rubrik", "insatser.rad", "insatser.rapporterat", "noter.text"),
+)
+
+KINDS = (INSATSRAPPORT, LAGET)

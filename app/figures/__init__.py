@@ -1,0 +1,14 @@
+"""Figures: what has been counted, who said so, and how the association breaks it down."""
+
+from __future__ import annotations
+
+from flask import Flask
+
+from app.figures import domain, routes
+from app.kernel import errors
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(routes.pages)

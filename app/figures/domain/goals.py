@@ -1,0 +1,115 @@
+"""A goal with its result, and whether the two agree. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.figures.domain import WORK_OR_STUDIES, Choice, Common, Count, Measure, keys_of, total
+from app.figures.domain.showing import number, percent, share
+
+
+class Verdict(StrEnum):
+    """Whether a goal is reached."""
+
+    REACHED = "reached"
+    MISSED = "missed"
+    OPEN = "open"
+
+
+VERDICT_WORDS = {
+    Verdict.REACHED: "Uppnått",
+    Verdict.MISSED: "Inte uppnått",
+    Verdict.OPEN: "För tidigt att säga",
+}
+COMPUTED = {
+    "work": "Andel av de avslutade som gått till arbete eller studier",
+    "lasting": "Andel av de avslutade som gått till arbete, studier eller annan varaktig insats",
+    "participants": "Antal deltagare sedan starten",
+}
+_CLASSES = {"work": WORK_OR_STUDIES, "lasting": WORK_OR_STUDIES | {Common.OTHER_LASTING}}
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """A goal as it was reported; ``value`` and ``whole`` where the result is a number."""
+
+    text: str
+    indicator: str
+    target: str
+    measure: str  # one of COMPUTED, or nothing
+    result: str
+    value: int | None
+    whole: int | None
+    verdict: Verdict | None
+    comment: str
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """A result in words and numbers; ``fault`` is the code of what is wrong with it."""
+
+    words: str
+    value: int | None = None
+    whole: int | None = None
+    fault: str = ""
+
+
+def computed(measure: str, counts: Collection[Count], choices: Iterable[Choice]) -> Result:
+    """Return the result that the participants give."""
+    if measure not in _CLASSES:
+        value = total(counts, Measure.CARRIED, Measure.NEW, Measure.VOLUME)
+        return Result(f"{number(value)} deltagare", value)
+    part = total(counts, Measure.ENDED, among=keys_of(choices, _CLASSES[measure]))
+    whole = total(counts, Measure.ENDED)
+    return Result(share(part, whole, "avslutade"), part, whole)
+
+
+_NUMBER = r"(\d{1,3}(?:\s\d{3}){1,2}|\d{1,9})"
+_SHARE = re.compile(rf"{_NUMBER}\s*(?:st\.?\s)?(?:av|utav)\s*{_NUMBER}\b(.*)", re.IGNORECASE)
+_PER_CENT = re.compile(r"[(=,]?\s*(\d+)(?:[.,]\d+)?\s*(?:%|procent\b)\)?", re.IGNORECASE)
+_TARGET = re.compile(
+    rf"(minst|högst|max)?\s*{_NUMBER}\s*(%|procent|deltagare|personer|st)?\.?", re.IGNORECASE
+)
+
+
+def _whole(digits: str) -> int:
+    return int("".join(digits.split()))
+
+
+def typed(text: str) -> Result:
+    """Read "28 av 92 svarande", "5" or words; per cent is counted, never typed (rule SHARE)."""
+    found = _SHARE.fullmatch(text)
+    if _PER_CENT.search(text):
+        return Result(text, fault="goal.per_cent")
+    if found is None:
+        return Result(text, _whole(text) if re.fullmatch(_NUMBER, text) else None)
+    part, whole, of = _whole(found[1]), _whole(found[2]), found[3].strip(" .,")
+    if part > whole:
+        return Result(text, fault="goal.over_whole")
+    if not of:
+        return Result(text, fault="goal.no_whole")
+    # With further numbers in it, nobody could tell which of them the per cent is of.
+    return Result(text) if re.search(r"\d", of) else Result(share(part, whole, of), part, whole)
+
+
+def reaches(target: str, result: Result) -> bool | None:
+    """Say whether a result meets "40 %" or "högst 85"; None where it takes a person to say."""
+    found = _TARGET.fullmatch(target.strip().lower())
+    if found is None or result.value is None or result.whole == 0:
+        return None
+    if (found[3] in {"%", "procent"}) is (result.whole is None):
+        return None
+    value = percent(result.value, result.whole) if result.whole else result.value
+    limit = _whole(found[2])
+    return value <= limit if found[1] in {"högst", "max"} else value >= limit
+
+
+def summary(goals: Sequence[Outcome]) -> str:
+    """Write "3 av 5 uppnådda"; nothing without goals."""
+    reached = sum(one.verdict is Verdict.REACHED for one in goals)
+    early = sum(one.verdict is Verdict.OPEN for one in goals)
+    words = f"{reached} av {len(goals)} uppnådda" if goals else ""
+    return f"{words}, {early} återstår att bedöma" if early else words

@@ -1,0 +1,56 @@
+"""Questions about figures, goals and breakdowns."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import fields
+from typing import Any, TypeVar
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.figures.domain import Choice, Count, with_usual
+from app.figures.domain.goals import Outcome
+from app.figures.models import Breakdown, Figure, Goal
+
+V = TypeVar("V", Choice, Count, Outcome)
+
+
+def _columns(model: type, value: type[V]) -> list[Any]:
+    return [getattr(model, one.name) for one in fields(value)]
+
+
+def choices(session: Session) -> list[Choice]:
+    """Return the breakdowns of all years, in the order that they are asked for."""
+    rows = session.execute(select(*_columns(Breakdown, Choice)).order_by(Breakdown.id))
+    return with_usual(Choice(*row) for row in rows)
+
+
+def breakdown(session: Session, key: str) -> Breakdown | None:
+    """Return a breakdown's row; a usual one has none until it is changed."""
+    return session.scalar(select(Breakdown).where(Breakdown.key == key))
+
+
+def is_used(session: Session, key: str) -> bool:
+    """Say whether some figure is broken down by it."""
+    return session.scalar(select(Figure.id).where(Figure.breakdown == key).limit(1)) is not None
+
+
+def counts(session: Session, batch_ids: Collection[int]) -> dict[int, list[Count]]:
+    """Return the figures of each batch."""
+    return _by_batch(session, Figure, Count, batch_ids)
+
+
+def goals(session: Session, batch_ids: Collection[int]) -> dict[int, list[Outcome]]:
+    """Return the goals of each batch."""
+    return _by_batch(session, Goal, Outcome, batch_ids)
+
+
+def _by_batch(
+    session: Session, model: type[Figure | Goal], value: type[V], batch_ids: Collection[int]
+) -> dict[int, list[V]]:
+    found: dict[int, list[V]] = {one: [] for one in batch_ids}
+    rows = select(model.batch_id, *_columns(model, value)).where(model.batch_id.in_(batch_ids))
+    for batch_id, *values in session.execute(rows.order_by(model.id)):
+        found[batch_id].append(value(*values))
+    return found

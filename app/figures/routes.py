@@ -1,0 +1,55 @@
+"""The office's pages of breakdowns."""
+
+from __future__ import annotations
+
+from flask import Blueprint, render_template
+
+from app.figures import queries, services
+from app.figures.domain import (
+    COMMON_WORDS,
+    EDIT_BREAKDOWNS,
+    LISTING_WORDS,
+    UNKNOWN,
+    Choice,
+    Listing,
+)
+from app.figures.forms import BreakdownForm
+from app.kernel import db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
+from app.kernel.web import Answer, see_done
+
+pages = Blueprint("figures", __name__, url_prefix="/indelningar")
+_NEW = {"ny-orsak": Listing.REASON, "ny-remittent": Listing.REFERRER}
+
+
+@pages.get("")
+@requires(EDIT_BREAKDOWNS)
+def index() -> Answer:
+    """List what owners choose among."""
+    return render_template(
+        "figures/index.html",
+        choices=queries.choices(db.session()),
+        new=_NEW,
+        listings=LISTING_WORDS,
+        classes=COMMON_WORDS,
+        fixed=UNKNOWN,
+    )
+
+
+@pages.route("/<key>", methods=["GET", "POST"])
+@requires(EDIT_BREAKDOWNS)
+def edit(key: str) -> Answer:
+    """Add or change a breakdown."""
+    known = {one.key: one for one in queries.choices(db.session())}
+    found = Choice("", _NEW[key], "") if key in _NEW else known.get(key)
+    if found is None:
+        raise NotFound
+    form = BreakdownForm(obj=found)
+    if found.listing is Listing.REFERRER:
+        del form.common
+    if form.validate_on_submit() and form.does(
+        services.save_breakdown, actor=acting(), choice=form.choice(found)
+    ):
+        return see_done("Alternativet är sparat.", "figures.index")
+    return form.rendered("figures/edit.html", choice=found, listing=LISTING_WORDS[found.listing])

@@ -1,0 +1,78 @@
+"""Saving a batch of figures, and changing the association's breakdowns."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import asdict, replace
+
+from sqlalchemy.orm import Session
+
+from app.figures import queries
+from app.figures.domain import UNKNOWN, Choice, Count
+from app.figures.domain.goals import Outcome
+from app.figures.models import Breakdown, Figure, FigureBatch, Goal
+from app.kernel import clock, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.history import HasIdentity
+
+
+def save_batch(
+    session: Session,
+    *,
+    actor: Actor,
+    subject: HasIdentity,
+    source: str,
+    counts: Iterable[Count],
+    goals: Iterable[Outcome],
+    replaces_id: int | None,
+    reason: str,
+) -> FigureBatch:
+    """Save figures for good; the caller logs the act that brought them."""
+    batch = FigureBatch(
+        subject_type=subject.__tablename__,
+        subject_id=subject.id,
+        source=source,
+        given_at=clock.now(),
+        given_by=actor.name,
+        replaces_id=replaces_id,
+        reason=reason,
+    )
+    session.add(batch)
+    session.flush()
+    session.add_all(Figure(batch_id=batch.id, **asdict(one)) for one in counts)
+    session.add_all(Goal(batch_id=batch.id, **asdict(one)) for one in goals)
+    return batch
+
+
+def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
+    """Change a breakdown, or add one that has no key yet.
+
+    Raises:
+        DomainError: ``breakdown.unknown_stays``, ``.twice``, ``.years``, ``.used``.
+    """
+    others = {one.key: one for one in queries.choices(session)}
+    before = others.pop(choice.key, None)
+    if choice.key in UNKNOWN:
+        raise DomainError("breakdown.unknown_stays")
+    names = {one.name.casefold() for one in others.values() if one.listing is choice.listing}
+    if choice.name.casefold() in names:
+        raise DomainError("breakdown.twice", field="name")
+    if choice.last_year and not choice.holds(choice.last_year):
+        raise DomainError("breakdown.years", field="last_year")
+    if before and before.common is not choice.common and queries.is_used(session, choice.key):
+        raise DomainError("breakdown.used", field="common")
+    choice = choice if before else replace(choice, key=f"own{len(others)}")
+    row = queries.breakdown(session, choice.key) or Breakdown()
+    for name, value in asdict(choice).items():
+        setattr(row, name, value)
+    session.add(row)
+    history.note(
+        session,
+        actor=actor,
+        action="breakdown.saved",
+        subject=row,
+        sentence=f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar",
+        before=asdict(before) if before else {},
+    )
+    return choice

@@ -1,0 +1,35 @@
+"""Reports: what the owners tell of their initiatives, and what it comes to together."""
+
+from __future__ import annotations
+
+from flask import Flask
+
+from app.followup.services import initiative_panels, public_panels
+from app.kernel import errors, menu
+from app.kernel.hooks import tasks
+from app.reminders.services import awaited
+from app.reports import domain, routes
+from app.reports.routes import panels, results
+from app.reports.services import reminding
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(results.pages)
+    awaited.subscribe(reminding.awaited)
+    tasks.subscribe(panels.tasks)
+    initiative_panels.subscribe(panels.results_panel)
+    initiative_panels.subscribe(panels.reports_panel)
+    public_panels.subscribe(panels.public_panel)
+    menu.add_place(
+        app,
+        "Insatser",
+        "Rapporter",
+        "results.index",
+        order=32,
+        needed=domain.SEE_ALL,
+        covers=("reports.", "figures."),
+    )
+    menu.add_place(app, "Insatser", "Läget", "results.situation", order=32, needed=domain.SEE_ALL)

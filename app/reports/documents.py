@@ -1,0 +1,315 @@
+"""The data of a report and of Läget i insatserna: for the page, for Word and for Excel."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date, datetime
+from typing import TYPE_CHECKING, Any
+
+from app.association.domain import Letterhead, letterhead
+from app.documents.engine import Properties, prose
+from app.figures.domain import (
+    GENDERS,
+    MEASURE_WORDS,
+    Choice,
+    Count,
+    Listing,
+    Measure,
+    ongoing,
+    total,
+)
+from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
+from app.figures.domain.showing import HIDDEN, number
+from app.kernel import clock
+from app.kernel.money import kronor
+from app.kernel.notation import keys_for
+from app.kernel.spreadsheets import Ore, Row
+from app.reports.domain.checking import money_remarks
+from app.reports.domain.results import COLUMNS, Line
+from app.reports.domain.sheet import Sheet
+from app.reports.queries import Schedule
+from app.reports.queries.results import Situation
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+Context = dict[str, Any]
+_SIGNS = {Verdict.REACHED: "✔ ", Verdict.MISSED: "✘ ", Verdict.OPEN: ""}
+_FLOW = {
+    "carried": "Pågående vid början",
+    "new": "Nya",
+    "ended": "Avslutade",
+    "ongoing": "Pågående vid slutet",
+}
+_FIELDS = ("deltagare", "kvinnor", "man", "annat", "avslutade", "arbete", "pagaende")
+PARTICIPANTS = dict(zip(_FIELDS, COLUMNS.values(), strict=True))
+_NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
+_LONGEST_NAME = 80
+
+
+def properties(context: Context, association: Letterhead, created: datetime) -> Properties:
+    """Return what a document says about itself."""
+    return Properties(
+        title=context["rubrik"],
+        subject=context["dokumenttyp"],
+        keywords="uppföljning",
+        author=association.name,
+        created=created,
+        identifier=context["dnr"] or context["datum"],
+    )
+
+
+def filename(title: str, suffix: str = "docx") -> str:
+    """Return the name of a file."""
+    return f"{keys_for([title])[0][:_LONGEST_NAME]}.{suffix}"
+
+
+def report_context(
+    sheet: Sheet,
+    initiative: Initiative,
+    association: Letterhead,
+    *,
+    by: str,
+    serial: int,
+    today: date,
+) -> Context:
+    """Return the data in the vocabulary of INSATSRAPPORT."""
+    period = sheet.period
+    parts = [_participants("Deltagare under perioden", sheet, sheet.rows, sheet.counts)]
+    if period.final and sheet.earlier:
+        every = [*sheet.before, *sheet.counts]
+        flow = {
+            measure.value: [total(every, measure, gender=one) for one in GENDERS]
+            for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
+        } | {"ongoing": [ongoing(every, one) for one in GENDERS]}
+        parts.append(_participants("Deltagare under hela tiden", sheet, flow, every))
+    return {
+        "forbund": letterhead(association),
+        "dokumenttyp": period.name,
+        "organ": initiative.owner,
+        "datum": today.isoformat(),
+        "dnr": initiative.case.number,
+        "rubrik": f"{period.title}: {initiative.name}",
+        "huvudman": initiative.owner,
+        "period": period.span,
+        "lamnad_av": by,
+        "rattelse": f"Version {serial}. {sheet.text('reason')}" if serial > 1 else "",
+        "deltagare": [one for one in parts if one["flode"] or one["antal"]],
+        "mal": [goal_row(sheet.outcome(key)) for key in sheet.goals],
+        **_money(sheet),
+        "texter": [
+            {"rubrik": one.label, "text": prose(sheet.text(name), pasted=True)}
+            for name, one in sheet.texts.items()
+            if sheet.text(name)
+        ],
+    }
+
+
+def _by_gender(label: str, row: Sequence[int]) -> Context:
+    values = map(number, (*row, sum(row)))
+    return {"rad": label, **dict(zip(("kvinnor", "man", "annat", "alla"), values, strict=True))}
+
+
+def _participants(
+    heading: str, sheet: Sheet, flow: Mapping[str, Sequence[int]], counts: Sequence[Count]
+) -> Context:
+    reasons = {
+        one.name: [total(counts, Measure.ENDED, gender=g, among={one.key}) for g in GENDERS]
+        for one in sheet.choices
+        if one.listing is Listing.REASON
+    }
+    alone = Measure.VOLUME if sheet.individual else Measure.ATTENDED
+    counted = total(counts, alone)
+    followed = sheet.individual and (not counted or any(any(flow[name]) for name in _FLOW))
+    return {
+        "rubrik": heading,
+        "flode": [_by_gender(label, flow[name]) for name, label in _FLOW.items() if followed],
+        "antal": f"{MEASURE_WORDS[alone]}: {number(counted)}." if counted else "",
+        "orsaker": [_by_gender(label, row) for label, row in reasons.items() if any(row)],
+        "remittenter": [
+            {"rad": one.name, "alla": number(referred)}
+            for one in sheet.choices
+            if (referred := total(counts, Measure.REFERRED, among={one.key}))
+        ],
+    }
+
+
+def goal_row(goal: Outcome) -> Context:
+    """Return a goal as it is printed."""
+    return {
+        "mal": goal.text,
+        "varde": ": ".join(filter(None, (goal.indicator, goal.target))),
+        "resultat": goal.result,
+        "bedomning": _SIGNS[goal.verdict] + VERDICT_WORDS[goal.verdict] if goal.verdict else "",
+        "kommentar": goal.comment,
+    }
+
+
+def _money(sheet: Sheet) -> Context:
+    def row(label: str, granted: int, used: int) -> Context:
+        amounts = {"beviljat": granted, "anvant": used, "kvar": granted - used}
+        return {"rad": label, **{name: kronor(ore) for name, ore in amounts.items()}}
+
+    granted, used = sum(one.ore for one in sheet.lines.values()), total(sheet.counts, Measure.USED)
+    said = list(money_remarks(sheet))
+    if question := sheet.questions.get("forecast"):
+        said.append(f"{question.label}: {kronor(sheet.count('forecast'))}.")
+    if sheet.period.final and used < granted:
+        said.append(
+            f"{kronor(granted - used)} av det beviljade är inte använt. Det som är utbetalt men "
+            "inte använt betalas tillbaka."
+        )
+    return {
+        "pengar": [
+            row(f"{one.text} {one.year}", one.ore, sheet.count(name))
+            for name, one in sheet.lines.items()
+        ],
+        "summa": row("Summa", granted, used),
+        "om_pengar": said,
+    }
+
+
+def _line(label: str, line: Line) -> Context:
+    return {"rad": label, **dict(zip(_FIELDS, map(number, line.values()), strict=True))}
+
+
+def _amounts(*ore: int | None) -> Context:
+    written = ("–" if one is None else kronor(one) for one in ore)
+    return dict(zip(("beviljat", "anvant", "prognos"), written, strict=True))
+
+
+def situation_context(
+    found: Situation, association: Letterhead, *, body: str, today: date
+) -> Context:
+    """Return the data in the vocabulary of LAGET."""
+    results, standings = found.results, found.standings
+    forecasts = [one.forecast for one in standings]
+    attended = sum(one.attended for one in standings)
+    notes = [
+        _NOT_PERSONS if len(results.lines) > 1 else "",
+        results.hidden_note,
+        f"Strukturövergripande insatser hade {number(attended)} deltagare i sina aktiviteter."
+        if attended >= max(results.least, 1)
+        else "",
+    ]
+    reported = sum(one.latest is not None for one in standings)
+    opening = f"Insatser som har rapporterat: {reported} av {len(standings)}."
+    return {
+        "forbund": letterhead(association),
+        "dokumenttyp": "Uppföljning",
+        "organ": body,
+        "datum": today.isoformat(),
+        "dnr": "",
+        "rubrik": f"Läget i insatserna {found.year}",
+        "inledning": f"{opening} {found.summary}".strip(),
+        "insatser": [
+            {
+                "rad": one.initiative.name,
+                "rapporterat": one.reporting,
+                "mal": summary(one.goals) or "–",
+                **_amounts(one.granted, one.used, one.forecast),
+            }
+            for one in standings
+        ],
+        "summa": _amounts(
+            sum(one.granted for one in standings),
+            sum(one.used or 0 for one in standings),
+            None if None in forecasts else sum(filter(None, forecasts)),
+        ),
+        "deltagare": [
+            _line(one.initiative.name, results.lines[one.initiative.id])
+            for one in standings
+            if one.initiative.id in results.lines
+        ],
+        "alla": _line("Summa", results.whole),
+        "noter": list(filter(None, notes)),
+        "diagram": [
+            {
+                "rubrik": heading,
+                "rader": [
+                    {
+                        "rad": one.label,
+                        "antal": one.texts[0],
+                        "stapel": "█" * -(-one.lengths[0] // 4),
+                    }
+                    for one in bars
+                ],
+            }
+            for heading, bars in results.charts.items()
+        ],
+    }
+
+
+def situation_table(found: Situation) -> Iterator[Row]:
+    """Yield the head and a row for each initiative."""
+    yield (
+        "Insats",
+        "Huvudman",
+        "Rapporterat",
+        *COLUMNS.values(),
+        "Mål",
+        "Beviljat",
+        "Använt",
+        "Prognos",
+    )
+    for one in found.standings:
+        line = found.results.lines.get(one.initiative.id)
+        yield (
+            one.initiative.name,
+            one.initiative.owner,
+            one.reporting,
+            *(_cell(line[name]) if line else None for name in COLUMNS),
+            summary(one.goals),
+            *(None if ore is None else Ore(ore) for ore in (one.granted, one.used, one.forecast)),
+        )
+
+
+def _cell(value: int | None) -> int | str:
+    return HIDDEN if value is None else value
+
+
+def charts_table(found: Situation) -> Iterator[Row]:
+    """Yield the head and the rows of the charts."""
+    yield ("Fråga", "Svar", "Antal")
+    for heading, bars in found.results.charts.items():
+        yield from ((heading, one.label, _cell(one.value)) for one in bars)
+
+
+def figures_table(
+    every: Sequence[Schedule], counts: Mapping[int, Sequence[Count]], choices: Sequence[Choice]
+) -> Iterator[Row]:
+    """Yield the head and every figure that holds, with who gave it and when."""
+    yield (
+        "Insats",
+        "Rapport",
+        "Från",
+        "Till",
+        "Mått",
+        "Indelning",
+        "Kön",
+        "Antal",
+        "Kronor",
+        "Lämnad",
+        "Lämnad av",
+    )
+    names = {one.key: one.name for one in choices}
+    for own in every:
+        batches = [one.batch for one in own.sent.values()]
+        for batch in batches:
+            for one in counts[batch.id]:
+                money = one.measure.is_money
+                if money and batch is not batches[-1]:
+                    continue  # said again by the latest report, and would be summed twice
+                yield (
+                    own.initiative.name,
+                    batch.source,
+                    one.starts_on,
+                    one.ends_on,
+                    MEASURE_WORDS[one.measure],
+                    one.breakdown if money else names.get(one.breakdown),
+                    GENDERS.get(one.gender),
+                    None if money else one.value,
+                    Ore(one.value) if money else None,
+                    clock.day_of(batch.given_at),
+                    batch.given_by,
+                )

@@ -1,0 +1,286 @@
+"""One report: what it asks, what is answered, and the figures that the answers are. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from enum import Enum, auto
+from functools import cached_property
+from hashlib import sha256
+from typing import Any
+
+from app.applications.domain.agreeing import GrantedLine
+from app.figures.domain import (
+    GENDERS,
+    MEASURE_WORDS,
+    Choice,
+    Count,
+    Gender,
+    Listing,
+    Measure,
+    ongoing,
+)
+from app.figures.domain.goals import (
+    COMPUTED,
+    VERDICT_WORDS,
+    Outcome,
+    Result,
+    Verdict,
+    computed,
+    typed,
+)
+from app.kernel.money import kronor
+from app.reports.domain import Period
+
+
+class Sort(Enum):
+    """What an answer is."""
+
+    COUNT = auto()
+    MONEY = auto()
+    LINE = auto()
+    TEXT = auto()
+    MEASURE = auto()
+    VERDICT = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """One field of the report."""
+
+    label: str
+    sort: Sort = Sort.COUNT
+    required: bool = False
+    choices: Mapping[str, str] = field(default_factory=dict)
+
+    def show(self, value: Any) -> str:
+        """Return an answer as a person would type or choose it."""
+        if value is None:
+            return ""
+        if self.sort is Sort.MONEY:
+            return kronor(value, unit=False)
+        return self.choices.get(value, str(value))
+
+
+_HAPPENED = {
+    "happened": Question("Vad har hänt under perioden?", Sort.TEXT, required=True),
+    "obstacles": Question("Vilka hinder har ni mött?", Sort.TEXT),
+}
+_PROGRESS = {**_HAPPENED, "ahead": Question("Vad händer härnäst?", Sort.TEXT)}
+_FINAL = {
+    **_HAPPENED,
+    "learned": Question("Vad har insatsen lett till som helhet?", Sort.TEXT, required=True),
+    "taken_over": Question("Vad tar parterna över?", Sort.TEXT, required=True),
+}
+
+
+def _key(*texts: object) -> str:
+    """Name a goal or a line by its words: a decision may change their order under a draft."""
+    return sha256(repr(texts).encode()).hexdigest()[:8]
+
+
+@dataclass(frozen=True)
+class Sheet:
+    """A report with everything around it; ``earlier`` and ``later`` hold figures by report."""
+
+    period: Period
+    individual: bool
+    choices: Sequence[Choice]
+    agreed_goals: Sequence[Mapping[str, Any]] = ()
+    granted: Sequence[GrantedLine] = ()
+    earlier: Sequence[Sequence[Count]] = ()
+    later: Sequence[Sequence[Count]] = ()
+    answers: Mapping[str, Any] = field(default_factory=dict)
+
+    @property
+    def year(self) -> int:
+        """Return the year that its participants are counted to."""
+        return self.period.ends_on.year
+
+    @cached_property
+    def before(self) -> list[Count]:
+        """Return the figures of all earlier reports."""
+        return [one for report in self.earlier for one in report]
+
+    def _asked(self, listing: Listing) -> list[Choice]:
+        """Return the breakdowns of the year, and those that were answered before they ended."""
+        answered = {name.split("-")[1] for name, n in self.answers.items() if n and "-" in name}
+        return [
+            one
+            for one in self.choices
+            if one.listing is listing and (one.holds(self.year) or one.key in answered)
+        ]
+
+    @cached_property
+    def reasons(self) -> list[Choice]:
+        """Return the reasons to end that it asks about."""
+        return self._asked(Listing.REASON)
+
+    @cached_property
+    def referrers(self) -> list[Choice]:
+        """Return the referrers that it asks about."""
+        return self._asked(Listing.REFERRER)
+
+    @cached_property
+    def goals(self) -> dict[str, Mapping[str, Any]]:
+        """Return the agreement's goals by the beginning of their fields' names."""
+        return {
+            f"goal-{_key(one['goal'], one.get('indicator'), one.get('target'))}": one
+            for one in self.agreed_goals
+            if one.get("goal")
+        }
+
+    @cached_property
+    def used_before(self) -> dict[tuple[str, int], int]:
+        """Return what the report before said was used."""
+        return used(self.earlier[-1]) if self.earlier else {}
+
+    @cached_property
+    def lines(self) -> dict[str, GrantedLine]:
+        """Return the lines so far by field; one that money was used on stays when it is moved."""
+        granted = {key: 0 for key, ore in self.used_before.items() if ore}
+        granted |= {(one.text, one.year): one.ore for one in self.granted}
+        return {
+            f"used-{_key(text)}-{year}": GrantedLine(text, year, ore)
+            for (text, year), ore in sorted(granted.items(), key=lambda item: item[0][1])
+            if year <= self.year or self.period.final
+        }
+
+    @property
+    def forecast_year(self) -> int:
+        """Return the year that is not over when the period is."""
+        return self.year + (self.period.ends_on == date(self.year, 12, 31))
+
+    @property
+    def texts(self) -> Mapping[str, Question]:
+        """Return what is answered in running text."""
+        return _FINAL if self.period.final else _PROGRESS
+
+    @cached_property
+    def questions(self) -> dict[str, Question]:
+        """Return every field by its name."""
+        found = dict(self._about_participants()) | dict(self._about_goals())
+        for name, line in self.lines.items():
+            found[name] = Question(f"Använt: {line.text} {line.year}", Sort.MONEY, required=True)
+        year = self.forecast_year
+        if not self.period.final and any(one.year == year for one in self.granted):
+            found["forecast"] = Question(f"Prognos för hela {year}", Sort.MONEY, required=True)
+        found |= self.texts
+        if not self.period.unsent:
+            found["reason"] = Question("Vad är ändrat, och varför?", Sort.LINE, required=True)
+        return found
+
+    def _about_participants(self) -> Iterator[tuple[str, Question]]:
+        if not self.individual:
+            yield "attended", Question(MEASURE_WORDS[Measure.ATTENDED])
+            return
+        rows = {} if self.earlier else {"carried": "Pågående vid periodens början"}
+        rows |= {"new": "Nya", "ended": "Avslutade"}
+        rows |= {f"why-{one.key}": one.name for one in self.reasons}
+        for row, label in rows.items():
+            for gender, word in GENDERS.items():
+                yield f"{row}-{gender}", Question(f"{label}, {word.lower()}")
+        for one in self.referrers:
+            yield f"from-{one.key}", Question(one.name)
+        yield "volume", Question(MEASURE_WORDS[Measure.VOLUME])
+        yield "own_total", Question("Deltagare under perioden enligt er egen lista")
+        yield "own_ongoing", Question("Pågående vid periodens slut enligt er egen lista")
+
+    def _about_goals(self) -> Iterator[tuple[str, Question]]:
+        verdicts = {one.value: word for one, word in VERDICT_WORDS.items()}
+        if self.period.final:
+            del verdicts[Verdict.OPEN]  # rule GOAL
+        measures = {"": "Vi skriver resultatet själva", **COMPUTED}
+        for key in self.goals:
+            if self.individual:
+                yield f"{key}-measure", Question("Hur mäts det?", Sort.MEASURE, choices=measures)
+            yield f"{key}-result", Question("Resultat sedan starten", Sort.LINE)
+            yield f"{key}-verdict", Question("Bedömning", Sort.VERDICT, choices=verdicts)
+            yield f"{key}-comment", Question("Kommentar", Sort.TEXT)
+
+    def carried_over(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
+        """Return what it begins with from the report before: measures, and years that were over."""
+        names = [f"{key}-measure" for key in self.goals]
+        names += [name for name, line in self.lines.items() if date(line.year, 12, 31) <= until]
+        return {name: previous[name] for name in names if name in previous}
+
+    def count(self, name: str) -> int:
+        """Return a number that is answered; an empty field is nought."""
+        return self.answers.get(name) or 0
+
+    def text(self, name: str) -> str:
+        """Return a text that is answered."""
+        return self.answers.get(name) or ""
+
+    def row(self, name: str) -> list[int]:
+        """Return a row of fields, gender by gender."""
+        return [self.count(f"{name}-{gender}") for gender in GENDERS]
+
+    @cached_property
+    def rows(self) -> dict[str, list[int]]:
+        """Return every row about participants by gender, typed or computed (rule FLOW)."""
+        new, ended = self.row("new"), self.row("ended")
+        opening = (
+            [ongoing(self.before, one) for one in GENDERS] if self.earlier else self.row("carried")
+        )
+        reasons = {f"why-{one.key}": self.row(f"why-{one.key}") for one in self.reasons}
+        return {
+            "carried": opening,
+            "new": new,
+            "ended": ended,
+            "ongoing": [a + b - c for a, b, c in zip(opening, new, ended, strict=True)],
+            **reasons,
+            "reasons": [sum(column) for column in zip(*reasons.values(), strict=True)],
+        }
+
+    @cached_property
+    def counts(self) -> list[Count]:
+        """Return the answers as figures; those who ended are counted once, by reason."""
+        named = {one.value: (one, Gender.ALL, "") for one in (Measure.VOLUME, Measure.ATTENDED)}
+        for gender in GENDERS:
+            named |= {
+                f"{one}-{gender}": (one, gender, "") for one in (Measure.CARRIED, Measure.NEW)
+            }
+            named |= {f"why-{r.key}-{gender}": (Measure.ENDED, gender, r.key) for r in self.reasons}
+        named |= {f"from-{r.key}": (Measure.REFERRED, Gender.ALL, r.key) for r in self.referrers}
+        found = [
+            Count(measure, self.period.starts_on, self.period.ends_on, value, gender, breakdown)
+            for name, (measure, gender, breakdown) in named.items()
+            if name in self.questions and (value := self.count(name))
+        ]
+        money = {name: (Measure.USED, one.year, one.text) for name, one in self.lines.items()}
+        money["forecast"] = (Measure.FORECAST, self.forecast_year, "")
+        return found + [
+            Count(measure, date(year, 1, 1), date(year, 12, 31), self.count(name), breakdown=text)
+            for name, (measure, year, text) in money.items()
+            if name in self.questions
+        ]
+
+    def result(self, key: str) -> Result:
+        """Return a goal's result since the start."""
+        if measure := self.text(f"{key}-measure"):
+            return computed(measure, [*self.before, *self.counts], self.choices)
+        return typed(self.text(f"{key}-result"))
+
+    def outcome(self, key: str) -> Outcome:
+        """Return a goal with what is said of it."""
+        goal, result, verdict = self.goals[key], self.result(key), self.text(f"{key}-verdict")
+        return Outcome(
+            text=goal["goal"],
+            indicator=goal.get("indicator") or "",
+            target=goal.get("target") or "",
+            measure=self.text(f"{key}-measure"),
+            result=result.words,
+            value=result.value,
+            whole=result.whole,
+            verdict=Verdict(verdict)
+            if verdict in self.questions[f"{key}-verdict"].choices
+            else None,
+            comment=self.text(f"{key}-comment"),
+        )
+
+
+def used(counts: Sequence[Count]) -> dict[tuple[str, int], int]:
+    """Return what one report says is used so far, in öre by granted line and year."""
+    return {(c.breakdown, c.ends_on.year): c.value for c in counts if c.measure is Measure.USED}

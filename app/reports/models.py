@@ -1,0 +1,72 @@
+"""Rows about reports: the one that is written in, and each version as it was sent."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any, cast
+
+from sqlalchemy import CheckConstraint, ForeignKey, Table, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from app.documents.models import FileVersion
+from app.figures.models import FigureBatch
+from app.kernel.append_only import append_only, stay_once_set
+from app.kernel.db import Base, in_enum
+from app.reports.domain import Period, ReportState
+
+
+class ProgressReport(Base):
+    """A lägesrapport or slutrapport; its days follow the agreements until it is sent or waived."""
+
+    __tablename__ = "progress_report"
+    __table_args__ = (
+        in_enum("state", ReportState),
+        UniqueConstraint("initiative_id", "number"),
+        CheckConstraint("ends_on >= starts_on", name="ends_after_start"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"))
+    number: Mapped[int]
+    starts_on: Mapped[date]
+    ends_on: Mapped[date]
+    due_on: Mapped[date]
+    final: Mapped[bool]
+    state: Mapped[ReportState]
+    answers: Mapped[dict[str, Any]]  # by the names of Sheet.questions
+    remark: Mapped[str] = mapped_column(default="")  # why the office returned or waived it
+    returned_on: Mapped[date | None]
+    version_id: Mapped[int] = mapped_column()
+
+    versions: Mapped[list[ReportVersion]] = relationship(order_by="ReportVersion.number")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def period(self) -> Period:
+        """Return its days as they were last saved."""
+        return Period(
+            self.number, self.starts_on, self.ends_on, self.due_on, self.final, self.state
+        )
+
+
+class ReportVersion(Base):
+    """A report as it was sent: its answers, its figures and its document."""
+
+    __tablename__ = "report_version"
+    __table_args__ = (UniqueConstraint("report_id", "number"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    report_id: Mapped[int] = mapped_column(ForeignKey("progress_report.id"))
+    number: Mapped[int]
+    answers: Mapped[dict[str, Any]]
+    batch_id: Mapped[int] = mapped_column(ForeignKey("figure_batch.id"), unique=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    accepted_at: Mapped[datetime | None]
+
+    batch: Mapped[FigureBatch] = relationship(lazy="joined")
+    file_version: Mapped[FileVersion] = relationship()
+
+
+append_only(cast("Table", ReportVersion.__table__), mutable=("accepted_at",))
+stay_once_set(cast("Table", ReportVersion.__table__), "accepted_at")

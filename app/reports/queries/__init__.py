@@ -1,0 +1,185 @@
+"""Questions about the reports of initiatives."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.applications import queries as applications
+from app.applications.domain import Direction, Part
+from app.applications.models import Collaborator
+from app.figures import queries as figures
+from app.followup import queries as followup
+from app.followup.domain import InitiativeAccess, InitiativeState
+from app.followup.models import Initiative
+from app.kernel.errors import NotFound
+from app.registry.models import Record, RecordFile
+from app.reports import domain
+from app.reports.domain import Period, ReportState
+from app.reports.domain.sheet import Sheet, used
+from app.reports.models import ProgressReport, ReportVersion
+
+
+@dataclass(frozen=True, slots=True)
+class Schedule:
+    """An initiative with all its reports, and by number the rows of those that are begun."""
+
+    initiative: Initiative
+    periods: Sequence[Period]
+    rows: dict[int, ProgressReport]
+
+    def period(self, number: int) -> Period:
+        """Return one report; raises NotFound."""
+        if not 1 <= number <= len(self.periods):
+            raise NotFound
+        return self.periods[number - 1]
+
+    @property
+    def individual(self) -> bool:
+        """Say whether the initiative has participants of its own."""
+        return self.initiative.direction is Direction.INDIVIDUAL
+
+    @property
+    def owed(self) -> Period | None:
+        """Return the report that the owner is to send next."""
+        return next((one for one in self.periods if one.owed), None)
+
+    @property
+    def sent(self) -> dict[int, ReportVersion]:
+        """Return the latest version of each report that has one."""
+        return {number: row.versions[-1] for number, row in self.rows.items() if row.versions}
+
+    @property
+    def accepted(self) -> dict[int, ReportVersion]:
+        """Return the latest accepted versions, up to the first report that has none."""
+        found = {}
+        for number in self.sent:
+            versions = [one for one in self.rows[number].versions if one.accepted_at]
+            if not versions:
+                break
+            found[number] = versions[-1]
+        return found
+
+
+def schedules(session: Session, initiatives: Sequence[Initiative]) -> list[Schedule]:
+    """Return the reports of each initiative."""
+    rows: dict[int, dict[int, ProgressReport]] = {one.id: {} for one in initiatives}
+    for row in session.scalars(
+        select(ProgressReport)
+        .where(ProgressReport.initiative_id.in_(rows))
+        .order_by(ProgressReport.number)
+        .options(selectinload(ProgressReport.versions))
+    ):
+        rows[row.initiative_id][row.number] = row
+    return [_schedule(session, one, rows[one.id]) for one in initiatives]
+
+
+def _schedule(session: Session, found: Initiative, rows: dict[int, ProgressReport]) -> Schedule:
+    periods = domain.periods(
+        [row.period for row in rows.values() if row.state is not ReportState.DRAFT],
+        [] if found.state is InitiativeState.CANCELLED else followup.report_days(session, found),
+        starts_on=found.starts_on,
+        ends_on=found.ends_on,
+    )
+    states = {number: row.state for number, row in rows.items()}
+    return Schedule(found, [replace(one, state=states.get(one.number)) for one in periods], rows)
+
+
+def schedule(session: Session, found: Initiative) -> Schedule:
+    """Return the reports of one initiative."""
+    return schedules(session, [found])[0]
+
+
+def every_schedule(session: Session) -> list[Schedule]:
+    """Return the reports of all initiatives, by name."""
+    found = session.scalars(select(Initiative).options(selectinload(Initiative.extensions)))
+    return schedules(session, sorted(found, key=lambda one: (one.name.casefold(), one.id)))
+
+
+def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
+    """Return the reports whose last day has passed and that are not sent, or are sent back."""
+    return [one for one in schedule(session, found).periods if one.late(today)]
+
+
+def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str, int], int] | None:
+    """Return öre used by granted line and year; None until the final report is accepted."""
+    own = schedule(session, found)
+    row = own.rows.get(len(own.periods))
+    batches = [one.batch_id for one in row.versions if one.accepted_at] if row and row.final else []
+    return used(figures.counts(session, batches)[batches[-1]]) if batches else None
+
+
+def sheet(session: Session, own: Schedule, number: int) -> Sheet:
+    """Return a report as it is being written."""
+    sent = own.sent
+    counts = figures.counts(session, [one.batch_id for one in sent.values()])
+    found = Sheet(
+        period=own.period(number),
+        individual=own.individual,
+        choices=figures.choices(session),
+        agreed_goals=own.initiative.goals,
+        granted=followup.granted_lines(session, own.initiative),
+        earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
+        later=[counts[one.batch_id] for at, one in sent.items() if at > number],
+        answers=own.rows[number].answers if number in own.rows else {},
+    )
+    if number in own.rows or not sent:
+        return found
+    last = max(sent)
+    return replace(found, answers=found.carried_over(sent[last].answers, own.rows[last].ends_on))
+
+
+def _writers(session: Session, found: Initiative) -> Sequence[Collaborator]:
+    return session.scalars(
+        select(Collaborator)
+        .where(
+            Collaborator.application_id.in_(followup.application_ids(found)),
+            Collaborator.person_id.in_(followup.access(session, found).owner_side),
+            Collaborator.part != Part.COMMENT,
+        )
+        .order_by(Collaborator.id)
+        .options(joinedload(Collaborator.person))
+    ).all()
+
+
+def writers(session: Session, found: Initiative) -> InitiativeAccess:
+    """Return those on the owner's side who may do more than comment."""
+    return InitiativeAccess(frozenset(one.person_id for one in _writers(session, found)))
+
+
+def recipients(session: Session, found: Initiative) -> list[tuple[str, str]]:
+    """Return names and addresses of those who report, or else of the application's contacts."""
+    people = {one.person.email: one.person.name for one in _writers(session, found)}
+    if not people:
+        answers = applications.answers(session, followup.application_ids(found)[-1])
+        named = answers.get("contacts", {}).get("people") or ()
+        people = {
+            one.get("email"): one.get("name") for one in named if one.get("role") == "contact"
+        }
+    return [(name or "", email) for email, name in people.items() if email]
+
+
+def to_review(session: Session) -> list[tuple[ProgressReport, str]]:
+    """Return what waits for the office, each with the name of its initiative."""
+    rows = select(ProgressReport, Initiative.name).join(Initiative).order_by(ProgressReport.id)
+    return [
+        (row, name)
+        for row, name in session.execute(rows.where(ProgressReport.state == ReportState.SENT))
+    ]
+
+
+def is_marked(session: Session, found: Initiative, versions: Sequence[ReportVersion]) -> bool:
+    """Say whether the case, or the record of one of the versions, may be secret (rule O3)."""
+    marked = (
+        select(Record.id)
+        .join(RecordFile)
+        .where(
+            RecordFile.file_version_id.in_([one.file_version_id for one in versions]),
+            Record.confidentiality_provision != "",
+        )
+    )
+    return bool(found.case.confidentiality_provision or session.scalar(marked.limit(1)))

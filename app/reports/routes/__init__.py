@@ -1,0 +1,235 @@
+"""Pages of one report: written, checked and sent, read, accepted or sent back."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+
+from flask import Blueprint, request
+
+from app.association import queries as association
+from app.documents import services as files
+from app.documents.domain import DOCX
+from app.figures.domain import GENDERS
+from app.followup import queries as followup
+from app.followup.domain import READ_INITIATIVE
+from app.kernel import clock, db, history
+from app.kernel.authz import acting, authorize, requires
+from app.kernel.errors import NotFound, sentence
+from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
+from app.reports import documents, queries, services
+from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, checking, closed
+from app.reports.forms import ActForm, report_form
+from app.reports.models import ReportVersion
+from app.reports.queries import Schedule
+
+pages = Blueprint(
+    "reports", __name__, url_prefix="/insatser/<int:initiative_id>/rapporter/<int:number>"
+)
+
+
+def _opened(initiative_id: int, *, to_write: bool = False) -> Schedule:
+    """Return the reports of an initiative; somebody else's do not exist."""
+    session = db.session()
+    found = followup.initiative_for(session, acting(), initiative_id, READ_INITIATIVE)
+    if to_write:
+        authorize(WRITE_REPORT, queries.writers(session, found))
+    return queries.schedule(session, found)
+
+
+def _writes(own: Schedule) -> bool:
+    return acting().may(WRITE_REPORT, queries.writers(db.session(), own.initiative))
+
+
+def _closed(own: Schedule, number: int) -> str:
+    return closed(own.period(number), own.periods, clock.today())
+
+
+def _version(own: Schedule, number: int) -> int:
+    return own.rows[number].version_id if number in own.rows else 0
+
+
+def _readable(own: Schedule, number: int) -> list[ReportVersion]:
+    """Return the sent versions; what may be secret is for the office and the owner (rule O3)."""
+    versions = own.rows[number].versions if number in own.rows else []
+    return (
+        versions
+        if _writes(own) or not queries.is_marked(db.session(), own.initiative, versions)
+        else []
+    )
+
+
+@pages.get("")
+@requires(READ_INITIATIVE)
+def report(initiative_id: int, number: int) -> Answer:
+    """Show a report; the owner who comes from a letter lands in the form."""
+    own = _opened(initiative_id)
+    awaited = own.period(number).owed and not _closed(own, number)
+    if awaited and _writes(own) and not acting().may(HANDLE_REPORTS):
+        return see_other("reports.write", initiative_id=initiative_id, number=number)
+    return _page(own, number, ActForm())
+
+
+def _page(own: Schedule, number: int, form: ActForm) -> Answer:
+    session, period, row = db.session(), own.period(number), own.rows.get(number)
+    versions, writes = _readable(own, number), _writes(own)
+    form.version.data = _version(own, number)
+    form.asks("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
+    changes = []
+    if len(versions) > 1:
+        sheet = replace(queries.sheet(session, own, number), answers=versions[-1].answers)
+        changes = checking.changes(sheet, versions[-2].answers)
+    return form.rendered(
+        "reports/report.html",
+        initiative=own.initiative,
+        period=period,
+        row=row,
+        versions=versions,
+        changes=changes,
+        outdated=versions
+        and any(at < number and one.id > versions[-1].id for at, one in own.sent.items()),
+        first=next((one for one in own.periods if one.unsent), None),
+        closed=SENTENCES.get(_closed(own, number)),
+        writes=writes,
+        handles=acting().may(HANDLE_REPORTS),
+        events=history.events(session, row) if row and (writes or versions) else (),
+        today=clock.today(),
+    )
+
+
+@pages.route("/skriv", methods=["GET", "POST"])
+@requires(WRITE_REPORT)
+def write(initiative_id: int, number: int) -> Answer:
+    """Let a report be written; each save is answered with its sums and what does not add up."""
+    own, here = (
+        _opened(initiative_id, to_write=True),
+        {"initiative_id": initiative_id, "number": number},
+    )
+    if request.method != "POST" and _closed(own, number):
+        return see_other("reports.report", **here)
+    sheet = queries.sheet(db.session(), own, number)
+    form, row = report_form(sheet, _version(own, number)), None
+    if form.validate_on_submit():
+        for _ in form.tries():
+            row = form.makes(
+                services.save,
+                actor=acting(),
+                initiative=own.initiative,
+                number=number,
+                version=form.version.data or 0,
+                answers=form.data,
+            )
+    if row and wants_json():
+        told = checking.told(replace(sheet, answers=row.answers))
+        return saved(form, version=row.version_id, told=told)
+    if row and request.form.get("do") == "check":
+        return see_other("reports.check", **here)
+    if row:
+        return see_done("Rapporten är sparad, men inte inskickad.", "reports.write", **here)
+    if wants_json():
+        return unsaved(form)
+    typed = {
+        name: value
+        for name, value in form.data.items()
+        if value is not None and not form[name].errors
+    }
+    return form.rendered(
+        "reports/write.html",
+        initiative=own.initiative,
+        period=sheet.period,
+        row=own.rows.get(number),
+        sheet=sheet,
+        told=checking.told(replace(sheet, answers=typed)),
+        genders=GENDERS,
+    )
+
+
+@pages.route("/skicka", methods=["GET", "POST"])
+@requires(WRITE_REPORT)
+def check(initiative_id: int, number: int) -> Answer:
+    """Show the report as it will be read, with what is missing, and send it."""
+    own, here = (
+        _opened(initiative_id, to_write=True),
+        {"initiative_id": initiative_id, "number": number},
+    )
+    if _closed(own, number):
+        return see_other("reports.report", **here)
+    form = ActForm()
+    if form.validate_on_submit() and form.does(
+        services.send,
+        actor=acting(),
+        initiative=own.initiative,
+        number=number,
+        version=form.version.data or 0,
+    ):
+        return see_done("Rapporten är inskickad och diarieförd.", "reports.report", **here)
+    session, today = db.session(), clock.today()
+    sheet, head = queries.sheet(session, own, number), association.get_association(session)
+    serial = own.sent[number].number + 1 if number in own.sent else 1
+    form.version.data = _version(own, number)
+    return form.rendered(
+        "reports/check.html",
+        initiative=own.initiative,
+        period=sheet.period,
+        faults=[(one.field, sentence(one)) for one in checking.faults(sheet)],
+        d=documents.report_context(
+            sheet, own.initiative, head, by=acting().name, serial=serial, today=today
+        ),
+        today=today,
+    )
+
+
+@pages.post("/ratta")
+@requires(WRITE_REPORT)
+def correct(initiative_id: int, number: int) -> Answer:
+    """Begin a correction, or give it up."""
+    own, form = _opened(initiative_id, to_write=True), ActForm()
+    drops = request.form.get("do") == "drop"
+    act = services.drop_correction if drops else services.correct
+    if not form.does(
+        act,
+        actor=acting(),
+        initiative=own.initiative,
+        number=number,
+        version=form.version.data or 0,
+    ):
+        return _page(own, number, form)
+    return see_other(
+        "reports.report" if drops else "reports.write", initiative_id=initiative_id, number=number
+    )
+
+
+@pages.post("")
+@requires(HANDLE_REPORTS)
+def handle(initiative_id: int, number: int) -> Answer:
+    """Accept a report, send it back, do without it or ask for it again."""
+    own, form = _opened(initiative_id), ActForm()
+    read, why = {"version": form.version.data or 0}, {"reason": form.reason.data}
+    acts: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
+        "accept": (services.accept, read, "är godkänd"),
+        "return": (services.send_back, {**read, **why}, "är återsänd"),
+        "waive": (services.waive, why, "väntas inte längre"),
+        "ask": (services.ask_again, read, "väntas igen"),
+    }
+    if request.form.get("do") not in acts:
+        raise NotFound
+    act, values, done = acts[request.form["do"]]
+    if form.validate_on_submit() and form.does(
+        act, actor=acting(), initiative=own.initiative, number=number, **values
+    ):
+        return see_done(
+            f"{own.period(number).name}en om {own.initiative.name} {done}.", "results.index"
+        )
+    return _page(own, number, form)
+
+
+@pages.get("/version-<int:serial>.docx")
+@requires(READ_INITIATIVE)
+def word(initiative_id: int, number: int, serial: int) -> Answer:
+    """Give a version as it was registered."""
+    for one in _readable(_opened(initiative_id), number):
+        if one.number == serial:
+            return download(
+                files.content(one.file_version), filename=one.file_version.filename, media_type=DOCX
+            )
+    raise NotFound

@@ -1,0 +1,102 @@
+"""What reports put on the pages of others: an initiative's, its public one, and "Att göra"."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import date
+from typing import TYPE_CHECKING
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.figures.domain.showing import number
+from app.followup import queries as followup
+from app.followup.domain import InitiativePanel
+from app.kernel import clock
+from app.kernel.actor import Actor
+from app.kernel.finding import without_numbers
+from app.kernel.hooks import Task
+from app.reports import documents, queries
+from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT
+from app.reports.domain.results import COLUMNS
+from app.reports.queries import Schedule
+from app.reports.queries.results import SoFar, so_far
+from app.reports.services.reminding import awaited_of
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+_RESULTS, _REPORTS = 40, 50  # in the places of the page's own goals and report days
+
+
+def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return what the office has to read, or an owner to send."""
+    if actor.may(HANDLE_REPORTS):
+        return [
+            Task(
+                f"Granska {row.period.name.lower()}en om {name}",
+                url_for("reports.report", initiative_id=row.initiative_id, number=row.number),
+            )
+            for row, name in queries.to_review(session)
+        ]
+    own = followup.initiatives(session, actor, everything=False) if actor.may(WRITE_REPORT) else ()
+    return _to_send(session, actor, queries.schedules(session, own), today) if own else []
+
+
+def _writes(session: Session, actor: Actor, found: Initiative) -> bool:
+    return actor.may(WRITE_REPORT, queries.writers(session, found))
+
+
+def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: date) -> list[Task]:
+    own = (one for one in every if _writes(session, actor, one.initiative))
+    return [
+        Task(f"Skicka in {one.thing} om {one.title}", one.place, one.due_on, mine=True)
+        for one in awaited_of(session, own, today)
+    ]
+
+
+def reports_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:
+    """Return the initiative's reports, each with its state."""
+    own, today = queries.schedule(session, found), clock.today()
+    to_do = () if actor.may(HANDLE_REPORTS) else tuple(_to_send(session, actor, [own], today))
+    return InitiativePanel(
+        _REPORTS, "reports/_reports.html", {"periods": own.periods, "today": today}, to_do
+    )
+
+
+def results_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel | None:
+    """Return the results since the start: whole for the office and for those who gave them."""
+    own = queries.schedule(session, found)
+    if _writes(session, actor, found):
+        return _results(so_far(session, own, own.sent, least=0))
+    return _results(
+        so_far(session, own, own.sent, least=association.charter(session).smallest_group)
+    )
+
+
+def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
+    """Return what accepted reports say, without small groups (rule SMALL) or secrets (rule O3)."""
+    own = queries.schedule(session, found)
+    if queries.is_marked(session, found, list(own.accepted.values())):
+        return None
+    return _results(
+        so_far(session, own, own.accepted, least=association.charter(session).smallest_group)
+    )
+
+
+def _results(found: SoFar | None) -> InitiativePanel | None:
+    if found is None:
+        return None
+    # What an owner wrote of a goal can tell of a few people, and no program can see that.
+    shown = {"mal", "varde", "bedomning"} | (
+        set() if found.results.least else {"resultat", "kommentar"}
+    )
+    goals = [
+        {name: without_numbers(row[name]) for name in shown}
+        for row in map(documents.goal_row, found.goals)
+    ]
+    counted = {COLUMNS[name]: number(n) for name, n in found.results.whole.items() if n != 0}
+    return InitiativePanel(
+        _RESULTS, "reports/_results.html", {"so_far": found, "goals": goals, "counted": counted}
+    )

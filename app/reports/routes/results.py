@@ -1,0 +1,192 @@
+"""Pages about all initiatives: who has reported, and Läget i insatserna."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from flask import Blueprint, flash, render_template, request, url_for
+
+from app.association import queries as association
+from app.documents import services as files
+from app.documents.domain import DOCX
+from app.documents.kinds.reports import LAGET
+from app.figures import queries as figures
+from app.kernel import clock, db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import DomainError, sentence
+from app.kernel.spreadsheets import XLSX, Row, as_xlsx
+from app.kernel.web import Answer, download, see_done, see_other
+from app.reminders import queries as sent_reminders
+from app.reminders import services as reminders
+from app.reports import documents, queries
+from app.reports.domain import HANDLE_REPORTS, SEE_ALL
+from app.reports.queries import Schedule, results
+from app.reports.services.reminding import awaited_of
+
+pages = Blueprint("results", __name__, url_prefix="/rapporter")
+_QUARTERS = (
+    "Till och med mars",
+    "Till och med juni",
+    "Till och med september",
+    "Till och med december",
+)
+
+
+def _years(every: Sequence[Schedule]) -> list[int]:
+    return sorted({year for own in every for year in results.years_of(own)})
+
+
+def _year(every: Sequence[Schedule]) -> int:
+    """Return the year that is asked for; in January that is still the one that is reported on."""
+    wanted, today = request.args.get("ar", 0, type=int), clock.today()
+    if wanted in _years(every):
+        return wanted
+    over = (
+        one.ends_on.year
+        for own in every
+        for one in own.periods
+        if one.ends_on < today or not one.unsent
+    )
+    return min(max(over, default=today.year), today.year)
+
+
+def _year_nav(every: Sequence[Schedule], endpoint: str) -> list[dict[str, object]]:
+    shown = _year(every)
+    return [
+        {"label": year, "href": url_for(endpoint, ar=year), "current": year == shown}
+        for year in _years(every)
+    ]
+
+
+@pages.get("")
+@requires(SEE_ALL)
+def index() -> Answer:
+    """Show initiatives by periods, and for the office what to read and whom to remind."""
+    session, today = db.session(), clock.today()
+    every, handles = queries.every_schedule(session), acting().may(HANDLE_REPORTS)
+    year = _year(every)
+    rows = [
+        (
+            own.initiative,
+            [
+                (_QUARTERS[(one.ends_on.month - 1) // 3], one)
+                for one in own.periods
+                if one.ends_on.year == year
+            ],
+        )
+        for own in every
+    ]
+    filled = {quarter for _, cells in rows for quarter, _ in cells}
+    awaited = sorted(
+        awaited_of(session, every if handles else (), today), key=lambda one: one.due_on
+    )
+    reminded = sent_reminders.last_days(session)
+    unreachable = {one.key for one in awaited if not one.letter(today).people}
+    return render_template(
+        "reports/index.html",
+        year=year,
+        years=_year_nav(every, "results.index"),
+        columns=[one for one in _QUARTERS if one in filled],
+        rows=[row for row in rows if row[1]],
+        to_review=queries.to_review(session) if handles else (),
+        awaited=awaited,
+        reminded=reminded,
+        unreachable=unreachable,
+        to_remind=[
+            one.subject.id
+            for one in awaited
+            if reminded.get(one.key) != today and one.key not in unreachable
+        ],
+        handles=handles,
+        today=today,
+    )
+
+
+@pages.post("/paminn")
+@requires(HANDLE_REPORTS)
+def remind() -> Answer:
+    """Remind the owners of some initiatives now."""
+    keys = [("initiative", one) for one in request.form.getlist("insats", type=int)]
+    try:
+        with db.transaction() as session:
+            letters = reminders.send(session, actor=acting(), keys=keys)
+    except DomainError as error:
+        flash(sentence(error), "error")
+        return see_other("results.index")
+    return see_done(
+        "Ett brev är skickat." if letters == 1 else f"{letters} brev är skickade.", "results.index"
+    )
+
+
+def _situation(every: Sequence[Schedule], *, exact: bool = False) -> results.Situation:
+    """Return the year; files are passed on, so they hide small groups for all (rule SMALL)."""
+    session = db.session()
+    least = 0 if exact else association.charter(session).smallest_group
+    return results.situation(session, every, year=_year(every), today=clock.today(), least=least)
+
+
+def _context(found: results.Situation) -> documents.Context:
+    session = db.session()
+    head, body = association.get_association(session), association.board(session).name
+    return documents.situation_context(found, head, body=body, today=clock.today())
+
+
+@pages.get("/laget")
+@requires(SEE_ALL)
+def situation() -> Answer:
+    """Show Läget i insatserna."""
+    every, handles = queries.every_schedule(db.session()), acting().may(HANDLE_REPORTS)
+    found = _situation(every, exact=handles)
+    return render_template(
+        "reports/situation.html",
+        situation=found,
+        d=_context(found),
+        charts=found.results.charts,
+        columns=documents.PARTICIPANTS,
+        years=_year_nav(every, "results.situation"),
+        handles=handles,
+    )
+
+
+@pages.get("/laget.docx")
+@requires(SEE_ALL)
+def word() -> Answer:
+    """Give Läget i insatserna as a paper for the board."""
+    context = _context(_situation(queries.every_schedule(db.session())))
+    head = association.get_association(db.session())
+    made = files.fill(LAGET, context, documents.properties(context, head, clock.now()))
+    return download(made.content, filename=documents.filename(context["rubrik"]), media_type=DOCX)
+
+
+def _workbook(title: str, table: Iterable[Row]) -> Answer:
+    head, *rows = table
+    content = as_xlsx(title, [str(one) for one in head], rows, made_on=clock.today())
+    return download(content, filename=documents.filename(title, "xlsx"), media_type=XLSX)
+
+
+@pages.get("/laget.xlsx")
+@requires(SEE_ALL)
+def excel() -> Answer:
+    """Give a row for each initiative."""
+    found = _situation(queries.every_schedule(db.session()))
+    return _workbook(f"Läget i insatserna {found.year}", documents.situation_table(found))
+
+
+@pages.get("/diagram.xlsx")
+@requires(SEE_ALL)
+def charts() -> Answer:
+    """Give the tables of the charts."""
+    found = _situation(queries.every_schedule(db.session()))
+    return _workbook(f"Orsaker och remittenter {found.year}", documents.charts_table(found))
+
+
+@pages.get("/siffror.xlsx")
+@requires(HANDLE_REPORTS)
+def every_figure() -> Answer:
+    """Give the office every figure of all years, with nothing hidden."""
+    session = db.session()
+    every = queries.every_schedule(session)
+    counts = figures.counts(session, [one.batch_id for own in every for one in own.sent.values()])
+    return _workbook(
+        "Alla siffror", documents.figures_table(every, counts, figures.choices(session))
+    )

@@ -1,0 +1,245 @@
+"""What is done with a report: written, sent, accepted or sent back, corrected, waived."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.documents.kinds.reports import INSATSRAPPORT
+from app.figures import services as figures
+from app.kernel import clock, history
+from app.kernel.actor import Actor, office
+from app.kernel.editing import ensure_current, shown
+from app.kernel.errors import DomainError
+from app.kernel.finding import numbers_shown
+from app.kernel.money import kronor
+from app.registry import services as registry
+from app.registry.domain import Direction
+from app.reminders.services.arriving import arrived
+from app.reports import documents, notifications, queries
+from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
+from app.reports.domain.checking import faults
+from app.reports.domain.sheet import Question, Sheet, Sort
+from app.reports.models import ProgressReport, ReportVersion
+from app.reports.queries import Schedule
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+_note = history.Noting("report")
+
+
+def _open(session: Session, initiative: Initiative, number: int) -> tuple[Schedule, Sheet]:
+    own = queries.schedule(session, initiative)
+    if code := closed(own.period(number), own.periods, clock.today()):
+        raise DomainError(code)
+    return own, queries.sheet(session, own, number)
+
+
+def _row(session: Session, own: Schedule, number: int) -> ProgressReport:
+    """Return the report's row, made if need be, with the days that hold now."""
+    period = own.period(number)
+    row = own.rows.get(number) or ProgressReport(
+        initiative_id=own.initiative.id, number=number, state=ReportState.DRAFT, answers={}
+    )
+    row.starts_on, row.ends_on = period.starts_on, period.ends_on
+    row.due_on, row.final = period.due_on, period.final
+    session.add(row)
+    return row
+
+
+def _as_read(own: Schedule, number: int, version: int) -> ProgressReport:
+    """Return the row, unless it has changed since the person read it."""
+    row = own.rows.get(number)
+    if row is None or row.version_id != version:
+        raise DomainError("report.changed")
+    return row
+
+
+def _step(
+    session: Session, actor: Actor, row: ProgressReport, event: ReportEvent, sentence: str
+) -> None:
+    history.advance(
+        session,
+        actor=actor,
+        subject=row,
+        machine=REPORT_MACHINE,
+        event=event,
+        facts=None,
+        sentence=sentence,
+    )
+
+
+def _refuse_numbers(text: str, field: str) -> None:
+    """Stop what looks like a personnummer before it is stored (rule F6)."""
+    for number in numbers_shown(text):
+        raise DomainError("report.personal_number", field=field, number=number)
+
+
+def _check_reason(reason: str) -> None:
+    if not reason:
+        raise DomainError("report.no_reason", field="reason")
+    _refuse_numbers(reason, "reason")
+
+
+def save(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    version: int,
+    answers: Mapping[str, Any],
+) -> ProgressReport:
+    """Save a draft, whether it adds up or not.
+
+    Raises:
+        DomainError: ``report.personal_number``, or why it is closed.
+        EditConflict: when somebody else saved first.
+    """
+    own, sheet = _open(session, initiative, number)
+    given = {name: answers[name] for name in sheet.questions if shown(answers.get(name))}
+    for name, value in given.items():
+        if isinstance(value, str):
+            _refuse_numbers(value, name)
+    if number in own.rows and given != sheet.answers:
+        differing = [
+            (name, one.label, one.show(given.get(name)), one.show(sheet.answers.get(name)))
+            for name, one in sheet.questions.items()
+            if given.get(name) != sheet.answers.get(name) and not one.choices
+        ]
+        ensure_current(session, own.rows[number], version=version, fields=differing)
+    row = _row(session, own, number)
+    row.answers = given
+    session.flush()
+    # One row in the log for a stretch of writing, not one for each field.
+    latest = [(one.action, one.user_id) for one in history.events(session, row, limit=1)]
+    if latest != [("report.saved", actor.user_id)]:
+        _note(session, actor, row, "saved", "skrev i rapporten")
+    return row
+
+
+def send(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Send a report: its figures are saved for good and its document is registered in the case.
+
+    Raises:
+        DomainError: the first of its faults, ``report.changed``, or why it is closed.
+    """
+    own, sheet = _open(session, initiative, number)
+    _as_read(own, number, version)
+    for fault in faults(sheet):
+        raise fault
+    row, before = _row(session, own, number), own.sent.get(number)
+    serial = len(row.versions) + 1
+    title = sheet.period.title + (f", version {serial}" if before else "")
+    batch = figures.save_batch(
+        session,
+        actor=actor,
+        subject=initiative,
+        source=title,
+        counts=sheet.counts,
+        goals=map(sheet.outcome, sheet.goals),
+        replaces_id=before.batch_id if before else None,
+        reason=sheet.text("reason"),
+    )
+    head = association.get_association(session)
+    by = f"{actor.name}, förbundets kansli, åt huvudmannen" if office(actor, None) else actor.name
+    context = documents.report_context(
+        sheet, initiative, head, by=by, serial=serial, today=clock.today()
+    )
+    document = registry.register_document(
+        session,
+        INSATSRAPPORT,
+        context,
+        documents.properties(context, head, clock.now()),
+        actor=actor,
+        filename=documents.filename(f"{title} {initiative.name}"),
+        case_id=initiative.case_id,
+        content=f"{title}, {sheet.period.span}",
+        after=before.file_version if before else None,
+        direction=Direction.IN,
+        counterpart=initiative.owner,
+    )
+    # The reason belongs to this version: the next correction has to give its own.
+    row.answers = {name: value for name, value in row.answers.items() if name != "reason"}
+    row.versions.append(
+        ReportVersion(number=serial, answers=row.answers, batch=batch, file_version=document)
+    )
+    _step(session, actor, row, ReportEvent.SEND, f"skickade in {title.lower()}")
+    text = f"{initiative.name}: {title.lower()} har kommit in"
+    arrived(session, actor=actor, text=text, place=notifications.place(initiative, number))
+
+
+def accept(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Accept the version that the office has read, and tell the owner."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    _step(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
+    row.versions[-1].accepted_at = clock.now()
+    notifications.accepted(session, initiative, row)
+
+
+def send_back(
+    session: Session,
+    *,
+    actor: Actor,
+    initiative: Initiative,
+    number: int,
+    version: int,
+    reason: str,
+) -> None:
+    """Send a report back to the owner with what has to change."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    _check_reason(reason)
+    _step(session, actor, row, ReportEvent.RETURN, f"skickade tillbaka rapporten: {reason}")
+    row.remark, row.returned_on = reason, clock.today()
+    notifications.returned(session, initiative, row)
+
+
+def correct(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Open a sent report for a new version; the one before holds until that is sent."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    _step(session, actor, row, ReportEvent.CORRECT, "började rätta rapporten")
+
+
+def drop_correction(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Give up a correction that is not sent."""
+    row = _as_read(queries.schedule(session, initiative), number, version)
+    accepted = row.versions and row.versions[-1].accepted_at
+    event = ReportEvent.KEEP_ACCEPTED if accepted else ReportEvent.KEEP_SENT
+    _step(session, actor, row, event, "avbröt rättelsen")
+    row.answers = row.versions[-1].answers
+
+
+def waive(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, reason: str
+) -> None:
+    """Do without the report that is next; the one after covers its time."""
+    own = queries.schedule(session, initiative)
+    if any(one.unsent for one in own.periods[: number - 1]):
+        raise DomainError("report.in_order")
+    _check_reason(reason)
+    row = _row(session, own, number)
+    _step(session, actor, row, ReportEvent.WAIVE, f"avstod från rapporten: {reason}")
+    row.remark = reason
+
+
+def ask_again(
+    session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
+) -> None:
+    """Ask for a waived report after all, as long as no later one is sent or waived."""
+    own = queries.schedule(session, initiative)
+    row = _as_read(own, number, version)
+    if not all(one.unsent for one in own.periods[number:]):
+        raise DomainError("report.later_begun")
+    _step(session, actor, row, ReportEvent.ASK_AGAIN, "begärde rapporten igen")

@@ -1,0 +1,88 @@
+"""Reports that add up, sent as their owner would."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import date
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.accounts.models import Person
+from app.applications.domain import AgreementState, ApplicationState, SignedBy
+from app.applications.domain.agreeing import SignedAgreement, usual_reports
+from app.applications.domain.tailoring import Rhythm
+from app.applications.models import Agreement, AgreementReport
+from app.devtools.demo.reporting import invented
+from app.followup import queries as followup
+from app.followup.models import Initiative
+from app.followup.services import begin_or_extend
+from app.kernel.actor import Actor
+from app.reports import queries, services
+from app.reports.models import ProgressReport
+from tests.factories.applications import create_application, full_answers
+
+
+def create_initiative(
+    session: Session,
+    actor: Actor,
+    name: str = "Vägen vidare",
+    *,
+    year: int = 2017,
+    owner: Person | None = None,
+    rhythm: Rhythm = Rhythm.HALF_YEAR,
+    **head: Any,
+) -> Initiative:
+    """Make an initiative of eighteen months with 100 000 kr a year, without the board's meeting."""
+    first, last = date(year, 1, 1), date(year + 1, 6, 30)
+    head |= {"name": name, "starts_on": str(first), "ends_on": str(last)}
+    application = create_application(
+        session,
+        actor=actor,
+        applicant=owner,
+        state=ApplicationState.DECIDED,
+        answers=full_answers(initiative=head),
+    )
+    amounts = {str(year): 10_000_000, str(year + 1): 10_000_000}
+    agreement = Agreement(
+        application_id=application.id,
+        number=1,
+        state=AgreementState.SIGNED,
+        signed_on=first,
+        signed_by=SignedBy.ON_PAPER,
+        budget={"costs": [{"category": "staff", "text": "Personal", "amounts": amounts}]},
+        reports=[
+            AgreementReport(due_on=one.due_on, final=one.final)
+            for one in usual_reports(first, last, rhythm)
+        ],
+    )
+    session.add(agreement)
+    session.flush()
+    begin_or_extend(session, actor, SignedAgreement(agreement.id, application.id, first))
+    found = followup.initiative_of(session, application.id)
+    assert found
+    return found
+
+
+def send_report(
+    session: Session,
+    actor: Actor,
+    found: Initiative,
+    used: Mapping[tuple[str, int], int] | None = None,
+    *,
+    accept: bool = False,
+) -> ProgressReport:
+    """Send the report that is next; ``used`` is öre by granted line, nought for those left out."""
+    own = queries.schedule(session, found)
+    assert own.owed
+    sheet = queries.sheet(session, own, own.owed.number)
+    answers = {**invented(sheet), "reason": "Vi har räknat om."}
+    if used is not None:
+        answers |= {name: used.get((one.text, one.year), 0) for name, one in sheet.lines.items()}
+    which: dict[str, Any] = {"actor": actor, "initiative": found, "number": own.owed.number}
+    begun = own.rows.get(own.owed.number)
+    row = services.save(session, version=begun.version_id if begun else 0, answers=answers, **which)
+    services.send(session, version=row.version_id, **which)
+    if accept:
+        services.accept(session, version=row.version_id, **which)
+    return row
