@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import tomllib
 from pathlib import Path
 
 import pytest
@@ -125,3 +126,11 @@ def test_the_glossary_names_classes_that_exist():
 
     assert len(named) > 40
     assert named <= defined
+
+
+def test_the_patterns_name_every_layer_in_its_order():
+    project = tomllib.loads((shape.ROOT / "pyproject.toml").read_text())
+    contracts = {one["id"]: one for one in project["tool"]["importlinter"]["contracts"]}
+    section = (shape.ROOT / "docs/patterns.md").read_text().split("## Layers")[1]
+
+    assert section.split("```")[1].strip().splitlines() == contracts["capabilities"]["layers"]
