@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
-from functools import cache, lru_cache
-from pathlib import Path
+from functools import lru_cache
 from typing import Any
 
 from babel.dates import format_date
-from flask import Flask, current_app, url_for
+from flask import Flask, current_app
 from markupsafe import Markup
 
-from app.kernel import clock, money
+from app.kernel import assets, clock, money
 from app.kernel.authz import csrf_token, current_actor, way
 from app.kernel.clock import STOCKHOLM
 from app.kernel.history import AuditEntry
@@ -141,12 +139,7 @@ def init_app(app: Flask) -> None:
     app.jinja_env.filters.update(FILTERS)
     app.jinja_env.trim_blocks = True
     app.jinja_env.lstrip_blocks = True
-    folder = Path(app.static_folder or "")
-
-    # An installation lies at one address, so these never change while it runs.
-    @cache
-    def asset(name: str) -> str:
-        return url_for("static", filename=name, v=_fingerprint(folder, name))
+    assets.init_app(app)
 
     # The same facts always give the same HTML, so nothing is ever out of date (ADR 13).
     @lru_cache(maxsize=_REMEMBERED)
@@ -165,13 +158,7 @@ def init_app(app: Flask) -> None:
         }
 
     app.jinja_env.globals.update(
-        asset=asset,
         remembered=remembered,
         csrf_token=csrf_token,
         way=way,
     )
-
-
-def _fingerprint(folder: Path, name: str) -> str:
-    """Return a short hash of the file, so that browsers may keep it for ever."""
-    return hashlib.sha256((folder / name).read_bytes()).hexdigest()[:10]

@@ -164,11 +164,7 @@ def download(content: bytes, *, filename: str, media_type: str) -> Response:
 
 
 def _headers(response: Response) -> Response:
-    wanted = _HEADERS
-    if request.endpoint != "static":
-        wanted = _PAGE_HEADERS
-    elif "v" in request.args:
-        response.headers["Cache-Control"] = f"public, max-age={_YEAR}, immutable"
+    wanted = _HEADERS if request.endpoint == "static" else _PAGE_HEADERS
     if request.is_secure:
         wanted = wanted | _SECURE_HEADERS
     # Set one by one, each would look through all the others.
