@@ -18,6 +18,13 @@ for name in "${PYTHON:-python3}" python3.14 python3.13 python3.12 python3.11; do
         break
     fi
 done
+# A Python that was compiled at home without optimisations, as pyenv makes them, runs the tests much
+# more slowly. Unless one was named, the system's takes its place when that will do.
+if [ "$kind $python" = "dev python3" ] &&
+    python3 -c 'import sys, sysconfig; sys.exit("--enable-optimizations" in sysconfig.get_config_var("CONFIG_ARGS"))' &&
+    /usr/bin/python3 -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+    python=/usr/bin/python3
+fi
 if [ -z "$python" ]; then
     echo "Klubba needs Python 3.11 or newer, and none was found." >&2
     echo "Install it, or name it: make run PYTHON=/path/to/python3.12" >&2

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import tarfile
 from pathlib import Path
 
 import pytest
 
 from app.kernel import backup
-from tests.support import postgres
+from tests.support import postgres, releases
 from tests.support.installations import empty_app, run
 
 RELEASES = sorted(Path(__file__).parent.glob("*.tar.xz"))
@@ -21,8 +20,7 @@ WAYS = [("sqlite", "sqlite"), ("postgresql", "postgresql"), ("sqlite", "postgres
 def test_a_backup_of_every_release_comes_back(release, taken_on, kind, tmp_path):
     if kind == "postgresql" and not postgres.available():
         pytest.skip(postgres.MISSING)
-    with tarfile.open(release) as packed:
-        packed.extractall(tmp_path, filter="data")
+    releases.unpack(release, tmp_path)
     copy = tmp_path / f"backup-{taken_on}"
 
     with empty_app(kind, tmp_path) as other:

@@ -14,5 +14,6 @@ ALL = sorted(
 def unpack(release: Path, folder: Path) -> Path:
     """Unpack a release into a folder and return the folder."""
     with tarfile.open(release) as packed:
-        packed.extractall(folder, filter="data")
+        packed.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12 has none
+        packed.extractall(folder)
     return folder
