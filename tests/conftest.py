@@ -15,19 +15,22 @@ from typing import Any
 from zlib import crc32
 
 import pytest
+from argon2 import PasswordHasher
 from flask import Flask
 from hypothesis import HealthCheck
 from hypothesis import settings as hypothesis_settings
+from jinja2 import FileSystemBytecodeCache
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app import create_app
+from app.accounts.services import strong
 from app.config import Settings
 from app.kernel import clock as kernel_clock
 from app.kernel import db, occasion, ui
 from app.kernel.actor import Actor, Role
 from app.kernel.outbox import OutboxMessage
-from tests.support import database, people, postgres, statements
+from tests.support import database, kept, people, postgres, statements
 from tests.support.database import TestDatabase
 from tests.support.html_client import HtmlClient, watch_for_uncommitted
 
@@ -49,6 +52,8 @@ def pytest_configure(config: pytest.Config) -> None:
     """Make the directory that the worker processes share; read what is read once per process."""
     postgres.make_run_directory()
     db.PRAGMAS = (*db.PRAGMAS, "synchronous=OFF")  # no test waits for a power cut
+    db.COMPILED = 5000  # tests ask every question that there is
+    strong.hasher = PasswordHasher(time_cost=1, memory_cost=64, parallelism=1)  # quick
     ui.swedish_date(NOON)
     occasion.is_day_off(NOON.date())
 
@@ -57,6 +62,7 @@ def pytest_collection_finish() -> None:
     """Spare the garbage collector eleven thousand tests, which stay until the end."""
     gc.collect()
     gc.freeze()
+    gc.set_threshold(20_000)
 
 
 def pytest_unconfigure(config: pytest.Config) -> None:
@@ -161,16 +167,22 @@ def shared_app(
 def prepare(app: Flask) -> None:
     """Make an application ready for HtmlClient and ``sign_in``."""
     app.testing = True
+    app.jinja_env.bytecode_cache = FileSystemBytecodeCache(os.environ[postgres.RUN_DIRECTORY])
     app.config["PROPAGATE_EXCEPTIONS"] = False
     app.test_client_class = HtmlClient
     watch_for_uncommitted(app)
 
 
 @pytest.fixture
-def app(shared_app: Flask, shared_database: TestDatabase) -> Iterator[Flask]:
+def app(
+    shared_app: Flask, shared_database: TestDatabase, request: pytest.FixtureRequest
+) -> Iterator[Flask]:
     """The application with a clean database and an empty storage."""
-    shared_app.extensions["engine"].dispose()
+    if shared_database.kind == "sqlite":  # its file is replaced
+        shared_app.extensions["engine"].dispose()
     shared_database.clean()
+    if "monkeypatch" not in request.fixturenames:  # a copy would not meet what is patched
+        kept.begin(shared_app)
     settings: Settings = shared_app.extensions["settings"]
     shutil.rmtree(settings.storage_dir.parent, ignore_errors=True)
     settings.storage_dir.mkdir(parents=True)

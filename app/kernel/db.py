@@ -103,6 +103,7 @@ PRAGMAS = (
     "busy_timeout=10000",
     "temp_store=MEMORY",
 )
+COMPILED = 500  # statements that stay compiled: enough for the busy pages, and little memory
 _SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
 
@@ -175,7 +176,9 @@ class Base(DeclarativeBase):
 def make_engine(url: str) -> Engine:
     """Return an engine with the project's own BEGIN and PRAGMAs on SQLite."""
     sqlite = make_url(url).get_backend_name() == "sqlite"
-    engine = create_engine(url, pool_pre_ping=not sqlite, hide_parameters=True)
+    engine = create_engine(
+        url, pool_pre_ping=not sqlite, hide_parameters=True, query_cache_size=COMPILED
+    )
     event.listen(engine, "handle_error", _tell_no_rows)
     if sqlite:
         event.listen(engine, "connect", _prepare_sqlite)

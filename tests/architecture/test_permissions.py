@@ -54,11 +54,11 @@ def outcome(answer) -> str:
     return "refused" if answer.status_code == 403 else "in"
 
 
-def wrong_doors(app: Flask, client: HtmlClient, actor: Actor | None) -> list[str]:
+def wrong_doors(app: Flask, client: HtmlClient, actor: Actor | None, below: str = "/") -> list[str]:
     """Ask for every address as somebody; list the doors that do other than the matrix says."""
     found = []
     for rule, methods, permission in routes(app):
-        if "GET" not in methods:
+        if "GET" not in methods or not rule.rule.startswith(below):
             continue
         path = address(rule)
         answer = client.get(path)
@@ -121,7 +121,7 @@ def test_a_door_other_than_the_matrix_is_found(make_app):
         client = browser_of(app, db.session())
         actor = come_as(Role.APPLICANT, client, db.session())
 
-        assert "/prov: in, not refused" in wrong_doors(app, client, actor)
+        assert "/prov: in, not refused" in wrong_doors(app, client, actor, "/prov")
 
 
 @pytest.mark.slow
@@ -139,4 +139,4 @@ def test_a_fault_or_an_invented_page_behind_a_door_is_found(make_app, path, view
         client = browser_of(app, db.session())
         actor = come_as(Role.DIRECTOR, client, db.session())
 
-        assert wrong_doors(app, client, actor) == [found]
+        assert wrong_doors(app, client, actor, "/prov") == [found]

@@ -19,10 +19,12 @@ from tests.factories import cycle
 from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting, send_summons
 from tests.factories.people import World
+from tests.support.kept import kept
 
 HALF = {(year, 0): 7_500_000 for year in (2017, 2018, 2019, 2020)}
 
 
+@kept
 def ready(session: Session, world: World, **values: Any) -> Application:
     """Make an application that is ready for the board, 600 000 kr for 2017–2020."""
     values.setdefault("state", ApplicationState.READY_FOR_BOARD)
@@ -65,6 +67,7 @@ def placed(
     return held
 
 
+@kept
 def opened(session: Session, world: World, meeting: Meeting) -> Meeting:
     """Send the summons and open the meeting with chair, secretary and an attester."""
     actor = cycle.office(world)
@@ -109,12 +112,10 @@ def attested(session: Session, world: World, meeting: Meeting) -> None:
     actor = cycle.office(world)
     cycle.read_every_decision(session, world, meeting)
     minutes.close_meeting(session, actor=actor, meeting=meeting, closed_at=time(14))
-    version = minutes.freeze(session, actor=actor, meeting=meeting)
-    for user in cycle.signers(world):
-        cycle.sign(session, meeting, version, user)
-    session.flush()
+    cycle.freeze_and_sign(session, world, meeting)
 
 
+@kept
 def decided(
     session: Session,
     world: World,

@@ -140,13 +140,30 @@ def sign(session: Session, _meeting: Meeting, version: MinutesVersion, user: Use
 
 
 @kept
+def sign_all(session: Session, world: World, meeting: Meeting, version: MinutesVersion) -> None:
+    """Let chair, secretary and attester sign."""
+    for user in signers(world):
+        sign(session, meeting, version, user)
+    session.flush()
+
+
+@kept
+def freeze_and_sign(session: Session, world: World, meeting: Meeting) -> MinutesVersion:
+    """Take the minutes of a closed meeting to their attestation."""
+    version = services.freeze(session, actor=office(world), meeting=meeting)
+    for user in signers(world):
+        sign(session, meeting, version, user)
+    session.flush()
+    return version
+
+
+@kept
 def attested(
     session: Session, world: World, held_on: date = HELD
 ) -> tuple[Meeting, MinutesVersion]:
     """Let everybody sign."""
     meeting, version = frozen(session, world, held_on)
-    for user in signers(world):
-        sign(session, meeting, version, user)
+    sign_all(session, world, meeting, version)
     return meeting, version
 
 

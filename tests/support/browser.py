@@ -32,6 +32,8 @@ PATIENCE = 20_000  # ms; a busy machine is slow, and what was waited for ends th
 WHOLE = ("chromium", "chromium-browser", "google-chrome", "google-chrome-stable")
 LIGHT = ("chromium-headless-shell", *WHOLE)
 """The same browser without windows of its own: half the work for each page."""
+# A page lives for a second: compiling its scripts to run fast costs more than it gives.
+_THRIFTY = ("--js-flags=--max-lazy --no-opt --no-maglev", "--disable-software-rasterizer")
 _TAGS = ("wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice")
 _OPTIONS = {
     "resultTypes": ["violations"],
@@ -50,7 +52,7 @@ def launched(playwright: Playwright, names: Iterable[str]) -> Browser:
         pytest.skip("no chromium was found on this machine")
     return playwright.chromium.launch(
         executable_path=path,
-        args=["--no-sandbox", "--disable-gpu", "--lang=sv"],
+        args=["--no-sandbox", "--disable-gpu", "--lang=sv", *_THRIFTY],
         env={**os.environ, "LANGUAGE": "sv"},  # its own fields speak Swedish with its pack
     )
 
@@ -129,7 +131,8 @@ _RUN = f"""async ([options, kinds]) => {{
     e => getComputedStyle(e).position === 'sticky')
   stuck.forEach(e => Object.assign(e.style, {{position: 'relative', inset: 'auto'}}))
   try {{
-    return await axe.run(kinds.length ? {{include: found}} : document, options)
+    const {{violations}} = await axe.run(kinds.length ? {{include: found}} : document, options)
+    return {{violations}}
   }} finally {{
     stuck.forEach(e => Object.assign(e.style, {{position: '', inset: ''}}))
   }}

@@ -21,8 +21,9 @@ CREATE OR REPLACE FUNCTION klubba_test_empty() RETURNS void LANGUAGE plpgsql AS 
 DECLARE found record;
 BEGIN
   SET LOCAL session_replication_role = replica;
-  FOR found IN SELECT tablename FROM pg_tables WHERE schemaname = 'public' LOOP
-    EXECUTE format('DELETE FROM %I', found.tablename);
+  FOR found IN SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace
+               AND relkind = 'r' AND pg_relation_size(oid) > 0 LOOP
+    EXECUTE format('DELETE FROM %I', found.relname);
   END LOOP;
   FOR found IN SELECT sequencename FROM pg_sequences
                WHERE schemaname = 'public' AND last_value IS NOT NULL LOOP
@@ -52,7 +53,7 @@ class TestDatabase:
             assert self.cleaner is not None
             with self.cleaner.begin() as connection:
                 connection.execute(text("SELECT klubba_test_empty()"))
-        kept.cleaned(self.url)
+        kept.forget()
 
 
 def prepare_sqlite(folder: Path) -> TestDatabase:

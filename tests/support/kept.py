@@ -1,26 +1,29 @@
 """What factories make, made once in each process and afterwards put back as it was.
 
 Many tests begin with the same meeting, held by a thousand statements through the services. A
-factory marked ``@kept`` runs the first two times that it is called with the same arguments, at the
-same time, on a database with the same history; from then on its rows and files are copied. What
-anything else has written to has a history of its own, and there the factory runs.
+factory marked ``@kept`` runs the first time that it is called with some arguments, at some time,
+after some statements have been written; from then on its rows and files are copied. After a login,
+a request that writes or a rollback nobody knows what the database holds, and the factory runs.
 """
 
 from __future__ import annotations
 
 import io
+import json
 import pickle
 import shutil
 import sqlite3
 import tempfile
-from collections import Counter, OrderedDict
+from collections import OrderedDict
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import wraps
+from hashlib import sha256
 from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
+from weakref import WeakSet
 
-from flask import current_app, has_app_context
+from flask import Flask, current_app, has_app_context, has_request_context
 from sqlalchemy import Engine, event, inspect, select, text
 from sqlalchemy.orm import RelationshipDirection, Session, joinedload
 
@@ -30,43 +33,71 @@ from app.kernel.db import Base
 P = ParamSpec("P")
 R = TypeVar("R")
 Named = dict[type[Any], set[Any]]
-_MOST = 48
-_READS = ("SELECT", "PRAGMA", "BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "SHOW", "SET")
+_MOST = 64
+_READS = ("SELECT", "PRAGMA", "BEGIN", "COMMIT", "SAVEPOINT", "RELEASE", "SHOW", "SET")
 
 
 @dataclass
 class _History:
-    """What has been written to the database since it was cleaned; None: nobody knows."""
+    """A hash of all that has been written since the database was cleaned; None: nobody knows."""
 
-    url: str = ""
-    steps: tuple[bytes, ...] | None = None
-    depth: int = 0  # inside a factory, whose statements belong to its step
+    engine: Engine | None = None
+    written: bytes | None = None
 
 
 @dataclass
 class _Copy:
-    """Rows, files and the answer of a factory."""
+    """Rows, files and the answer of a factory, and the history that it left."""
 
     rows: Any
     files: Path
     answer: bytes
-    named: Named = field(default_factory=dict)
+    named: Named
+    written: bytes
 
 
 _history = _History()
-_copies: OrderedDict[tuple[bytes, ...], _Copy] = OrderedDict()
-_asked: Counter[tuple[bytes, ...]] = Counter()
+_copies: OrderedDict[bytes, _Copy] = OrderedDict()
+_uncommitted: WeakSet[Any] = WeakSet()
 
 
-def cleaned(url: str) -> None:
-    """Begin a new history: the database is empty now."""
-    _history.url, _history.steps, _history.depth = url, (url.encode(),), 0
+def begin(app: Flask) -> None:
+    """Begin a new history: the application's database is empty now."""
+    _history.engine = app.extensions["engine"]
+    _history.written = str(_history.engine.url).encode()
+
+
+def forget() -> None:
+    """Let every factory run, until a history begins."""
+    _history.written = None
 
 
 @event.listens_for(Engine, "before_cursor_execute")
-def _written(_c: Any, _cursor: Any, statement: str, *_rest: Any) -> None:
-    if not _history.depth and not statement.lstrip().upper().startswith(_READS):
-        _history.steps = None
+def _written(connection: Any, _cursor: Any, statement: str, values: Any, *_rest: Any) -> None:
+    before = _history.written
+    if before is None or statement.lstrip()[:10].upper().startswith(_READS):
+        return
+    _uncommitted.add(connection)
+    if has_request_context() or "login_session" in statement:
+        forget()
+    else:
+        told = json.dumps([statement, values], default=_plain)
+        _history.written = sha256(before + told.encode()).digest()
+
+
+def _plain(value: Any) -> str:
+    return repr(getattr(value, "obj", value))  # psycopg's wrappers shorten what they hold
+
+
+@event.listens_for(Engine, "commit")
+def _committed(connection: Any) -> None:
+    _uncommitted.discard(connection)
+
+
+@event.listens_for(Engine, "rollback")
+def _rolled_back(connection: Any) -> None:
+    if connection in _uncommitted:
+        forget()
 
 
 def kept(make: Callable[P, R]) -> Callable[P, R]:
@@ -82,29 +113,22 @@ def kept(make: Callable[P, R]) -> Callable[P, R]:
             return make(*args, **kwargs)
         if (copy := _copies.get(key)) is not None:
             _copies.move_to_end(key)
-            return _put_back(session, copy, key, given)  # type: ignore[no-any-return]
-        _history.depth += 1
-        try:
+            _put_back(session, copy)
+        else:
             answer = make(*args, **kwargs)
-            session.flush()
-        finally:
-            _history.depth -= 1
-        if _history.depth == 0:
-            _history.steps = key
-            _asked[key] += 1
-            if _asked[key] > 1:
-                _keep(session, key, answer)
-        return answer
+            if (copy := _keep(session, key, answer)) is None:
+                return answer
+        # The first test gets what the others get, so that their order cannot matter.
+        return _answer(session, copy, given)
 
     return made
 
 
-def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[Any, Named]:
+def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[bytes | None, Named]:
     """Return what finds a copy, and the rows that were given; None when it cannot be told."""
-    bound = session.get_bind()
-    if _history.depth or _history.steps is None:
+    if _history.written is None or session.get_bind() is not _history.engine:
         return None, {}
-    if str(bound.engine.url) != _history.url or not has_app_context():
+    if not has_app_context():
         return None, {}
     moment = clock.now()
     if moment != clock.now():  # it ticks
@@ -113,7 +137,7 @@ def _key(session: Session, name: str, args: Any, kwargs: Any) -> tuple[Any, Name
         given, named = _dumped(session, (name, moment, args, sorted(kwargs.items())))
     except (TypeError, AttributeError, pickle.PicklingError):
         return None, {}
-    return (*_history.steps, given), named
+    return _history.written + given, named
 
 
 def _dumped(session: Session, thing: Any) -> tuple[bytes, Named]:
@@ -137,20 +161,24 @@ def _dumped(session: Session, thing: Any) -> tuple[bytes, Named]:
     return stream.getvalue(), named
 
 
-def _keep(session: Session, key: tuple[bytes, ...], answer: Any) -> None:
+def _keep(session: Session, key: bytes, answer: Any) -> _Copy | None:
+    session.flush()
+    if _history.written is None:
+        return None
     try:
         dumped, named = _dumped(session, answer)
     except (TypeError, AttributeError, pickle.PicklingError):
-        return
+        return None
     session.commit()
     files = Path(tempfile.mkdtemp(prefix="kept-", dir=_storage().parent.parent))
     if _storage().exists():  # what has stored nothing yet has no folder
         shutil.copytree(_storage(), files, dirs_exist_ok=True)
-    _copies[key] = _Copy(_rows_of(session), files, dumped, named)
+    _copies[key] = _Copy(_rows_of(session), files, dumped, named, _history.written)
     session.commit()
     if len(_copies) > _MOST:
         _, oldest = _copies.popitem(last=False)
         shutil.rmtree(oldest.files)
+    return _copies[key]
 
 
 def _storage() -> Path:
@@ -158,13 +186,16 @@ def _storage() -> Path:
     return folder
 
 
-def _put_back(session: Session, copy: _Copy, key: tuple[bytes, ...], given: Named) -> Any:
+def _put_back(session: Session, copy: _Copy) -> None:
     session.commit()
     _fill(session, copy.rows)
     session.commit()
-    session.expire_all()
     shutil.copytree(copy.files, _storage(), dirs_exist_ok=True)
-    _history.steps = key
+    _history.written = copy.written
+
+
+def _answer(session: Session, copy: _Copy, given: Named) -> Any:
+    session.expire_all()
     found = {
         (kind, inspect(row).identity): row
         for kind in {**given, **copy.named}
@@ -206,10 +237,12 @@ def _rows_of(session: Session) -> Any:
         return memory
     copied = {}
     with raw.cursor() as cursor:
-        for table in Base.metadata.tables:
+        filled = " UNION ALL ".join(
+            f"(SELECT '{t}' FROM {t} LIMIT 1)" for t in Base.metadata.tables
+        )
+        for (table,) in cursor.execute(filled).fetchall():
             with cursor.copy(f"COPY {table} TO STDOUT (FORMAT binary)") as copy:
-                if len(data := b"".join(copy)) > len(_NO_ROWS):
-                    copied[table] = data
+                copied[table] = b"".join(copy)
         cursor.execute(
             "SELECT sequencename, last_value FROM pg_sequences "
             "WHERE schemaname = 'public' AND last_value IS NOT NULL"
@@ -217,29 +250,21 @@ def _rows_of(session: Session) -> Any:
         return copied, cursor.fetchall()
 
 
-# The head and the end of PostgreSQL's binary format, with nothing between.
-_NO_ROWS = b"PGCOPY\n\xff\r\n\0" + bytes(8) + b"\xff\xff"
-
-
 def _fill(session: Session, rows: Any) -> None:
-    _history.depth += 1
-    try:
-        connection = session.connection()
-        raw: Any = connection.connection.driver_connection
-        if isinstance(raw, sqlite3.Connection):
-            session.commit()
-            rows.backup(raw)
-            return
-        copied, sequences = rows
-        connection.execute(text("SELECT klubba_test_empty()"))
-        with raw.cursor() as cursor:
-            cursor.execute("SET LOCAL session_replication_role = replica")
-            for table, data in copied.items():
-                with cursor.copy(f"COPY {table} FROM STDIN (FORMAT binary)") as copy:
-                    copy.write(data)
-            for name, value in sequences:
-                cursor.execute("SELECT setval(%s::regclass, %s)", (name, value))
-            cursor.execute("SET LOCAL session_replication_role = origin")
+    connection = session.connection()
+    raw: Any = connection.connection.driver_connection
+    if isinstance(raw, sqlite3.Connection):
         session.commit()
-    finally:
-        _history.depth -= 1
+        rows.backup(raw)
+        return
+    copied, sequences = rows
+    connection.execute(text("SELECT klubba_test_empty()"))
+    with raw.cursor() as cursor:
+        cursor.execute("SET LOCAL session_replication_role = replica")
+        for table, data in copied.items():
+            with cursor.copy(f"COPY {table} FROM STDIN (FORMAT binary)") as copy:
+                copy.write(data)
+        for name, value in sequences:
+            cursor.execute("SELECT setval(%s::regclass, %s)", (name, value))
+        cursor.execute("SET LOCAL session_replication_role = origin")
+    session.commit()

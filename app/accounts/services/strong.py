@@ -54,9 +54,9 @@ from app.kernel.hiding import box
 from app.kernel.settings import settings
 
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
-_hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
+hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
 # Made from a word that nobody has, so that an unknown address costs as much time as a known one.
-_NOBODY = _hasher.hash("ingen har det här lösenordet")
+_NOBODY = hasher.hash("ingen har det här lösenordet")
 
 
 def hash_new(password: str, person: Person, email: str, *, field: str = "password") -> str:
@@ -65,14 +65,14 @@ def hash_new(password: str, person: Person, email: str, *, field: str = "passwor
     weakness = password_weakness(password, own)
     if weakness:
         raise DomainError(weakness, field=field)
-    return _hasher.hash(password)
+    return hasher.hash(password)
 
 
 def fits(user: User | None, password: str) -> bool:
     """Say whether the password is the open login's; the work is the same when there is none."""
     stored = user.password_hash if user and user.closed_at is None else None
     try:
-        _hasher.verify(stored or _NOBODY, password)
+        hasher.verify(stored or _NOBODY, password)
     except (VerificationError, InvalidHashError):
         return False
     return stored is not None
@@ -80,8 +80,8 @@ def fits(user: User | None, password: str) -> bool:
 
 def renew(user: User, password: str) -> None:
     """Hash anew when the parameters have become stronger since the password was chosen."""
-    if user.password_hash and _hasher.check_needs_rehash(user.password_hash):
-        user.password_hash = _hasher.hash(password)
+    if user.password_hash and hasher.check_needs_rehash(user.password_hash):
+        user.password_hash = hasher.hash(password)
 
 
 def login_limits(

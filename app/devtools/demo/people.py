@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 
-from argon2 import PasswordHasher
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import sort_key
@@ -84,7 +83,7 @@ def load_association(session: Session) -> Cast:
     development = Body(name="Utvecklingsgruppen", kind=BodyKind.PREPARATORY)
     session.add_all([board, lsg, development])
     session.flush()
-    password_hash = PasswordHasher().hash(seed_people.PASSWORD)
+    password_hash = strong.hasher.hash(seed_people.PASSWORD)
     groups: list[tuple[tuple[SeedPerson, ...], Body | None]] = [
         (seed_people.OFFICE, None),
         (seed_people.BOARD, board),

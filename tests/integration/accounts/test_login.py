@@ -88,14 +88,14 @@ def test_an_unknown_address_costs_the_work_of_a_known_one(
     db_session: Session, asa: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     verified = []
-    real = strong._hasher
+    real = strong.hasher
 
     class Counting:
         def verify(self, stored: str, password: str) -> bool:
             verified.append(stored)
             return real.verify(stored, password)
 
-    monkeypatch.setattr(strong, "_hasher", Counting())
+    monkeypatch.setattr(strong, "hasher", Counting())
     assert not strong.fits(None, "vad som helst")
     assert not strong.fits(asa, "vad som helst")
     assert len(verified) == 2

@@ -49,10 +49,7 @@ class Given:
         return made
 
     def attest(self):
-        version = minutes.freeze(self.session, actor=self.actor, meeting=self.meeting)
-        for user in cycle.signers(self.world):
-            cycle.sign(self.session, self.meeting, version, user)
-        self.session.flush()
+        cycle.freeze_and_sign(self.session, self.world, self.meeting)
 
     def row(self, made):
         self.session.flush()

@@ -11,6 +11,7 @@ from app.meetings.models import Meeting
 from app.minutes import services
 from tests.factories import cycle
 from tests.factories.people import World
+from tests.support.kept import kept
 
 SECRET = "811228-9874"
 TELLING = (
@@ -47,15 +48,13 @@ def written_with(
     return meeting
 
 
+@kept
 def attested_with(
     session: Session, world: World, background: str, held_on=cycle.HELD, *, doors: bool = False
 ) -> Meeting:
     """Freeze such minutes and let everybody sign them."""
     meeting = written_with(session, world, background, held_on, doors=doors)
-    version = services.freeze(session, actor=cycle.office(world), meeting=meeting)
-    for user in cycle.signers(world):
-        cycle.sign(session, meeting, version, user)
-    session.flush()
+    cycle.freeze_and_sign(session, world, meeting)
     return meeting
 
 

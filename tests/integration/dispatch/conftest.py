@@ -9,6 +9,7 @@ from app.kernel.outbox import OutboxMessage
 from app.minutes import services as minutes_services
 from tests.factories import cycle
 from tests.factories.people import create_person, create_world
+from tests.support.kept import kept
 
 GOES_TO = "Åsa Öberg, Norrsele kommun\nVilma vuxenutbildning\nAkten"
 
@@ -22,6 +23,7 @@ def world(db_session, clock):
     return made
 
 
+@kept
 def going(session, world, places):
     """Freeze minutes whose §§ go to somebody; ``places`` says which: {5: lines}."""
     meeting = cycle.drafted(session, world)
@@ -43,18 +45,11 @@ def going(session, world, places):
     return meeting, minutes_services.freeze(session, actor=cycle.office(world), meeting=meeting)
 
 
-def sign_all(session, world, meeting, version):
-    """Let everybody sign."""
-    for user in cycle.signers(world):
-        cycle.sign(session, meeting, version, user)
-    session.flush()
-
-
 @pytest.fixture
 def decided(db_session, world):
     """The meeting, attested: § 5 goes to three, § 6 to one of them."""
     meeting, version = going(db_session, world, {5: GOES_TO, 6: "Vilma vuxenutbildning"})
-    sign_all(db_session, world, meeting, version)
+    cycle.sign_all(db_session, world, meeting, version)
     return meeting
 
 

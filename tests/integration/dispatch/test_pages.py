@@ -12,7 +12,8 @@ from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
 from app.kernel.hooks import tasks
 from tests.factories import cycle
-from tests.integration.dispatch.conftest import going, sign_all
+from tests.factories.cycle import sign_all
+from tests.integration.dispatch.conftest import going
 
 DAY = "/sammantraden/2016-11-18"
 PAGE = f"{DAY}/expediering"

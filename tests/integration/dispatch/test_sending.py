@@ -21,7 +21,8 @@ from app.minutes.models import Extract
 from app.registry.domain import Direction
 from app.registry.models import Record
 from tests.factories import cycle
-from tests.integration.dispatch.conftest import going, sign_all
+from tests.factories.cycle import sign_all
+from tests.integration.dispatch.conftest import going
 from tests.support import smtp
 
 OUTGOING = (

@@ -51,6 +51,4 @@ class Held:
                 )
 
     def attested(self) -> None:
-        version = services.freeze(self.session, actor=self.actor, meeting=self.meeting)
-        for user in cycle.signers(self.world):
-            cycle.sign(self.session, self.meeting, version, user)
+        cycle.freeze_and_sign(self.session, self.world, self.meeting)
