@@ -14,6 +14,7 @@ from app.documents import services as documents
 from app.kernel.actor import Role
 from tests.factories.applications import create_application, full_answers
 from tests.factories.people import create_body, create_seat, create_world
+from tests.integration.applications.applicant_acts import open_call
 from tests.integration.applications.preparing_acts import (
     answer,
     in_preparation,
@@ -342,3 +343,10 @@ def test_the_opinion_page_asks_few_questions(
         client.get(page_of(application, "/yttrande"))
 
     assert len([s for s in seen if s.lstrip().startswith("SELECT")]) <= 18
+
+
+def test_a_member_reads_what_the_call_weighs(client, sign_in, db_session, world, application):
+    application.call = open_call(db_session, criteria="Nytta för flera parter.")
+    sign_in(client, world.group_users[0])
+    page = client.get(page_of(application, "/yttrande"))
+    assert "Det här vägs in Nytta för flera parter." in page.words

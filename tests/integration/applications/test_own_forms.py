@@ -11,10 +11,13 @@ from sqlalchemy import select
 from app.applications import queries, services
 from app.applications.domain import ApplicationState
 from app.applications.domain.differences import shown
+from app.applications.domain.refusals import AnswersRefused
 from app.applications.domain.tailoring import Start, sections
 from app.applications.exchange import export_application, import_application
 from app.applications.models import Application, Call
 from app.applications.services.agreeing import usual_terms
+from app.applications.services.asking import change_form
+from app.applications.services.submitting import lacks_of
 from app.kernel.actor import Actor
 from tests.factories.applications import create_application, full_answers
 from tests.integration.applications.applicant_acts import PDF, open_call
@@ -294,3 +297,35 @@ def test_an_application_from_before_opens_as_it_was(client, db_session, fatima):
     assert old.own_form is None
     page = client.get(f"/ansokningar/{old.id}/del/risks")
     assert page.heading == "Risker"
+
+
+def test_an_idea_is_asked_for_a_required_attachment(client, office, db_session, fatima):
+    idea = begun(client, db_session, written(office, db_session, "idea"))
+    one, asks = f"/ansokningar/{idea.id}", str(written(office, db_session, "short").id)
+    change(office, f"{ALL}/{asks}/fragor/files", **{"own-0-label": "Stadgar"})
+    answer(db_session, idea)
+    change(client, f"{one}/skicka-in", confirmed="y")
+    form = {**office.get(f"{one}/hela-ansokan").form(), "asks": asks}
+    assert office.post(f"{one}/hela-ansokan", data=form).status_code == 303
+    assert office.post(f"{one}/hela-ansokan", data=form).status_code == 422
+
+    assert "Lägg till bilagan ”Stadgar”." in client.get(f"{one}/komplettering/1").words
+    assert "attachment" in {lack.code for lack in lacks_of(db_session, idea, {})}
+    change(client, f"{one}/bilagor", wanted="Stadgar", file=(BytesIO(PDF), "vår.pdf"))
+    assert "attachment" not in {lack.code for lack in lacks_of(db_session, idea, {})}
+
+
+def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, world):
+    call = open_call(db_session)
+    change(office, f"{ALL}/{call.id}/fragor")
+    assert "ändrade delar" not in office.get(f"{ALL}/{call.id}").words
+    with pytest.raises(AnswersRefused):
+        change_form(
+            db_session,
+            actor=Actor(1, world.director.person_id, "Helena"),
+            call_id=call.id,
+            part=None,
+            version=call.version_id,
+            content={"reports": "weekly"},
+            seen=None,
+        )

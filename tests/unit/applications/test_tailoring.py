@@ -8,6 +8,7 @@ from datetime import date
 import pytest
 
 from app.applications.domain import asking
+from app.applications.domain.agreeing import usual_reports
 from app.applications.domain.checking import missing
 from app.applications.domain.differences import shown
 from app.applications.domain.tailoring import (
@@ -17,6 +18,7 @@ from app.applications.domain.tailoring import (
     Start,
     always_asked,
     attachments_missing,
+    cost_categories,
     read,
     ready,
     section,
@@ -73,3 +75,10 @@ def test_only_required_attachments_are_missed():
 def test_what_is_no_form_is_refused():
     with pytest.raises(ValueError, match="short"):
         read(1, {"start": "short"})
+
+
+def test_the_agreement_begins_with_the_calls_kinds_of_costs_and_rhythm():
+    form = asking.with_parts(Form(), {"categories": "Löner\n\n Hyra \nLöner", "reports": "quarter"})
+    assert list(cost_categories(form).values()) == ["Löner", "Hyra"]
+    reports = usual_reports(date(2017, 1, 1), date(2017, 12, 31), form.reports)
+    assert [one.due_on.month for one in reports] == [4, 7, 10, 3]

@@ -179,3 +179,9 @@ def test_the_office_is_not_told_of_its_own_acts_or_when_it_does_not_want_to(
     clock.move(minutes=11)
     arriving.tell_office(db_session)
     assert outbox() == []
+
+
+def test_a_round_without_a_last_day_is_never_late(db_session, world, letters):
+    in_preparation(db_session, world, due_on=None, meets_on=None)
+    first, later = letters("02-15 13:00", "03-24 09:00")
+    assert later == first

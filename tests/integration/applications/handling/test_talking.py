@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date
+from functools import partial
 
 import pytest
 
@@ -10,6 +11,8 @@ from app.applications.domain import ApplicationState, CompletionState
 from app.applications.services import submitting, talking
 from app.documents import queries as stored
 from app.documents import services as documents
+from app.kernel.actor import Role
+from app.kernel.errors import DomainError
 from app.registry import queries as registry
 from app.registry.domain import Direction
 from tests.factories.applications import full_answers
@@ -137,3 +140,29 @@ def test_others_neither_read_nor_ask(new_client, sign_in, db_session, make, worl
 def test_the_office_answers_and_does_not_ask(browser, make):
     page = f"{page_of(make())}/fragor"
     assert browser.post(page, data={"text": "Hej"}).status_code == 404
+
+
+def test_what_cannot_be_answered_is_refused(db_session, make, applicant_actor, world):
+    found = make(S.DRAFT, call_id=open_call(db_session).id, answers=full_answers())
+    asked = talking.ask(db_session, actor=applicant_actor, application_id=found.id, text="När?")
+    answer = partial(
+        talking.answer,
+        db_session,
+        actor=world.actor(world.director, Role.DIRECTOR),
+        application_id=found.id,
+        question_id=asked.id,
+        text="I mars.",
+    )
+
+    def refusal(**values):
+        with pytest.raises(DomainError) as refused:
+            answer(**values)
+        return refused.value.code
+
+    assert refusal(text=" ") == "question.empty"
+    assert refusal(given_until=date(2017, 2, 14)) == "question.day_over"
+    submitting.submit(db_session, actor=applicant_actor, application_id=found.id)
+    assert [one[1] for one in texts(db_session, found)] == ["Fråga från den sökande"]
+    assert refusal(given_until=LATER) == "question.nothing_to_extend"
+    answer()
+    assert refusal() == "question.answered"
