@@ -8,6 +8,8 @@ gives the same file again, byte for byte.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from dataclasses import replace
 from typing import Any, BinaryIO
 
 from sqlalchemy import select
@@ -15,6 +17,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
 from app.applications.domain.budget import budget_of
+from app.applications.domain.changing import AMOUNTS, CHANGE, applied_by_year
 from app.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, Section, Sort
 from app.applications.domain.tailoring import MORE, OWN_NAME, every_section, read
 from app.applications.models import (
@@ -69,12 +72,19 @@ def answers() -> Json:
     found = {one.key: _section(one) for one in every_section(LATEST_FORM)}
     # Only files with ``own_form``, which tells their version, have answers there.
     more = {f"^{MORE}$": found.pop(MORE)}
+    day = {"type": "string", "pattern": r"^\d{4}-\d{2}-\d{2}$"}
+    more[f"^{CHANGE}$"] = _saved(closed({"starts_on": day, "ends_on": day, "reason": _TEXT}, ()))
+    cells = {r"^ore_\d+_\d+$": _ORE, r"^text_\d+$": _TEXT}
+    more[f"^{AMOUNTS}$"] = _saved(closed({}, ()) | {"patternProperties": cells})
     return closed(found, ()) | {"patternProperties": more}
 
 
 def _section(section: Section) -> Json:
     own = {"patternProperties": {f"^{OWN_NAME}$": _OWN}}
-    content = _budget() if section.key == BUDGET else _rows(section.fields) | own
+    return _saved(_budget() if section.key == BUDGET else _rows(section.fields) | own)
+
+
+def _saved(content: Json) -> Json:
     fields = {"content": content, "saved_at": {"$ref": "#/$defs/moment"}, "saved_by": _TEXT}
     return closed(fields, fields)
 
@@ -316,6 +326,9 @@ def _head(document: Json) -> Iterator[Problem]:
     """Report what is said twice and differently: amounts and places follow the answers."""
     answers = {key: one["content"] for key, one in document["sections"].items()}
     budget = budget_of(answers.get("budget"))
+    with suppress(ValueError):  # what cannot be read is reported as no such form, or as other sums
+        if change := read(LATEST_FORM, document["application"].get("own_form")).change:
+            budget = replace(budget, applied=applied_by_year(change, answers))
     years = {row["year"]: row["ore"] for row in document["applied_years"]}
     if years != dict(budget.applied):
         yield Problem("$.applied_years", "väntade samma belopp som i $.sections.budget.")

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.applications import queries
+from app.applications.domain.changing import Topic
 from app.applications.models import Application, SignUp
 from app.association import queries as association_queries
 from app.kernel import clock
@@ -36,15 +37,22 @@ def recipients(session: Session, application: Application) -> list[Recipient]:
         Recipient(one.person.name, one.person.email)
         for one in queries.collaborators(session, application.id)
     ]
-    if application.on_paper:
-        section = queries.section_row(session, application.id, "contacts")
-        people = (section.content.get("people") or ()) if section else ()
-        found += [
-            Recipient(one.get("name") or "", one.get("email") or "")
-            for one in people
-            if one.get("role") == "contact"
-        ]
-    return found
+    if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
+        named = application.awaits_agreement
+    else:
+        named = application.on_paper
+    return found + contacts(session, application) if named else found
+
+
+def contacts(session: Session, application: Application) -> list[Recipient]:
+    """Return the contact persons that the answers name."""
+    section = queries.section_row(session, application.id, "contacts")
+    people = (section.content.get("people") or ()) if section else ()
+    return [
+        Recipient(one.get("name") or "", one.get("email") or "")
+        for one in people
+        if one.get("role") == "contact"
+    ]
 
 
 _FRAME = """Hej {name}

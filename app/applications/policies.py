@@ -96,6 +96,8 @@ WRITE_APPLICATION = permission("applications.write", writes, (office, on_paper))
 COMMENT_APPLICATION = permission("applications.comment", takes_part, (office, on_paper))
 # Invite colleagues, submit, answer a request for completion, withdraw.
 SUBMIT_APPLICATION = permission("applications.submit", leads, (office, on_paper))
+# Say no to what was granted; the office does it for an applicant who has said so in another way.
+DECLINE_GRANT = permission("applications.decline", leads, (office, handed_in))
 # Register, ask for completion, assign, propose, put on the agenda, letters and agreements.
 HANDLE_APPLICATION = permission("applications.handle", (office, handed_in))
 # Let through what a rule stops; of a draft the office sees no more than its name (rule F5).

@@ -39,7 +39,7 @@ class Award(NamedTuple):
         """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where no money is told."""
         if self.outcome not in GRANTED:
             return f"{self.name} får nej"
-        if not self.granted_ore:
+        if self.granted_ore <= 0:
             return ""
         part = (
             f" av sökta {kronor(self.applied_ore)}" if self.applied_ore > self.granted_ore else ""

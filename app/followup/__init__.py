@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from flask import Flask
 
+from app.applications.queries.changing import initiative_in_force
+from app.applications.queries.deciding import never_used
 from app.applications.services.agreeing import agreement_signed, leads_to, shown_at
-from app.followup import domain, routes, services
+from app.followup import domain, queries, routes, services
 from app.kernel import errors, menu
 from app.registry.services import case_panels
 
@@ -17,6 +19,8 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.public)
     shown_at.subscribe(routes.public_addresses)
     agreement_signed.subscribe(services.begin_or_extend)
+    initiative_in_force.subscribe(queries.in_force)
+    never_used.subscribe(queries.unused)
     leads_to.subscribe(routes.initiative_link)
     case_panels.subscribe(routes.initiative_panel)
     menu.add_place(

@@ -36,6 +36,8 @@ class InitiativeFacts:
     agreement_signed: bool
     starts_on: date
     today: date
+    being_changed: bool = False
+    being_cancelled: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,6 +70,14 @@ def _time_has_come(facts: InitiativeFacts) -> str | None:
     return None if facts.today >= facts.starts_on else "initiative.too_early"
 
 
+def _still_wanted(facts: InitiativeFacts) -> str | None:
+    return "initiative.being_changed" if facts.being_cancelled else None
+
+
+def _no_change_waits(facts: InitiativeFacts) -> str | None:
+    return "initiative.being_changed" if facts.being_changed else None
+
+
 INITIATIVE_MACHINE: Machine[InitiativeState, InitiativeEvent, InitiativeFacts] = Machine(
     "initiative",
     InitiativeState.AGREED,
@@ -76,12 +86,16 @@ INITIATIVE_MACHINE: Machine[InitiativeState, InitiativeEvent, InitiativeFacts] =
             InitiativeState.AGREED,
             InitiativeEvent.START,
             InitiativeState.RUNNING,
-            (_agreed, _time_has_come),
+            (_agreed, _time_has_come, _still_wanted),
         ),
-        Transition(InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED),
+        Transition(
+            InitiativeState.RUNNING, InitiativeEvent.END, InitiativeState.ENDED, (_no_change_waits,)
+        ),
         Transition(InitiativeState.AGREED, InitiativeEvent.CANCEL, InitiativeState.CANCELLED),
     ],
 )
+
+OVER = frozenset({InitiativeState.ENDED, InitiativeState.CANCELLED})
 
 STATE_WORDS = {
     InitiativeState.AGREED: "Överenskommelse",
@@ -95,6 +109,9 @@ SENTENCES = {
         "Insatsen kan börja när överenskommelsen är undertecknad. Registrera underskriften först."
     ),
     "initiative.too_early": "Insatsen börjar först på sin startdag.",
+    "initiative.being_changed": (
+        "En ändring av insatsen behandlas. Vänta tills den är klar eller återtagen."
+    ),
     "initiative.incomplete": (
         "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
     ),

@@ -6,13 +6,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from sqlalchemy import ColumnElement, case, select
+from sqlalchemy import ColumnElement, Subquery, case, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
 from app.applications.domain import agreeing
-from app.applications.domain.agreeing import GrantedLine, counting
-from app.applications.domain.budget import budget_of
+from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
+from app.applications.domain.budget import Budget, budget_of
+from app.applications.domain.changing import Grant, Topic
 from app.applications.models import (
     Agreement,
     AgreementPayment,
@@ -21,7 +22,8 @@ from app.applications.models import (
     Collaborator,
 )
 from app.applications.queries import deciding
-from app.followup.domain import InitiativeAccess, InitiativeState
+from app.applications.queries.changing import InForce
+from app.followup.domain import OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel.actor import Actor, Permission
 from app.kernel.errors import NotFound
@@ -50,7 +52,7 @@ def initiative(session: Session, initiative_id: int) -> Initiative:
 
 def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
     """Return the initiatives, running ones first; only the person's own unless ``everything``."""
-    ended = case((Initiative.state == InitiativeState.ENDED, 1), else_=0)
+    ended = case((Initiative.state.in_(OVER), 1), else_=0)
     statement = select(Initiative).order_by(
         ended, Initiative.ends_on.desc(), Initiative.name, Initiative.id
     )
@@ -62,10 +64,59 @@ def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence
 def owned_by(person_id: int) -> ColumnElement[bool]:
     """Hold for the initiatives on whose owner's side somebody is."""
     own = select(Collaborator.application_id).where(Collaborator.person_id == person_id)
-    extended = select(InitiativeExtension.initiative_id).where(
-        InitiativeExtension.application_id.in_(own)
+    sides = _sides()
+    return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own)))
+
+
+def _parts() -> Subquery:
+    """Return each initiative with each of its signed applications."""
+    return (
+        select(Initiative.application_id, Initiative.id.label("initiative_id"))
+        .union_all(select(InitiativeExtension.application_id, InitiativeExtension.initiative_id))
+        .subquery()
     )
-    return Initiative.application_id.in_(own) | Initiative.id.in_(extended)
+
+
+def _sides() -> Subquery:
+    """Return the applications whose writers are the owner's side: those since it took over.
+
+    Other short changes only borrow the persons, so that one who leaves is taken away once.
+    """
+    parts = _parts()
+    taken_over = (
+        select(InitiativeExtension.initiative_id, func.max(Application.id).label("since"))
+        .join(Application, Application.id == InitiativeExtension.application_id)
+        .where(deciding.TOPIC.in_([Topic.OWNER.value]))
+        .group_by(InitiativeExtension.initiative_id)
+        .subquery()
+    )
+    since = func.coalesce(taken_over.c.since, 0)
+    return (
+        select(parts)
+        .join(Application, Application.id == parts.c.application_id)
+        .outerjoin(taken_over, taken_over.c.initiative_id == parts.c.initiative_id)
+        .where((Application.id == since) | ((Application.id > since) & deciding.TOPIC.is_(None)))
+        .subquery()
+    )
+
+
+def owner_side(session: Session, found: Initiative) -> list[Collaborator]:
+    """Return each person on the owner's side once, with the part that was given last."""
+    sides = _sides()
+    rows = session.scalars(
+        select(Collaborator)
+        .join(sides, sides.c.application_id == Collaborator.application_id)
+        .where(sides.c.initiative_id == found.id)
+        .options(joinedload(Collaborator.person))
+        .order_by(Collaborator.id)
+    )
+    return list({one.person_id: one for one in rows}.values())
+
+
+def owners_application(found: Initiative) -> Application:
+    """Return the application where today's owner has named its people and its account."""
+    handed = [one.application for one in found.extensions if one.application.topic is Topic.OWNER]
+    return handed[-1] if handed else found.application
 
 
 def initiative_of(session: Session, application_id: int) -> Initiative | None:
@@ -82,11 +133,7 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
 
 def open_initiatives(session: Session) -> dict[int, int]:
     """Return the initiative of each application, but none with a confidential case (rule O2)."""
-    parts = (
-        select(Initiative.application_id, Initiative.id.label("initiative_id"))
-        .union_all(select(InitiativeExtension.application_id, InitiativeExtension.initiative_id))
-        .subquery()
-    )
+    parts = _parts()
     rows = session.execute(
         select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
         .join(Application, Application.id == parts.c.application_id)
@@ -100,12 +147,7 @@ def open_initiatives(session: Session) -> dict[int, int]:
 
 def access(session: Session, found: Initiative) -> InitiativeAccess:
     """Return the facts that the policies look at."""
-    people = session.scalars(
-        select(Collaborator.person_id).where(
-            Collaborator.application_id.in_(application_ids(found))
-        )
-    )
-    return InitiativeAccess(frozenset(people))
+    return InitiativeAccess(frozenset(one.person_id for one in owner_side(session, found)))
 
 
 def initiative_for(
@@ -120,8 +162,7 @@ def initiative_for(
 
 def owners(session: Session, found: Initiative) -> Sequence[Person]:
     """Return the persons on the owner's side today, to whom letters about the initiative go."""
-    side = access(session, found).owner_side
-    return session.scalars(select(Person).where(Person.id.in_(side)).order_by(Person.id)).all()
+    return [one.person for one in owner_side(session, found)]
 
 
 def application_ids(found: Initiative) -> list[int]:
@@ -163,6 +204,37 @@ def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...
     It is the budget that both parties have signed; each year adds up to what §§ have granted.
     """
     return agreeing.granted_lines(budget_of(one.budget) for one in _counting(session, found))
+
+
+def in_force(session: Session, application_id: int) -> InForce | None:
+    """Return all that a change begins from, of the initiative that an application belongs to."""
+    found = initiative_of(session, application_id)
+    if found is None:
+        return None
+    signed = _counting(session, found)
+    lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
+    number = owners_application(found).organisation_number
+    return InForce(
+        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines),
+        terms=Terms(
+            budget=Budget(costs=tuple(c for one in signed for c in budget_of(one.budget).costs)),
+            reports=tuple(Report(one.due_on, one.final) for one in report_days(session, found)),
+            payments=tuple(Payment(p.due_on, p.ore) for p in planned_payments(session, found)),
+            terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
+            our_signatory=signed[-1].our_signatory,
+        ),
+        paid={line: ore for answer in committed(session, found) for line, ore in answer.items()},
+        applications=[found.application, *(one.application for one in found.extensions)],
+        people=owner_side(session, found),
+        begun=found.state is not InitiativeState.AGREED,
+        over=found.state in OVER,
+    )
+
+
+def unused(session: Session) -> list[tuple[int, int]]:
+    """Return (calendar year, öre) of all that initiatives were granted and never used."""
+    kept = session.scalars(select(Initiative.unused).order_by(Initiative.id))
+    return [(int(year), ore) for years in kept for year, ore in years.items()]
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,9 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.applications import queries as applications
-from app.applications.queries import deciding
+from app.applications.domain import applicants_word
+from app.applications.queries import changing, deciding
+from app.applications.queries.applications import readable
 from app.followup import queries, services
 from app.followup.domain import (
     EXTEND_INITIATIVE,
@@ -75,10 +77,15 @@ def initiative(initiative_id: int) -> Answer:
     actor, access = acting(), queries.access(session, found)
     grants = queries.grants(session, found)
     places = places_of(session, actor, {_cited(one.application) for one in grants})
+    ids = queries.application_ids(found)
+    changes = [*changing.under_way(session, ids), *changing.drafts(session, ids)]
+    opens = readable(session, actor, [*ids, *(one.id for one in changes)])
     panels = [
         _money(session, found),
         InitiativePanel(40, "followup/_goals.html"),
-        InitiativePanel(80, "followup/_grants.html", {"grants": grants, "places": places}),
+        InitiativePanel(
+            80, "followup/_grants.html", {"grants": grants, "places": places, "opens": opens}
+        ),
         *filter(None, services.initiative_panels(session, found, actor)),
     ]
     return render_template(
@@ -92,7 +99,11 @@ def initiative(initiative_id: int) -> Answer:
         tasks=in_order([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
         handles=actor.may(HANDLE_INITIATIVE, access),
-        extends=actor.may(EXTEND_INITIATIVE, access),
+        extends=actor.may(EXTEND_INITIATIVE, access) and _can_be_changed(session, found, actor),
+        changes=[_change_link(one) for one in changes if one.id in opens],
+        owners=queries.owners(session, found),
+        home=queries.owners_application(found),
+        opens=opens,
         reasons=_reasons(found),
         states=InitiativeState,
         events=history.events(session, found),
@@ -129,6 +140,23 @@ def public_addresses(session: Session) -> dict[int, str]:
         application_id: url_for("initiatives.show", initiative_id=initiative_id)
         for application_id, initiative_id in queries.open_initiatives(session).items()
     }
+
+
+def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
+    now = queries.in_force(session, found.application_id)
+    writes = office(actor, None) or (now is not None and now.is_written_by(actor))
+    return writes and changing.obstacle(session, found.application, now) is None
+
+
+def _change_link(application: Application) -> PanelLink:
+    waits = application.awaits_agreement
+    return PanelLink(
+        application.kind_words,
+        url_for("applications.workspace", application_id=application.id),
+        note="Gäller när den nya överenskommelsen är undertecknad",
+        state="Beviljad" if waits else applicants_word(application.state),
+        kind="current",
+    )
 
 
 def _money(session: Session, found: Initiative) -> InitiativePanel:
@@ -194,7 +222,7 @@ def _reasons(found: Initiative) -> list[str]:
     """Return the codes of what keeps it from starting; empty when nothing does or it has."""
     if found.state is not InitiativeState.AGREED:
         return []
-    facts = services.facts(found)
+    facts = services.facts(db.session(), found)
     return INITIATIVE_MACHINE.reasons(found.state, InitiativeEvent.START, facts)
 
 

@@ -9,7 +9,9 @@ from sqlalchemy.orm import Session
 from app.applications import queries as applications
 from app.applications.domain import INHERITING
 from app.applications.domain.agreeing import SignedAgreement
-from app.applications.queries import deciding
+from app.applications.domain.changing import Topic
+from app.applications.queries import changing, deciding
+from app.applications.services.agreeing import overdrawn
 from app.followup import queries
 from app.followup.domain import (
     INITIATIVE_MACHINE,
@@ -44,7 +46,8 @@ def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> 
 
     Raises:
         DomainError: ``agreement.no_initiative`` for an extension of something that has none;
-            ``initiative.other_direction`` when it would change the direction (rule TYPE).
+            ``initiative.other_direction`` when it would change the direction (rule TYPE);
+            ``change.paid`` (rule CHANGE).
     """
     application = applications.application(session, signed.application_id)
     if queries.initiative_of(session, application.id) is not None:
@@ -96,7 +99,15 @@ def _extend(
     found = _extended(session, application)
     if application.direction is not found.direction:
         raise DomainError("initiative.other_direction")
+    session.refresh(found, with_for_update=True)  # no payment is approved meanwhile
+    agreement = deciding.agreement(session, application.id)
+    for fault in overdrawn(session, agreement) if agreement else ():
+        raise fault
     ends_on = max(filter(None, (found.ends_on, application.ends_on)))
+    if application.topic:  # it says all that holds; the whole form only adds
+        found.owner = application.organisation
+        found.starts_on = application.starts_on or found.starts_on
+        ends_on = application.ends_on or ends_on
     granted = application.granted_ore or 0
     session.add(
         InitiativeExtension(
@@ -116,8 +127,13 @@ def _extend(
         actor=actor,
         action="initiative.extended",
         subject=found,
-        sentence=f"förlängde insatsen till och med {ends_on}, med {kronor(granted)} till",
+        sentence=(
+            f"förde in beslutet i {application.paragraph_label} om "
+            f"{application.kind_words.lower()}: {kronor(found.granted_ore)} till och med {ends_on}"
+        ),
     )
+    if application.topic is Topic.CANCEL:
+        _step(session, actor, found.id, InitiativeEvent.CANCEL, "ställde in insatsen")
     session.flush()
     session.expire(found, ["extensions"])
 
@@ -158,16 +174,19 @@ def _step(
         subject=found,
         machine=INITIATIVE_MACHINE,
         event=event,
-        facts=facts(found),
+        facts=facts(session, found),
         sentence=sentence,
     )
     return found
 
 
-def facts(found: Initiative) -> InitiativeFacts:
+def facts(session: Session, found: Initiative) -> InitiativeFacts:
     """Return what the machine looks at: the agreement is signed by today (rule AGR)."""
+    changes = changing.under_way(session, queries.application_ids(found))
     return InitiativeFacts(
         agreement_signed=found.agreement_signed_on <= clock.today(),
         starts_on=found.starts_on,
         today=clock.today(),
+        being_changed=bool(changes),
+        being_cancelled=any(one.topic is Topic.CANCEL for one in changes),
     )

@@ -52,6 +52,14 @@ APPLICATIONS: tuple[Rule, ...] = (
         "applications.services",
     ),
     Rule(
+        "CHANGE",
+        "En ändring av en insats beslutas som skillnaden mot det som gäller, och tar aldrig en rad "
+        "under det som är utbetalt.",
+        "god ekonomisk hushållning",
+        (E,),
+        "applications.domain",
+    ),
+    Rule(
         "FRAME",
         "Vid förslag och beslut visas årets ram minus beslutat och reserverat, år för år, och vad "
         "som är kvar om allt på dagordningen beviljas.",

@@ -9,7 +9,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, ApplicationState
+from app.applications.domain import DIRECTION_WORDS, ApplicationState, changing
 from app.applications.domain.budget import (
     ASSOCIATION,
     FINANCING_FORMS,
@@ -21,9 +21,10 @@ from app.applications.domain.budget import (
 )
 from app.applications.domain.completing import every_title, lead_in
 from app.applications.domain.differences import day_words
-from app.applications.domain.form import BUDGET, Content, Field, Section, Sort
+from app.applications.domain.form import BUDGET, Content, Field, Section, ShownTable, Sort
 from app.applications.domain.tailoring import as_answered, sections
 from app.applications.models import Application, CompletionRequest, Submission
+from app.applications.queries import deciding
 from app.association import queries as association_queries
 from app.association.domain import letterhead
 from app.documents.domain import in_a_name
@@ -310,22 +311,62 @@ def application_context(
     day = clock.day_of(sending.at) if sending else clock.today()
     return {
         "forbund": letterhead(association),
-        "dokumenttyp": "Ansökan om medfinansiering" if sending else "Utkast till ansökan",
-        "organ": application.organisation or "Sökande",
+        "dokumenttyp": application.about if sending else "Utkast till ansökan",
+        "organ": deciding.matter_of(application).applicant or "Sökande",
         "datum": day.isoformat(),
         "dnr": application.case.number if application.case else "",
         "rubrik": application.name or "Ansökan utan namn",
         "utkast": "" if sending else _draft_words(application),
         "sammanfattning": _summary(application),
-        "sektioner": [
+        "sektioner": _change(application, content)
+        + [
             {"rubrik": section.title, "svar": section_parts(section, content.get(section.key))}
             for section in sections(as_answered(application.form, content))
+            if section.key != changing.AMOUNTS
         ],
         "bilagor": [
             {"nr": str(nr), "titel": one.title, "fil": one.filename, "sha256": one.sha256}
             for nr, one in enumerate(files, start=1)
         ],
         "inskickning": _sending(sending),
+    }
+
+
+def _compared(table: ShownTable) -> Context:
+    """Return a part of the document with a change beside what held."""
+    heads = numbered([column.label for column in table.columns])
+    rows = [numbered(row) for row in table.rows]
+    return {
+        "rubrik": "Det här ändras",
+        "svar": [{"rubrik": "", "tabell3": [{**heads, "rader": rows}]}],
+    }
+
+
+def _change(application: Application, content: Content) -> list[Context]:
+    change = application.form.change
+    if change is None:
+        return []
+    return [_compared(changing.side_by_side(change, changing.asked_for(change, content)))]
+
+
+def declining_context(
+    session: Session, application: Application, *, by: str, reason: str
+) -> Context:
+    """Return the data of the note that an applicant declines, in the vocabulary of ANSOKAN."""
+    facts = {
+        "Sökande": deciding.matter_of(application).applicant,
+        "Avstår från": f"Beslutet i {application.paragraph_label}, {application.decided_on}",
+        "Anmält av": by,
+    }
+    return {
+        **application_context(session, application, {}, ()),
+        "dokumenttyp": "Anmälan om avstående",
+        "utkast": "",
+        "sammanfattning": [{"etikett": label, "text": text} for label, text in facts.items()],
+        "sektioner": [
+            _compared(changing.declined(deciding.granted_by_year(session, [application.id]))),
+            {"rubrik": "Skäl", "svar": [{"rubrik": "", "text": prose(reason, pasted=True)}]},
+        ],
     }
 
 
@@ -339,12 +380,12 @@ def _summary(application: Application) -> list[dict[str, str]]:
     """Return the head of the application in a few rows; what is not known is left out."""
     direction = application.direction
     rows = (
-        ("Sökande", application.organisation),
-        ("Organisationsnummer", application.organisation_number),
-        ("Ansökan gäller", KIND_WORDS[application.kind]),
+        ("Sökande", deciding.matter_of(application).applicant),
+        ("Organisationsnummer", "" if application.topic else application.organisation_number),
+        ("Ansökan gäller", application.kind_words),
         ("Inriktning", DIRECTION_WORDS[direction] if direction else ""),
-        ("Period", span(application.starts_on, application.ends_on)),
-        ("Sökt belopp", kronor(application.applied_ore) if application.applied_ore else ""),
+        ("Period", "" if application.topic else span(application.starts_on, application.ends_on)),
+        ("Sökt belopp", kronor(application.applied_ore) if application.applied_ore > 0 else ""),
         ("Ärendenummer", application.case.number if application.case else ""),
         ("Utlysning", application.call.title if application.call else ""),
     )
@@ -368,11 +409,11 @@ def _sending(sending: Sending | None) -> Mapping[str, str]:
     }
 
 
-def application_properties(context: Context, made_at: datetime) -> Properties:
+def application_properties(context: Context, made_at: datetime, *, title: str = "") -> Properties:
     """Return what the Word file says about itself."""
     keywords: Sequence[str] = ("ansökan", "medfinansiering", context["dnr"])
     return Properties(
-        title=f"Ansökan om medfinansiering, {context['rubrik']}",
+        title=title or f"Ansökan om medfinansiering, {context['rubrik']}",
         subject=str(context["rubrik"]),
         keywords=", ".join(filter(None, keywords)),
         author=str(context["organ"]),
@@ -423,7 +464,7 @@ def completion_context(
         "organ": "Kansliet",
         "datum": clock.day_of(made.sent_at).isoformat(),
         "dnr": case.number if case else "",
-        "rubrik": f"Komplettera ansökan om medfinansiering: {application.name}",
+        "rubrik": f"Komplettera {application.about.lower()}: {application.name}",
         "mottagare": application.organisation,
         "insats": application.name,
         "svar_senast": made.due_on.isoformat(),

@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from app.applications import queries
 from app.applications.domain import (
     DIRECTION_WORDS,
-    KIND_WORDS,
     STANCE_WORDS,
     ApplicationState,
     DecisionKind,
@@ -22,10 +21,13 @@ from app.applications.domain import (
 from app.applications.domain.agreeing import Terms
 from app.applications.domain.budget import Budget, budget_of, category_words
 from app.applications.domain.calls import FrameYear, YearWith
-from app.applications.domain.granting import Ruling, clauses, day
+from app.applications.domain.changing import CHANGE, Topic, applied_words, as_text
+from app.applications.domain.form import ShownTable
+from app.applications.domain.granting import GRANTING, Ruling, clauses, day
 from app.applications.domain.preparing import GROUND_WORDS, OPINION_WORDS, Ground
 from app.applications.models import Application, ApplicationDecision, GroupMeeting, RecordedDecision
 from app.applications.queries import deciding, preparing
+from app.applications.queries.changing import comparison
 from app.applications.queries.preparing import MatterRow, OpinionRow, Standing
 from app.applications.queries.whole import counting_answers
 from app.association import queries as association
@@ -75,7 +77,7 @@ def _person(line: str) -> dict[str, str]:
 
 def _matter(number: int, found: Standing, matter: MatterRow) -> Context:
     stands = position_clause(found, matter.name)
-    applied = kronor(matter.applied_ore) if matter.applied_ore else "inga nya pengar"
+    applied = applied_words(matter.applied_ore)
     return {
         "nr": str(number),
         "rubrik": matter.name,
@@ -139,8 +141,8 @@ def brief_context(
         "dnr": application.case.number if application.case else "",
         "rubrik": application.name,
         "uppgifter": _facts(application, answers),
-        "sammanfattning": prose(answers.get("initiative", {}).get("summary") or "", pasted=True),
-        "belopp": _amounts(years, application.applied_ore),
+        "sammanfattning": _summary(session, application, answers),
+        "belopp": [] if application.topic else _amounts(years, application.applied_ore),
         **_preparation(found),
         "ram": [_frame(one) for one in frame],
         "forslag_inledning": lead if clauses else "",
@@ -148,19 +150,36 @@ def brief_context(
     }
 
 
+def _summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
+    """Return the application in short; of a change, what it would change and why."""
+    table = comparison(session, application)
+    if table is None:
+        return prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
+    return [
+        {"mellanrubrik": "Det här ändras enligt ansökan"},
+        *_compared(table),
+        {"mellanrubrik": "Huvudmannens skäl"},
+        *prose(answers.get(CHANGE, {}).get("reason") or "", pasted=True),
+    ]
+
+
+def _compared(table: ShownTable | None) -> list[Any]:
+    return prose(as_text(table), marked=True) if table else []
+
+
 def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, str]]:
     initiative = answers.get("initiative", {})
     direction = DIRECTION_WORDS[application.direction] if application.direction else ""
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
-        ("Sökande", application.organisation),
-        ("Huvudman", owner if owner != application.organisation else ""),
-        ("Gäller", KIND_WORDS[application.kind]),
+        ("Sökande", deciding.matter_of(application).applicant),
+        ("Huvudman", owner if owner != application.organisation and not application.topic else ""),
+        ("Gäller", application.kind_words),
         ("Inriktning", direction),
-        ("Tid", _preparation_period(application)),
+        ("Tid", "" if application.topic else _preparation_period(application)),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Målgrupp", answers.get("target_group", {}).get("description") or ""),
-        ("Sökt belopp", kronor(application.applied_ore)),
+        ("Sökt belopp", applied_words(application.applied_ore).capitalize()),
     )
     return [{"etikett": label, "text": text} for label, text in pairs if text]
 
@@ -292,6 +311,10 @@ _AGREEMENT_COMES = (
     "Ingenting betalas ut innan överenskommelsen är undertecknad.",
     "Kontakta oss om ni vill ändra insatsens upplägg efter beslutet.",
 )
+_CHANGE_COMES = (
+    "Vi skickar en ny överenskommelse. Ändringen gäller när båda parter har undertecknat den.",
+    "Till dess gäller den tidigare överenskommelsen.",
+)
 _NEXT = {
     DecisionKind.GRANT: _AGREEMENT_COMES,
     DecisionKind.GRANT_IN_PART: _AGREEMENT_COMES,
@@ -349,18 +372,18 @@ def official_letter_context(
     answers = queries.answers(session, application.id)
     found = preparing.standing(session, application.id)
     prepared = position_sentence(found) if found else "Ansökan har inte beretts i någon grupp."
-    heading = f"Ansökan om medfinansiering, {application.name}"
+    heading = f"{application.about}, {application.name}"
     lead = association.charter(session).proposal_words.strip().rstrip(":")
     return {
         **_head(session, application, "Tjänsteskrivelse", heading),
         "till": association.board(session).name,
-        "sokande": application.organisation,
+        "sokande": deciding.matter_of(application).applicant,
         "insats": application.name,
-        "slag": KIND_WORDS[application.kind],
+        "slag": application.kind_words,
         "period": _period(application),
-        "sokt": kronor(application.applied_ore),
+        "sokt": applied_words(application.applied_ore).capitalize(),
         "sokt_per_ar": _by_year(budget_of(answers.get("budget")).applied),
-        "sammanfattning": prose(answers.get("initiative", {}).get("summary") or "", pasted=True),
+        "sammanfattning": _summary(session, application, answers),
         "beredning": prose(
             f"{prepared}\n\n{found.position_text if found else ''}".strip(), pasted=True
         ),
@@ -410,7 +433,10 @@ def letter_context(
     """Return the data of the letter about a decision in effect, in BESLUTSMEDDELANDE's words."""
     ruling = deciding.ruling_of(row)
     charter = association.charter(session)
-    organisation = queries.answers(session, application.id).get("organisation", {})
+    # The answer to a change goes to the owner that asked for it, also when another takes over.
+    asking = (application.extends if application.topic else None) or application
+    organisation = queries.answers(session, asking.id).get("organisation", {})
+    table = comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", HARD_SPACE)
     where = f"den {day(paragraph.meeting_on)}, {label}"
     return {
@@ -419,7 +445,7 @@ def letter_context(
         ),
         "organ": paragraph.body_name,
         "mottagare": {
-            "namn": application.organisation,
+            "namn": asking.organisation,
             "adress": _address_lines(organisation.get("postal_address") or ""),
         },
         "insats": application.name,
@@ -427,10 +453,11 @@ def letter_context(
         "beslutet": where,
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
         "beslut": list(paragraph.clauses),  # the words that were attested
-        "belopp": _by_year(ruling.by_year) if ruling.total else [],
-        "summa": kronor(ruling.total) if ruling.total else "",
+        "belopp": _by_year(ruling.by_year) if ruling.total and not table else [],
+        "summa": kronor(ruling.total) if ruling.total and not table else "",
+        "andring": _compared(table),
         "skal": prose(" ".join(ruling.reasons.split())),
-        "nu": list(_NEXT[row.kind]),
+        "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
         if row.kind in _APPEALABLE
@@ -462,7 +489,12 @@ def agreement_context(
     earlier = application.extends.name if application.extends else ""
     heading = f"Överenskommelse om insatsen {application.name}"
     head = _head(session, application, "Överenskommelse", heading)
-    nothing_new = {"belopp": "Inga nya medel"}
+    table = comparison(session, application)
+    nothing_new = {"belopp": "Inga medel" if table else "Inga nya medel"}
+    follows = (
+        f"Överenskommelsen om insatsen {earlier}, som den {'ersätter' if table else 'ändrar'}."
+    )
+    cancels = application.topic is Topic.CANCEL
     return {
         **head,
         "huvudman": {
@@ -472,18 +504,21 @@ def agreement_context(
         },
         "insats": application.name,
         "inriktning": DIRECTION_WORDS[application.direction] if application.direction else "",
-        "period": _period(application),
+        "period": "Genomförs inte" if cancels else _period(application),
         "beslutet": f"{application.paragraph_label} den {day(_decided(application))}",
         "beviljat": kronor(sum(granted.values())),
         "beviljat_per_ar": _by_year(granted) or [nothing_new],
-        "forlanger": f"Överenskommelsen om insatsen {earlier}, som den ändrar." if earlier else "",
-        "mal": [_goal(one) for one in answers.get("goals", {}).get("goals") or ()],
+        "forlanger": follows if earlier else "",
+        "andring": _compared(table),
+        "mal": []
+        if cancels
+        else [_goal(one) for one in answers.get("goals", {}).get("goals") or ()],
         "budget": _budget_rows(terms.budget) or [nothing_new],
         "rapporter": [
             {"dag": one.due_on.isoformat(), "slag": "Slutrapport" if one.final else "Lägesrapport"}
             for one in terms.reports
         ]
-        or [{"slag": "Som i den tidigare överenskommelsen"}],
+        or [{"slag": "Inga rapporter" if table else "Som i den tidigare överenskommelsen"}],
         "utbetalningar": [
             {"dag": one.due_on.isoformat(), "belopp": kronor(one.ore)} for one in terms.payments
         ]

@@ -6,6 +6,7 @@ from app.applications.domain.agreeing import SENTENCES as AGREEING
 from app.applications.domain.asking import SENTENCES as ASKING
 from app.applications.domain.calls import CALLS
 from app.applications.domain.calls import SENTENCES as FRAMING
+from app.applications.domain.changing import SENTENCES as CHANGING
 from app.applications.domain.checking import SENDING
 from app.applications.domain.completing import COMPLETING
 from app.applications.domain.granting import SENTENCES as GRANTING
@@ -76,6 +77,7 @@ SENTENCES = {
     ),
     **AGREEING,
     **ASKING,
+    **CHANGING,
     **COMPLETING,
     **FRAMING,
     **GRANTING,

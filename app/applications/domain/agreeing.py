@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Protocol, TypeVar
 
-from app.applications.domain.budget import Budget, category_words
+from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_words
+from app.applications.domain.changing import Grant, by_year, difference
 from app.applications.domain.granting import inside
 from app.applications.domain.tailoring import Rhythm
 from app.kernel.errors import DomainError
@@ -21,6 +23,11 @@ använts betalas tillbaka.
 förbundet.
 - Ändringar av syfte, budget eller tid beslutas av styrelsen innan de görs.
 - Utbetalning väntar så länge en rapport som har förfallit saknas."""
+
+CANCELLING_TERMS = (
+    "Insatsen genomförs inte. Förbundet betalar inte ut några medel, och huvudmannen lämnar inga "
+    "rapporter."
+)
 
 SENTENCES = {
     "agreement.not_granted": "En överenskommelse skrivs när styrelsen har beviljat pengar.",
@@ -266,6 +273,74 @@ def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[Payment
     )
 
 
+def changed_budget(budget: Budget, after: Grant) -> Budget:
+    """Return all that holds after a change as a budget; costs keep the kinds that they had."""
+    kinds = {cost.text or category_words(cost.category): cost.category for cost in budget.costs}
+    costs = (
+        Cost(
+            kinds.get(text, "other"),
+            text,
+            ASSOCIATION,
+            {str(year): ore for (name, year), ore in after.lines if name == text},
+        )
+        for text in after.texts
+    )
+    years = by_year(after.amounts)
+    return Budget(tuple(map(str, years)), tuple(costs), applied=years)
+
+
+_TIME_TO_REPORT = timedelta(days=30)
+
+
+def changed_reports(
+    reports: Sequence[Report], before: Grant, after: Grant, *, today: date, rhythm: Rhythm
+) -> tuple[Report, ...]:
+    """Return the days of report after a change: one final report, after the new end.
+
+    Days that have passed stay, since reports may have been made for them.
+    """
+    if (before.starts_on, before.ends_on) == (after.starts_on, after.ends_on):
+        return tuple(reports)
+    *usual, final = usual_reports(after.starts_on, after.ends_on, rhythm)
+    kept = {
+        one.due_on
+        for one in reports
+        if one.due_on > after.starts_on
+        and (one.due_on <= today or (not one.final and one.due_on <= after.ends_on))
+    }
+    added = {one.due_on for one in usual if one.due_on > max(before.ends_on, today)}
+    last = max(final.due_on, today + _TIME_TO_REPORT)
+    return (*map(Report, sorted(kept | added)), Report(last, final=True))
+
+
+def changed_payments(
+    payments: Sequence[Payment], before: Grant, after: Grant, *, today: date
+) -> tuple[Payment, ...]:
+    """Return the plan of payments after a change; it adds up to what then holds.
+
+    What a year gives up is taken from its own last payments first; what it gets is a new payment.
+    """
+    plan: Counter[date] = Counter()
+    for one in payments:
+        plan[one.due_on] += one.ore
+    moved = by_year(difference(before, after))
+    for year, ore in moved.items():
+        left = max(0, -ore)
+        for _, day in sorted(((day.year == year, day) for day in plan), reverse=True):
+            taken = min(left, plan[day])
+            plan[day] -= taken
+            left -= taken
+    more = {year: ore for year, ore in moved.items() if ore > 0}
+    for one in usual_payments(more, max(today, after.starts_on)):
+        plan[min(one.due_on, max(today, after.ends_on))] += one.ore
+    first = after.starts_on if after.starts_on > before.starts_on else date.min
+    last = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
+    inside_time: Counter[date] = Counter()
+    for day, ore in plan.items():
+        inside_time[min(max(day, first), last)] += ore
+    return tuple(Payment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
+
+
 # "bevilja … under förutsättning att X", "som villkor ange att X", "villkora beloppet med att X"
 _CONDITION = re.compile(
     r"\b(?:villkor|förutsatt|förutsättning)\w*\b.*?\batt (?P<what>.+)", re.IGNORECASE
@@ -273,6 +348,8 @@ _CONDITION = re.compile(
 # What a § about a grant holds besides: the grant itself, its shares, and what others are to do.
 _NO_CONDITION = re.compile(
     r"(?:bevilja|godkänna|förlänga|fördela|avslå|anslå|avsätta|förklara paragrafen|utse"
+    r"|flytta starten|avsluta insatsen .* i förtid,|ändra beloppen|återföra .* till ramen"
+    r"|det sammanlagda beviljade|i övrigt avslå"
     r"|(?:uppdra|ge) (?:åt |till )?(?:förbundschef|kansli|ordförande|presidi|tjänste))",
     re.IGNORECASE,
 )

@@ -206,6 +206,7 @@ _READERS: Mapping[Sort, _Reader] = {
     Sort.DAY: _day,
     Sort.WHOLE: _whole,
     Sort.EURO: _whole,
+    Sort.MONEY: lambda _field, value, path, found: read_ore(value, path, found) or None,
     Sort.YES_NO: _choice,
     Sort.CHOICE: _choice,
     Sort.CHOICES: _choices,

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
+from app.applications.domain import changing
 from app.applications.domain.states import PENDING, ApplicationState
 from app.applications.domain.tailoring import FILES, AnyForm, every_section, sections
 from app.kernel.errors import DomainError
@@ -62,7 +63,8 @@ def titles(form: AnyForm) -> dict[str, str]:
 
 def every_title(version: int) -> dict[str, str]:
     """Return the titles of all that can ever have been asked about, whatever a call leaves out."""
-    return {one.key: one.title for one in every_section(version)} | {FILES: _FILES_TITLE}
+    known = {one.key: one.title for one in every_section(version)}
+    return known | changing.TITLES | {FILES: _FILES_TITLE}
 
 
 def suggested_due(today: date) -> date:

@@ -145,6 +145,7 @@ def _choices(field: Field, value: Sequence[str]) -> str:
 _WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
     Sort.DAY: lambda _field, value: day_words(date.fromisoformat(value)),
     Sort.YES_NO: lambda _field, value: YES_NO_WORDS.get(value, value),
+    Sort.MONEY: lambda _field, value: kronor(value),
     Sort.CHOICE: _choice,
     Sort.CHOICES: _choices,
     Sort.MUNICIPALITIES: lambda _field, value: ", ".join(value),

@@ -68,6 +68,7 @@ class Sort(StrEnum):
     DAY = "day"
     WHOLE = "whole"
     EURO = "euro"
+    MONEY = "money"
     YES_NO = "yes_no"
     CHOICE = "choice"
     CHOICES = "choices"

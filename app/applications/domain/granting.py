@@ -10,13 +10,22 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from types import MappingProxyType
 
 from babel.dates import format_date
 
 from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget, Cost, category_words
+from app.applications.domain.changing import (
+    TOPIC_WORDS,
+    Change,
+    Grant,
+    Line,
+    Topic,
+    about_words,
+    difference,
+)
 from app.applications.domain.states import DecisionKind, Kind, Outcome
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
@@ -155,6 +164,19 @@ def _words(cost: Cost) -> str:
     return cost.text or category_words(cost.category)
 
 
+def changed_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
+    """Return what a change applies for: the differences only (rule CHANGE)."""
+    years: dict[str, dict[int, int]] = {}
+    for (text, year), ore in moved.items():
+        years.setdefault(text, {})[year] = ore
+    return tuple(AppliedLine(at, *line) for at, line in enumerate(years.items(), start=1))
+
+
+def can_be_parted(lines: Iterable[AppliedLine]) -> bool:
+    """Say whether money is only asked for: half of a move or of nothing has no meaning."""
+    return min(in_full(lines).values(), default=0) > 0
+
+
 def in_full(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
     """Return the amounts that grant everything that is applied for."""
     return {(year, line.position): ore for line in lines for year, ore in line.years.items()}
@@ -203,6 +225,8 @@ def check_ruling(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
 
 
 def _check_in_part(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> None:
+    if not can_be_parted(lines):
+        raise DomainError("change.whole", field="kind")
     for error in cell_errors(lines, ruling.amounts).values():
         raise error
     if not ruling.total:
@@ -303,10 +327,37 @@ class Matter:
     kind: Kind = Kind.NEW
     starts_on: date | None = None
     ends_on: date | None = None
+    change: Change | None = None
+    organisation_number: str = ""
+
+    @property
+    def applicant(self) -> str:
+        """Return who applies: for a change of owner, the one who leaves."""
+        return self.change.before.owner if self.change else self.organisation
+
+
+def granted_after(
+    change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]
+) -> Grant:
+    """Return what holds when a ruling has granted a change, whole or in part."""
+    texts = {line.position: line.text for line in lines}
+    # A proposal from before a completion may have lines that are no longer asked for.
+    moved = {(texts[at], year): ore for (year, at), ore in ruling.amounts.items() if at in texts}
+    return replace(
+        change.before.plus(moved),
+        owner=matter.organisation,
+        owner_number=matter.organisation_number,
+        starts_on=matter.starts_on or change.before.starts_on,
+        ends_on=matter.ends_on or change.before.ends_on,
+    )
 
 
 def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
     """Return the att-satser that say what the ruling says, ready for agenda and minutes."""
+    if matter.change and ruling.kind in GRANTING:
+        after = granted_after(matter.change, matter, ruling, lines)
+        rest = ["i övrigt avslå ansökan"] if ruling.kind is DecisionKind.GRANT_IN_PART else []
+        return (*_change(matter.change, after, matter.name), *rest, *_conditions(ruling))
     writers = {
         DecisionKind.GRANT: _grant,
         DecisionKind.GRANT_IN_PART: _grant_in_part,
@@ -315,6 +366,46 @@ def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -
         DecisionKind.TABLE: _table,
     }
     return tuple(writers[ruling.kind](ruling, matter, lines))
+
+
+def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
+    """Yield att-satser that can be read alone: each says what held and what holds instead."""
+    before, what = change.before, f"insatsen {name}"
+    if change.topic is Topic.CANCEL:
+        yield f"godkänna att {what}, som skulle ha börjat den {day(before.starts_on)}, ställs in"
+    if after.owner_words != before.owner_words:
+        yield (
+            f"godkänna {after.owner_words} som huvudman för {what} i stället för "
+            f"{before.owner_words}"
+        )
+    yield from _other_days(before, after, what)
+    more = after.total - before.total
+    if more > 0:
+        yield f"bevilja {after.owner} ytterligare högst {kronor(more)} för {what}"
+    if moved := difference(before, after):
+        yield f"ändra beloppen för {what}: " + join(
+            f"{text} {year} från {kronor(before.amounts.get((text, year), 0))} till "
+            f"{kronor(after.amounts.get((text, year), 0))}"
+            for text, year in moved
+        )
+    if more < 0:
+        yield f"återföra {kronor(-more)} till ramen för insatser"
+    if more:
+        sums = f"från {kronor(before.total)} till {kronor(after.total)}"
+        yield f"det sammanlagda beviljade beloppet därmed ändras {sums}"
+    else:
+        yield f"det sammanlagda beviljade beloppet, {kronor(before.total)}, är oförändrat"
+
+
+def _other_days(before: Grant, after: Grant, what: str) -> Iterable[str]:
+    if after.starts_on != before.starts_on:
+        days = f"från den {day(before.starts_on)} till den {day(after.starts_on)}"
+        yield f"flytta starten för {what} {days}"
+    days = f"den {day(after.ends_on)} i stället för den {day(before.ends_on)}"
+    if after.ends_on > before.ends_on:
+        yield f"förlänga {what} så att den slutar {days}"
+    elif after.ends_on < before.ends_on:
+        yield f"avsluta {what} i förtid, {days}"
 
 
 def _grant(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine]) -> Iterable[str]:
@@ -351,12 +442,17 @@ def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
     if len(shares) > 1:
         named = join(f"{text} med {kronor(ore)}" for text, ore in shares)
         yield f"fördela beloppet på {named}"
+    yield from _conditions(ruling)
+
+
+def _conditions(ruling: Ruling) -> Iterable[str]:
     for condition in ruling.conditions:
         yield f"som villkor ange att {inside(condition)}"
 
 
 def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    what = f"avslå ansökan från {matter.organisation} om medfinansiering av insatsen {matter.name}"
+    about = about_words(matter.change.topic if matter.change else None)
+    what = f"avslå ansökan från {matter.applicant} om {about} av insatsen {matter.name}"
     yield f"{what} {motivated(ruling.reasons)}"
 
 
@@ -380,6 +476,9 @@ def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> It
 
 def asked(matter: Matter, applied_ore: int) -> str:
     """Return what is applied for in a sentence."""
+    if matter.change:
+        what = TOPIC_WORDS[matter.change.topic].lower()
+        return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."
     amount = f"{kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
     if matter.kind is Kind.EXTENSION and matter.ends_on:
         more = f" och om {amount}" if applied_ore else ""

@@ -11,11 +11,13 @@ from datetime import date
 from enum import StrEnum
 
 from app.applications.domain.states import (
+    DECLINED_WORD,
     OUTCOME_WORDS,
     PENDING,
     AgreementState,
     ApplicationEvent,
     ApplicationState,
+    DecisionKind,
     Outcome,
     Promise,
     applicants_word,
@@ -48,6 +50,7 @@ class Way:
     board_on: date | None = None
     agreed_on: date | None = None
     completion_open: bool = False
+    declined: bool = False
 
 
 # The label of each step, and the event whose day stands under it when it has been taken.
@@ -91,7 +94,7 @@ def _ended_early(label: str, day: date | None) -> Step:
 def _step(way: Way, number: int, day: date | None) -> Step:
     label = _STEPS[number][0]
     at = _AT[way.state]
-    if number == _AGREEMENT and way.outcome is Outcome.REJECTED:
+    if number == _AGREEMENT and (way.outcome is Outcome.REJECTED or way.declined):
         return Step(label, "skipped")
     if number == _END and at == _AGREEMENT and way.outcome is Outcome.REJECTED:
         return Step(label, "current")
@@ -221,7 +224,7 @@ _LETTER = NextStep(
 _AGREE = NextStep(
     "Skriv överenskommelsen",
     "applications.agreement",
-    "Överenskommelsen ska vara undertecknad innan insatsen börjar.",
+    "Beslutet får genomföras när överenskommelsen är undertecknad.",
 )
 _SIGNED = NextStep(
     "Registrera underskriften",
@@ -309,10 +312,14 @@ class Seen:
     missing: int = 0
     late: bool = False
     letter_sent: bool = False
+    declined: bool = False
+    last_decision: DecisionKind | None = None
 
 
 def status_word(seen: Seen) -> str:
     """Return where it is in the applicant's words (rule DEC)."""
+    if seen.declined:
+        return DECLINED_WORD
     if seen.state is _S.DECIDED and seen.agreement in {
         AgreementState.OFFERED,
         AgreementState.SIGNED,
@@ -320,7 +327,9 @@ def status_word(seen: Seen) -> str:
         return "Överenskommelse"
     if seen.outcome and seen.state is _S.CLOSED:  # what was granted goes on
         return OUTCOME_WORDS[seen.outcome]
-    return applicants_word(seen.state, completion_open=seen.completion_open)
+    return applicants_word(
+        seen.state, completion_open=seen.completion_open, last_decision=seen.last_decision
+    )
 
 
 def applicants_steps(seen: Seen) -> tuple[Step, ...]:
@@ -352,7 +361,7 @@ def _days(seen: Seen) -> tuple[date | None, ...]:
 
 def _applicant_step(seen: Seen, number: int, label: str, day: date | None) -> Step:
     at = _APPLICANT_AT[seen.state]
-    if number == _APPLICANT_AGREEMENT and seen.outcome is Outcome.REJECTED:
+    if number == _APPLICANT_AGREEMENT and (seen.outcome is Outcome.REJECTED or seen.declined):
         return Step(label, "skipped")
     if seen.state is _S.DECIDED and seen.outcome is Outcome.REJECTED:
         at = len(_LABELS) - 1

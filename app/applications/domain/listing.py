@@ -10,6 +10,7 @@ from typing import NamedTuple
 from urllib.parse import urlencode
 
 from app.applications.domain.states import (
+    DECLINED_WORD,
     DIRECTION_WORDS,
     ENDED,
     KIND_WORDS,
@@ -17,6 +18,7 @@ from app.applications.domain.states import (
     OUTCOME_WORDS,
     PENDING,
     ApplicationState,
+    DecisionKind,
     Direction,
     Kind,
     Outcome,
@@ -116,25 +118,31 @@ class Listed(NamedTuple):
     decided_on: date | None
     paragraph_label: str
     completion_open: bool = False
+    declined_on: date | None = None
+    last_decision: DecisionKind | None = None
 
     @property
     def word(self) -> str:
         """Return the state in a word, or the outcome once there is one."""
+        if self.declined_on:
+            return DECLINED_WORD
         return OUTCOME_WORDS[self.outcome] if self.outcome else OFFICE_WORDS[self.state]
 
     @property
     def applicants_word(self) -> str:
         """Return the state as the applicant sees it (rule DEC)."""
         if self.outcome:
-            return OUTCOME_WORDS[self.outcome]
-        return applicants_word(self.state, completion_open=self.completion_open)
+            return self.word
+        return applicants_word(
+            self.state, completion_open=self.completion_open, last_decision=self.last_decision
+        )
 
     @property
     def mark(self) -> str:
         """Return the shape that goes with the word."""
         if self.outcome is Outcome.REJECTED:
             return "rejected"
-        if self.outcome:
+        if self.outcome and not self.declined_on:
             return "done"
         return "skipped" if self.state in ENDED else "current"
 
@@ -217,7 +225,7 @@ def bars(rows: Iterable[tuple[str, Sequence[int]]]) -> tuple[Bar, ...]:
     found = [(label, tuple(amounts)) for label, amounts in rows]
     most = max((amount for _, amounts in found for amount in amounts), default=0) or 1
     return tuple(
-        Bar(label, amounts, tuple(f"{100 * amount / most:.1f}" for amount in amounts))
+        Bar(label, amounts, tuple(f"{100 * max(0, amount) / most:.1f}" for amount in amounts))
         for label, amounts in found
     )
 

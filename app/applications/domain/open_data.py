@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
+from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.form import PURPOSES
 from app.applications.domain.states import DIRECTION_WORDS, KIND_WORDS, Direction, Kind
 from app.kernel.money import to_kronor
@@ -41,6 +42,8 @@ class Granted:
     open: bool = True
     record_id: int = 0  # of the decision
     application_id: int = 0
+    topic: Topic | None = None
+    declined_on: date | None = None
 
     @property
     def purpose_words(self) -> tuple[str, ...]:
@@ -50,7 +53,7 @@ class Granted:
     @property
     def kind_word(self) -> str:
         """Return what was applied for in words."""
-        return KIND_WORDS[self.kind]
+        return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
 
     @property
     def direction_word(self) -> str:

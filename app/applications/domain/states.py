@@ -252,10 +252,20 @@ SETTLED = ENDED | {_S.DECIDED}
 GRANTED = frozenset({Outcome.GRANTED, Outcome.GRANTED_IN_PART})
 
 
-def applicants_word(state: ApplicationState, *, completion_open: bool = False) -> str:
-    """Return the word that the applicant sees for a state (rule DEC)."""
+DECLINED_WORD = "Avstådd"
+
+
+def applicants_word(
+    state: ApplicationState,
+    *,
+    completion_open: bool = False,
+    last_decision: DecisionKind | None = None,
+) -> str:
+    """Return the word that the applicant sees; ``last_decision`` is an attested one (rule DEC)."""
     if completion_open and state in PENDING:
         return "Behöver kompletteras"
+    if last_decision and state in PENDING:
+        return "Bordlagd" if last_decision == DecisionKind.TABLE else "Återremitterad"
     return APPLICANT_WORDS[state]
 
 

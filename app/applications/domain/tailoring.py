@@ -13,6 +13,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any
 
+from app.applications.domain import changing
 from app.applications.domain import form as whole
 from app.applications.domain.form import (
     BUDGET,
@@ -104,6 +105,7 @@ class Form:
     terms: str = ""
     reports: Rhythm = Rhythm.HALF_YEAR
     has_participants: bool = True  # follows from the answers (``as_answered``), and is never kept
+    change: changing.Change | None = None  # then only what changes is asked
 
     def ask(self, page: str, name: str) -> Ask | None:
         """Return what the association has said of a question, None when it is as it was."""
@@ -144,6 +146,8 @@ def every_section(version: int) -> tuple[Section, ...]:
 
 @lru_cache(maxsize=128)
 def _tailored(form: Form) -> tuple[Section, ...]:
+    if form.change:
+        return changing.pages(form.change, whole.sections(form.version))
     pages = (_page(form, one) for one in every_section(form.version))
     asked = (page for page in pages if page.fields and page.key not in form.left_out)
     return tuple(asked if form.has_participants else map(_without_participants, asked))
@@ -174,7 +178,7 @@ def _fields(form: Form, page: Section) -> Iterator[Field]:
 
 def attachments(form: AnyForm) -> tuple[OwnQuestion, ...]:
     """Return the attachments that are asked for by name."""
-    return () if isinstance(form, int) else form.own_of(FILES)
+    return () if isinstance(form, int) or form.change else form.own_of(FILES)
 
 
 def attachments_missing(form: AnyForm, attached: Collection[str]) -> list[OwnQuestion]:
@@ -184,7 +188,7 @@ def attachments_missing(form: AnyForm, attached: Collection[str]) -> list[OwnQue
 
 def cost_categories(form: AnyForm) -> Mapping[str, str]:
     """Return the kinds of costs that can be chosen."""
-    page = section(form, BUDGET)
+    page = section(form if isinstance(form, int) else replace(form, change=None), BUDGET)
     costs = next((one for one in page.fields if one.name == "costs"), None) if page else None
     return (costs.choices if costs else None) or COST_CATEGORIES
 
@@ -282,6 +286,7 @@ def stored(form: Form) -> dict[str, Any] | None:
         "categories": list(form.categories),
         "terms": form.terms,
         "reports": str(form.reports),
+        **({"change": changing.stored(form.change)} if form.change else {}),
     }
 
 
@@ -307,6 +312,7 @@ def read(version: int, kept: Mapping[str, Any] | None) -> Form:
             tuple(kept["categories"]),
             kept["terms"],
             Rhythm(kept["reports"]),
+            change=changing.read(kept["change"]) if "change" in kept else None,
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise ValueError(kept) from error

@@ -13,10 +13,12 @@ from wtforms.validators import InputRequired, Optional
 from app.applications.domain import DECISION_WORDS, SIGNED_WORDS, DecisionKind, SignedBy
 from app.applications.domain.agreeing import Payment, Report, Terms
 from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_words
+from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.granting import (
     AppliedLine,
     Cell,
     Ruling,
+    can_be_parted,
     cell_errors,
     cell_name,
     in_full,
@@ -74,8 +76,8 @@ class RulingForm(NumbersForm):
 
     @property
     def cells(self) -> list[Cell]:
-        """Return every line and year that something is applied for."""
-        return sorted(in_full(self.lines))
+        """Return every line and year that can be granted in part."""
+        return sorted(in_full(self.lines)) if can_be_parted(self.lines) else []
 
     @property
     def years(self) -> list[int]:
@@ -125,6 +127,7 @@ def ruling_form(lines: Sequence[AppliedLine], ruling: Ruling | None, version: in
         cell_name(year, line.position): Money(f"{line.text} {year}")
         for line in lines
         for year in line.years
+        if can_be_parted(lines)
     }
     made = type("RulingFormOfLines", (RulingForm,), {**fields, "lines": tuple(lines)})
     shown = ruling or Ruling(DecisionKind.GRANT, in_full(lines))
@@ -140,6 +143,9 @@ def ruling_form(lines: Sequence[AppliedLine], ruling: Ruling | None, version: in
             **{cell_name(*cell): amounts.get(cell, 0) for cell in in_full(lines)},
         }
     )
+    if not form.cells:
+        whole = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
+        form.kind.choices = {str(k): word for k, word in DECISION_WORDS.items() if k in whole}
     return form
 
 
@@ -345,3 +351,30 @@ class SigningForm(Form):
         "Den undertecknade överenskommelsen",
         description="Som pdf eller bild, till exempel en skanning.",
     )
+
+
+WHOLE_FORM = "whole"
+
+
+class TopicForm(Form):
+    """What shall change in an initiative."""
+
+    topic = RadioField("Vad gäller ansökan?", [InputRequired("Välj vad ansökan gäller.")])
+
+    @classmethod
+    def offering(cls, *, begun: bool) -> TopicForm:
+        """Return the form; what has ``begun`` can end early, but not be called off."""
+        form = cls()
+        form.topic.choices = {
+            **{str(t): words for t, words in TOPIC_WORDS.items() if not begun or t != Topic.CANCEL},
+            WHOLE_FORM: "Nytt innehåll, som andra mål eller en annan målgrupp",
+        }
+        return form
+
+
+class DeclineForm(NumbersForm):
+    """Why an applicant says no to what was granted."""
+
+    where = "avståendet"
+
+    reason = LongText("Skäl", "Skriv varför sökanden avstår.", limit=_TEXT)

@@ -32,7 +32,7 @@ from app.applications.domain.refusals import Fault, Lack, Path
 from app.applications.domain.tailoring import AnyForm, section
 from app.kernel import reading
 from app.kernel.errors import NotFound
-from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Text, Version, Whole
+from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Version, Whole
 from app.kernel.partly import every, own_errors, put_back, wrong_in
 
 
@@ -278,6 +278,7 @@ _MAKERS: Mapping[Sort, Callable[[Field], Any]] = {
     Sort.WHOLE: lambda f: Whole(f.label, description=f.help),
     Sort.EURO: lambda f: Euro(f.label, description=f.help),
     Sort.YES_NO: lambda f: Radios(f.label, YES_NO_WORDS, description=f.help),
+    Sort.MONEY: lambda f: Money(f.label, description=f.help),
     Sort.CHOICE: _choice,
     Sort.CHOICES: lambda f: SomeOf(f.label, f.choices or {}, description=f.help),
 }

@@ -18,7 +18,9 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
 from app.applications.domain import ApplicationState, Direction, Kind, Outcome, Part
+from app.applications.domain.changing import TOPIC_WORDS, Topic, about_words
 from app.applications.domain.form import LATEST_FORM
+from app.applications.domain.states import GRANTED, KIND_WORDS
 from app.applications.domain.tailoring import Form
 from app.applications.domain.tailoring import read as read_form
 from app.documents.models import FileVersion
@@ -135,6 +137,27 @@ class Application(Base):
     def form(self) -> Form:
         """Return the questions that it answers."""
         return read_form(self.form_version, self.own_form)
+
+    @property
+    def topic(self) -> Topic | None:
+        """Return what it would change, when it is a change with a short form."""
+        change = self.form.change
+        return change.topic if change else None
+
+    @property
+    def kind_words(self) -> str:
+        """Return what is applied for, as closely as it is known."""
+        return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
+
+    @property
+    def about(self) -> str:
+        """Return what headings call it: "Ansökan om förlängning"."""
+        return f"Ansökan om {about_words(self.topic)}"
+
+    @property
+    def awaits_agreement(self) -> bool:
+        """Say whether it is granted, and neither signed for nor declined."""
+        return self.state is ApplicationState.DECIDED and self.outcome in GRANTED
 
 
 class ApplicationSection(Base):

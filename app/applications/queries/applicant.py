@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 
 from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
@@ -17,9 +17,9 @@ from app.applications.domain import (
     CompletionState,
     Outcome,
     Part,
-    Stage,
 )
 from app.applications.domain.calls import CallDays, CallState, call_state
+from app.applications.domain.changing import STILL_CHANGED
 from app.applications.domain.preparing import TO_GROUP, TO_GROUP_NO_MORE
 from app.applications.domain.states import place_name
 from app.applications.domain.tailoring import FILES, sections
@@ -44,12 +44,10 @@ from app.kernel import clock, history, outbox
 from app.kernel.actor import Actor
 from app.kernel.errors import NotFound
 
-_STILL_EXTENDED = timedelta(days=183)  # after its end, when the application comes late
-
 
 def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the person's own granted applications, which can be extended or changed."""
-    ended = clock.today() - _STILL_EXTENDED
+    ended = clock.today() - STILL_CHANGED
     return session.scalars(
         select(Application)
         .join(Collaborator, Collaborator.application_id == Application.id)
@@ -57,6 +55,7 @@ def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
             Collaborator.person_id == actor.person_id,
             Collaborator.part != Part.COMMENT,
             Application.outcome.in_([Outcome.GRANTED, Outcome.GRANTED_IN_PART]),
+            Application.declined_on.is_(None),
             or_(Application.ends_on.is_(None), Application.ends_on >= ended),
         )
         .order_by(Application.name, Application.id)
@@ -104,10 +103,10 @@ def letter_sent_at(session: Session, application_id: int) -> datetime | None:
     """Return when the latest decision was mailed to the applicant, or None."""
     return session.scalar(
         select(DecisionLetter.sent_at)
-        .join(ApplicationDecision, ApplicationDecision.id == DecisionLetter.decision_id)
+        .outerjoin_from(ApplicationDecision, DecisionLetter)
         .where(
             ApplicationDecision.application_id == application_id,
-            ApplicationDecision.stage == Stage.DECISION,
+            ApplicationDecision.record_id.is_not(None),
         )
         .order_by(ApplicationDecision.round.desc())
         .limit(1)

@@ -12,7 +12,7 @@ from dataclasses import replace
 from datetime import UTC, date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, Text, and_, cast, false, func, or_, select
+from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
 
 from app.applications.domain import (
@@ -191,6 +191,12 @@ def visible(actor: Actor) -> ColumnElement[bool]:
     return or_(*ways)
 
 
+def readable(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:
+    """Return which of some applications somebody may open."""
+    asked = select(Application.id).where(Application.id.in_(application_ids), visible(actor))
+    return set(session.scalars(asked))
+
+
 def _rows() -> Select[*tuple[Any, ...]]:
     return select(
         Application.id,
@@ -216,6 +222,16 @@ def _rows() -> Select[*tuple[Any, ...]]:
         )
         .exists()
         .label("completion_open"),
+        Application.declined_on,
+        select(ApplicationDecision.kind)
+        .where(
+            ApplicationDecision.application_id == Application.id,
+            ApplicationDecision.record_id.is_not(None),
+        )
+        .order_by(ApplicationDecision.round.desc())
+        .limit(1)
+        .scalar_subquery()
+        .label("last_decision"),
     ).outerjoin(Case, Case.id == Application.case_id)
 
 
@@ -342,7 +358,10 @@ def view(session: Session, *, person_id: int, view_id: int) -> SavedView:
 
 _HANDED_IN = Application.case_id.is_not(None)
 _APPLIED = func.sum(Application.applied_ore).label("applied")
-_GRANTED = func.sum(func.coalesce(Application.granted_ore, 0)).label("granted")
+_KEPT = Application.declined_on.is_(None)
+_GRANTED = func.sum(case((_KEPT, func.coalesce(Application.granted_ore, 0)), else_=0)).label(
+    "granted"
+)
 
 
 class KindSum(NamedTuple):
@@ -375,7 +394,9 @@ def granted_by_year(session: Session, first: int) -> dict[str, int]:
         for year, ore in session.execute(
             select(GrantLine.year, func.sum(GrantLine.ore))
             .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
+            .join(Application, Application.id == ApplicationDecision.application_id)
             .where(
+                _KEPT,
                 ApplicationDecision.stage == Stage.DECISION,
                 ApplicationDecision.record_id.is_not(None),
                 GrantLine.year >= first,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 from typing import Any
@@ -21,6 +21,7 @@ from app.applications.domain import (
 )
 from app.applications.domain.budget import budget_of
 from app.applications.domain.calls import FrameFacts, FrameYear, frame_years
+from app.applications.domain.changing import AMOUNTS, CHANGE, about_words, asked_for, difference
 from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.domain.form import BUDGET
 from app.applications.domain.granting import (
@@ -31,6 +32,7 @@ from app.applications.domain.granting import (
     Matter,
     Ruling,
     applied_lines,
+    changed_lines,
 )
 from app.applications.domain.open_data import Granted
 from app.applications.models import (
@@ -46,12 +48,20 @@ from app.applications.models import (
     Submission,
 )
 from app.applications.queries.applications import answers, section_row
+from app.applications.queries.whole import counting_answers
 from app.kernel import clock, db
 from app.kernel.errors import NotFound
 from app.kernel.finding import without_numbers
+from app.kernel.hooks import Hook
 from app.registry.models import Case
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
+
+TOPIC = Application.own_form[("change", "topic")].as_string()
+"""What a change with a short form is about, in a statement; NULL for any other application."""
+
+never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
+"""Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
 
 
 def current_round(session: Session, application_id: int) -> int:
@@ -152,6 +162,8 @@ def matter_of(application: Application) -> Matter:
         kind=application.kind,
         starts_on=application.starts_on,
         ends_on=application.ends_on,
+        change=application.form.change,
+        organisation_number=application.organisation_number,
     )
 
 
@@ -163,6 +175,9 @@ def lines_of(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
 
 
 def _lines(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
+    if change := session.get_one(Application, application_id).form.change:
+        after = asked_for(change, counting_answers(session, application_id))
+        return changed_lines(difference(change.before, after))
     section = section_row(session, application_id, BUDGET)
     budget = budget_of(section.content if section else None)
     lines = applied_lines(budget)
@@ -278,22 +293,35 @@ def chain(session: Session, application: Application) -> list[Application]:
 
 def last_report_before(session: Session, application: Application) -> date | None:
     """Return the last day of report in the agreements that an application goes on from."""
-    earlier = [one.id for one in chain(session, application)[1:]]
+    earlier = []
+    for one in chain(session, application)[1:]:
+        earlier.append(one.id)
+        if one.topic:  # its agreement took the place of those before it
+            break
     days = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
     return session.scalar(days.where(Agreement.application_id.in_(earlier)))
 
 
+def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any]]:
+    """Return the answers that go on from a granted application, with the time that it was given."""
+    found = answers(session, earlier.id)
+    if earlier.topic:
+        days = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
+        found["initiative"] = found["initiative"] | days
+    return {key: one for key, one in found.items() if key not in {BUDGET, CHANGE, AMOUNTS}}
+
+
 def changes_nothing(session: Session, application: Application) -> bool:
     """Say whether an extension or a change asks for neither money nor anything else."""
-    goes_on = application.extends_id is not None
+    goes_on = application.extends_id is not None and application.topic is None
     return goes_on and not (application.applied_ore or asked_changes(session, application))
 
 
 def asked_changes(session: Session, application: Application) -> tuple[FieldChange, ...]:
     """Return what an extension or a change would change in what it goes on from."""
-    if application.extends_id is None:
+    if application.extends is None or application.topic:
         return ()
-    before = dict(answers(session, application.extends_id))
+    before = inherited(session, application.extends)
     now = answers(session, application.id)
     if application.kind is Kind.EXTENSION:  # its time begins where the earlier one ends
         starts_on = now.get("initiative", {}).get("starts_on")
@@ -328,7 +356,7 @@ class ReadyRow:
     """An application that is ready for the board, and whether the office has proposed anything."""
 
     case_id: int
-    name: str
+    heading: str
     proposed: bool
 
 
@@ -351,13 +379,17 @@ def ready(session: Session) -> list[ReadyRow]:
         proposal.round == ended + 1,
     )
     rows = session.execute(
-        select(Application.case_id, Application.name, proposed)
+        select(Application.case_id, Application.name, TOPIC, proposed)
         .where(
             Application.state == ApplicationState.READY_FOR_BOARD, Application.case_id.is_not(None)
         )
         .order_by(Application.id)
     )
-    return [ReadyRow(case_id, name, made) for case_id, name, made in rows if case_id is not None]
+    return [
+        ReadyRow(case_id, f"Ansökan om {about_words(topic)}, {name}", made)
+        for case_id, name, topic, made in rows
+        if case_id is not None
+    ]
 
 
 def to_state(session: Session) -> list[WaitingRow]:
@@ -380,7 +412,9 @@ def to_tell(session: Session) -> list[WaitingRow]:
     told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
     return _rows(
         session,
-        _in_effect().where(ApplicationDecision.kind != DecisionKind.TABLE, ~told),
+        _in_effect().where(
+            ApplicationDecision.kind != DecisionKind.TABLE, Application.declined_on.is_(None), ~told
+        ),
     )
 
 
@@ -434,16 +468,16 @@ def room(
 def frame_facts(
     session: Session, *, application: Application | None = None, ruling: Ruling | None = None
 ) -> FrameFacts:
-    """Return the sums, in four statements however many applications there are.
+    """Return the sums, in five statements however many applications there are.
 
-    A fifth asks for what is reserved for the application on the page.
+    A sixth asks for what is reserved for the application on the page.
     """
     reserved = _reserved(session)
     here = application is not None and application.state in PENDING and ruling is not None
     reserved_here = here and application is not None and application.reserved
     return FrameFacts(
         frames={one.year: one.ore for one in frames(session)},
-        decided=_sums(session, _granted().where(ApplicationDecision.record_id.is_not(None))),
+        decided=_decided(session),
         reserved=reserved[False],
         reserved_on_agenda=reserved[True],
         on_agenda=_sums(session, _proposed()),
@@ -452,6 +486,19 @@ def frame_facts(
         if reserved_here and application
         else {},
     )
+
+
+def _decided(session: Session) -> dict[int, int]:
+    """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
+    found = _sums(
+        session,
+        _granted()
+        .join(Application, Application.id == ApplicationDecision.application_id)
+        .where(ApplicationDecision.record_id.is_not(None), Application.declined_on.is_(None)),
+    )
+    for year, ore in (one for answer in never_used(session) for one in answer):
+        found[year] = found.get(year, 0) - ore
+    return found
 
 
 def _reserved(session: Session) -> dict[bool, dict[int, int]]:
@@ -487,7 +534,7 @@ def _applied() -> Select[*tuple[Any, ...]]:
     return (
         select(AppliedYear.year, func.sum(AppliedYear.ore))
         .join(Application, Application.id == AppliedYear.application_id)
-        .where(Application.reserved.is_(True))
+        .where(Application.reserved.is_(True), AppliedYear.ore > 0)
         .group_by(AppliedYear.year)
     )
 
@@ -572,7 +619,9 @@ def _row(
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(head.get("municipalities") or ()),
         applied_ore=application.applied_ore,
-        granted_ore=granted_ore,
+        granted_ore=0 if application.declined_on else granted_ore,
+        declined_on=application.declined_on,
+        topic=application.topic,
         decided_on=day,
         paragraph_label=application.paragraph_label,
         starts_on=application.starts_on,

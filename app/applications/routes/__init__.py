@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import Flask
 
+from app.applications.domain.changing import applied_words
 from app.applications.domain.preparing import GROUND_WORDS
 from app.applications.domain.states import STANCE_WORDS
 from app.applications.routes import (
@@ -12,6 +13,7 @@ from app.applications.routes import (
     applying,
     asking,
     board,
+    changing,
     completing,
     drafting,
     opinions,
@@ -31,3 +33,4 @@ def init_app(app: Flask) -> None:
     for blueprint in (pages, funding, grants):
         app.register_blueprint(blueprint)
     app.jinja_env.globals.update(stance_words=STANCE_WORDS, ground_words=GROUND_WORDS)
+    app.add_template_filter(applied_words, "applied")

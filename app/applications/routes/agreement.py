@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Any
 
 from flask import flash, render_template, request
+from sqlalchemy.orm import Session
 
 from app.applications import notifications
 from app.applications.documents.board import Context, board_filename
@@ -15,9 +17,19 @@ from app.applications.forms.board import AgreementForm, LetOutForm, SigningForm,
 from app.applications.models import Agreement, Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
 from app.applications.queries import deciding
-from app.applications.routes.loading import ONE, opened, pages, see_page, stored
+from app.applications.queries.changing import comparison
+from app.applications.routes.loading import (
+    ONE,
+    application_page,
+    login_link,
+    opened,
+    pages,
+    see_page,
+    stored,
+)
 from app.applications.services import agreeing, lettering
 from app.applications.services.agreeing import granted, terms_of
+from app.applications.services.changing import invite_new_owner
 from app.documents.domain import DOCX
 from app.documents.engine import Rendered
 from app.kernel import db
@@ -151,7 +163,7 @@ def _begin(application: Application) -> Answer:
         with db.transaction() as session:
             agreeing.begin_agreement(session, actor=acting(), application_id=application.id)
         return see_page("applications.agreement", application.id)
-    may = application.outcome in GRANTED
+    may = application.outcome in GRANTED and not application.declined_on
     return render_template("applications/agreement_begin.html", application=application, may=may)
 
 
@@ -163,6 +175,7 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> A
         application=application,
         agreement=row,
         granted=granted(session, application),
+        comparison=comparison(session, application),
         sums=form.to_terms().budget.by_period(),
         planned=sum(one.ore for one in form.to_terms().payments),
         faults=[sentence(fault) for fault in faults],
@@ -236,8 +249,7 @@ def sign_agreement(application_id: int) -> Answer:
     form = SigningForm()
     upload = form.file.data
     if form.validate_on_submit() and form.does(
-        agreeing.sign_agreement,
-        actor=acting(),
+        _sign,
         application_id=found.id,
         signed_on=form.signed_on.data,
         signed_by=form.signed_by.data,
@@ -245,8 +257,18 @@ def sign_agreement(application_id: int) -> Answer:
         content=upload.read() if upload else b"",
     ):
         told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
+        if found.extends_id:
+            told = "Överenskommelsen är undertecknad, och ändringen gäller."
         return see_page("applications.agreement", found.id, told)
     return form.rendered("applications/agreement_sign.html", application=found)
+
+
+def _sign(session: Session, *, application_id: int, **signed: Any) -> None:
+    actor, page = acting(), application_page(application_id)
+    agreeing.sign_agreement(session, actor=actor, application_id=application_id, **signed)
+    invite_new_owner(
+        session, actor=actor, application_id=application_id, link_of=login_link, page=page
+    )
 
 
 @pages.get(f"{_AGREEMENT}/word")

@@ -25,14 +25,16 @@ from app.applications.domain.journey import (
     status_word,
 )
 from app.applications.domain.refusals import Lack
-from app.applications.domain.states import SETTLED, way_ahead
+from app.applications.domain.states import SETTLED, UNDECIDED, way_ahead
 from app.applications.domain.tailoring import FILES
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import applicant, deciding, preparing, talking, whole
 from app.applications.queries.applicant import attached_files
 from app.applications.queries.applications import open_calls
+from app.applications.queries.changing import comparison
 from app.applications.routes.loading import ONE, opened, pages, part_address
+from app.applications.services.agreeing import leads_to
 from app.applications.services.submitting import lacks_of, promised
 from app.association import queries as association
 from app.kernel import clock, db, ui
@@ -77,7 +79,7 @@ _NEXT = {
     Act.SIGN: NextStep(
         "Läs överenskommelsen",
         "applications.agreement_told",
-        "Överenskommelsen ska vara undertecknad innan insatsen börjar.",
+        "Beslutet får genomföras när överenskommelsen är undertecknad.",
     ),
 }
 _READ_THROUGH = NextStep(
@@ -152,6 +154,14 @@ def applicant_page(session: Session, application: Application, access: Access, a
         steps=step_rows(applicants_steps(seen)),
         next=step or _next(session, application, act, seen, leads=leads),
         outcome=OUTCOME_SENTENCES.get(application.outcome) if application.outcome else None,
+        comparison=comparison(session, application),
+        initiatives=list(
+            filter(None, leads_to(session, application.extends_id or application.id, actor))
+        ),
+        put_off=deciding.effect(session, application.id)
+        if application.state in UNDECIDED and seen.last_decision
+        else None,
+        may_decline=leads and application.awaits_agreement,
         told=_told(application, seen, act),
         refused=_refused(session, application),
         sections=_sections(application, draft) if draft else (),
@@ -170,6 +180,8 @@ def applicant_page(session: Session, application: Application, access: Access, a
 def _mark(application: Application, act: Act) -> str:
     if act in _ASKED_OF_THEM:
         return "warning"
+    if application.declined_on:
+        return "skipped"
     refused = application.outcome is Outcome.REJECTED
     return "rejected" if refused else STATE_MARKS.get(application.state, "current")
 
@@ -199,6 +211,7 @@ def _refused(session: Session, application: Application) -> dict[str, Any] | Non
 
 def _seen(session: Session, application: Application, access: Access, draft: Draft | None) -> Seen:
     agreement, agreed_on = applicant.agreement_of(session, application.id) or (None, None)
+    decided = None if draft else deciding.latest_in_effect(session, application.id)
     return Seen(
         state=application.state,
         begun_on=clock.day_of(application.created_at),
@@ -211,6 +224,8 @@ def _seen(session: Session, application: Application, access: Access, draft: Dra
         agreed_on=agreed_on,
         missing=len(draft.hinders) if draft else 0,
         late=too_late(application),
+        declined=application.declined_on is not None,
+        last_decision=decided.kind if decided else None,
         letter_sent=applicant.letter_sent_at(session, application.id) is not None,
     )
 
@@ -266,7 +281,11 @@ def _next(
     """Return the button of the one next step and what it is for; without href only the words."""
     if act is Act.WAIT:
         return {"text": f"Ni behöver inte göra något nu. {way_ahead(seen.promise)}".strip()}
-    if act is Act.NOTHING and application.outcome and not seen.letter_sent:
+    if (
+        act is Act.NOTHING
+        and application.state is ApplicationState.DECIDED
+        and not seen.letter_sent
+    ):
         return {"text": "Beslutet skickas till er med e-post."}
     step = _READ_THROUGH if act is Act.SUBMIT and not leads else _NEXT.get(act)
     if step is None:

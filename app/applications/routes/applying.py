@@ -17,10 +17,10 @@ from app.applications.policies import (
     READ_APPLICATION,
     REPLACE_CONTACT,
     SUBMIT_APPLICATION,
-    WRITE_APPLICATION,
 )
-from app.applications.queries import applicant
-from app.applications.queries.applicant import granted_of, open_calls
+from app.applications.queries import applicant, changing
+from app.applications.queries.applicant import open_calls
+from app.applications.routes.changing import to_change
 from app.applications.routes.loading import (
     ONE,
     application_page,
@@ -52,7 +52,9 @@ _LARGEST_ID = 2_147_483_647  # no row has a larger one
 def start() -> Answer:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
     session, on_paper = db.session(), office(acting(), None)
-    earlier = _earlier(on_paper=on_paper)
+    earlier = _earlier()
+    if earlier and changing.obstacle(session, earlier, changing.in_force(session, earlier)):
+        return see_page("applications.change", earlier.id)  # which says why not
     calls = [one for one in open_calls(session, clock.today()) if on_paper or one.open_to_all]
     form = StartForm.offering(
         calls,
@@ -79,18 +81,18 @@ def start() -> Answer:
         earlier=earlier,
         on_paper=on_paper,
         may_begin=calls or on_paper or earlier,
-        extendable=() if earlier or on_paper else granted_of(session, acting()),
+        extendable=() if earlier or on_paper else changing.changeable(session, acting()),
     )
 
 
-def _earlier(*, on_paper: bool) -> Application | None:
+def _earlier() -> Application | None:
     """Return the granted application that the new one goes on from; 404 for another's."""
     earlier_id = request.args.get("utgar_fran", 0, type=int)
     if not earlier_id:
         return None
     if not 0 < earlier_id <= _LARGEST_ID:
         raise NotFound
-    found, _ = opened(earlier_id, READ_APPLICATION if on_paper else WRITE_APPLICATION)
+    found, _ = to_change(earlier_id)
     return found if found.outcome in GRANTED else None
 
 

@@ -16,6 +16,7 @@ from app.applications.models import Application, ApplicationDecision
 from app.applications.notifications import letter_place
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
 from app.applications.queries import deciding
+from app.applications.queries.changing import comparison
 from app.applications.routes.loading import ONE, opened, pages
 from app.applications.services import calls, lettering, proposing
 from app.applications.services import deciding as decisions
@@ -146,6 +147,7 @@ def _ruling_page(
         full=in_full(form.lines),
         previewed=form.is_submitted() and ruling is not None,
         earlier=deciding.chain(session, application)[1:],
+        comparison=comparison(session, application, ruling=ruling),
         otherwise=deciding.asked_changes(session, application),
         **values,
     )

@@ -14,6 +14,7 @@ from app.applications import services
 from app.applications.domain import Access
 from app.applications.domain.answering import read_answers
 from app.applications.domain.budget import disagreement
+from app.applications.domain.changing import AMOUNTS, Change, amount_name, by_year
 from app.applications.domain.checking import Progress, SectionState, progress, section_states
 from app.applications.domain.completing import titles
 from app.applications.domain.differences import shown_section
@@ -230,6 +231,8 @@ def _onwards(application: Application, access: Access, key: str) -> Answer:
     session, keys = db.session(), list(titles(application.form))
     writable = applicant.writable_sections(session, application, access)
     for following in keys[keys.index(key) + 1 :]:
+        if following == FILES and application.topic and not access.handed_in:  # none is asked for
+            return see_page("applications.check", application.id)
         if following in writable:
             return see_part(application.id, following)
     number = applicant.open_request_number(session, application.id)
@@ -240,6 +243,8 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
     if not form.summary_errors:
         form.point_out(parts.of(page.key))
     around = parts.around(page.key)
+    if page.key == AMOUNTS and (change := parts.application.form.change):
+        around |= {"change": change, "years": _years(change, parts.application, form)}
     if not isinstance(form, BudgetForm):
         return form.rendered("applications/section.html", page=page, **around)
     budget = form.counted()
@@ -251,6 +256,21 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
         disagreement=disagreement(budget),
         **around,
     )
+
+
+def _years(change: Change, application: Application, form: SectionForm) -> dict[int, int]:
+    """Return the sum of each year that is shown: those of the time asked for, and any in use."""
+    last = max(
+        (application.ends_on or change.before.ends_on).year, *by_year(change.before.amounts), 0
+    )
+    columns = {
+        year: [form[amount_name(year, row)] for row, _ in change.rows] for year in change.years
+    }
+    return {
+        year: sum(one.data or 0 for one in column)
+        for year, column in columns.items()
+        if year <= last or any(one.data or one.errors for one in column)
+    }
 
 
 _FILES = f"{ONE}/bilagor"

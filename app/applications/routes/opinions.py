@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 from app.applications.domain.preparing import Ground
 from app.applications.domain.states import (
     DIRECTION_WORDS,
-    KIND_WORDS,
     Access,
     ApplicationState,
     OpinionState,
@@ -21,6 +20,7 @@ from app.applications.notifications import letter_place
 from app.applications.policies import GIVE_OPINION
 from app.applications.queries import preparing
 from app.applications.queries.applicant import attached_files
+from app.applications.queries.changing import comparison
 from app.applications.queries.preparing import OpinionRow, Standing
 from app.applications.queries.whole import counting_answers
 from app.applications.routes.loading import ONE, opened, pages, see_page
@@ -141,7 +141,8 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
         desk=desk,
         application=application,
         answers=counting_answers(session, application.id),
-        kind_word=KIND_WORDS[application.kind],
+        kind_word=application.kind_words,
+        comparison=comparison(session, application),
         direction_word=DIRECTION_WORDS[application.direction] if application.direction else "",
         years=preparing.applied_years(session, application.id),
         files=attached_files(session, application.id),

@@ -19,6 +19,7 @@ from app.applications.forms.applying import PaperForm, SubmitForm, WithdrawForm
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import deciding
+from app.applications.queries.changing import comparison
 from app.applications.routes.applicant_page import draft_of, too_late
 from app.applications.routes.loading import (
     ONE,
@@ -66,6 +67,9 @@ def check(application_id: int) -> Answer:
         hinders=len(found.hinders),
         warnings=any(one.level == "warning" for one in found.lacks),
         may_submit=acting().may(SUBMIT_APPLICATION, access),
+        comparison=comparison(
+            session, application, content=queries.answers(session, application.id)
+        ),
         otherwise=deciding.asked_changes(session, application),
         override_address=_override_address(application_id, found.hinders),
     )
@@ -133,6 +137,7 @@ def submit(application_id: int) -> Answer:
         application=application,
         hinders=[_lack(application_id, one) for one in found.hinders],
         warnings=[_lack(application_id, one) for one in found.lacks if one.level == "warning"],
+        comparison=comparison(session, application),
         late=not application.on_paper and too_late(application),
         way=way_ahead(promised(session, application, if_sent_now=True)),
     )

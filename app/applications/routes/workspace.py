@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from app.applications import queries
 from app.applications.domain import (
     DIRECTION_WORDS,
-    KIND_WORDS,
     OFFICE_WORDS,
     OUTCOME_WORDS,
     PENDING,
@@ -26,7 +25,7 @@ from app.applications.domain.completing import every_title, titles
 from app.applications.domain.differences import shown
 from app.applications.domain.form import BUDGET, CONTACT_ROLES, Content
 from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps, steps
-from app.applications.domain.states import GRANTED
+from app.applications.domain.states import DECLINED_WORD, GRANTED
 from app.applications.domain.tailoring import FILES, Start
 from app.applications.models import Application
 from app.applications.policies import (
@@ -38,6 +37,7 @@ from app.applications.policies import (
     WRITE_APPLICATION,
 )
 from app.applications.queries import deciding, preparing, whole
+from app.applications.queries.changing import comparison
 from app.applications.queries.preparing import asked_of
 from app.applications.queries.whole import AskedRow, Handled
 from app.applications.routes.applicant_page import (
@@ -78,6 +78,7 @@ def _steps(application: Application, access: Access, progress: Handled) -> list[
             outcome=application.outcome,
             board_on=progress.board_on,
             agreed_on=progress.agreed_on,
+            declined=application.declined_on is not None,
             completion_open=access.completion_open,
         )
     )
@@ -188,13 +189,13 @@ def _lacks(application: Application, access: Access, content: Content) -> Iterat
 def application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way to the application that the case is about."""
     found = queries.application_of_case(session, case.id)
-    if found is None or not actor.may(READ_APPLICATION, queries.access(session, found)):
+    if found is None or not actor.may(READ_APPLICATION, access := queries.access(session, found)):
         return CasePanel()
     link = PanelLink(
         found.name or "Ansökan utan namn",
         url_for("applications.workspace", application_id=found.id),
         note=found.organisation,
-        state=OFFICE_WORDS[found.state],
+        state=_state(found, access)[1],
         kind="current",
     )
     return CasePanel("Ansökan", (link,))
@@ -248,7 +249,7 @@ def board_panel(
         waiting=deciding.waiting_paragraph(session, application) if on_agenda else None,
         letter=deciding.letter(session, in_effect.id) if in_effect else None,
         agreement=deciding.agreement(session, application.id),
-        granting=application.outcome in GRANTED,
+        granting=application.outcome in GRANTED and not application.declined_on,
         earlier=deciding.chain(session, application)[1:],
         otherwise=deciding.asked_changes(session, application),
         frame=deciding.room(session, application=application, ruling=ruling) if sees_money else (),
@@ -267,7 +268,7 @@ def matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
     links = [PanelLink(name, url_for("applications.workspace", application_id=application.id))]
     if actor.may(HANDLE_APPLICATION, access):
         links += _for_the_office(session, application)
-    return CasePanel("Ansökan om medfinansiering", tuple(links))
+    return CasePanel(application.about, tuple(links))
 
 
 def _for_the_office(session: Session, application: Application) -> list[PanelLink]:
@@ -314,8 +315,12 @@ def workspace(application_id: int) -> Answer:
         steps=_steps(found, access, progress),
         next=_next(session, found, access, progress, asked),
         missing=list(_missing(found, access, content, asked)) if office and pending else None,
-        initiatives=[link for link in leads_to(session, found.id, actor) if link],
+        initiatives=[
+            link for link in leads_to(session, found.extends_id or found.id, actor) if link
+        ],
         short=_short(found, content, _decided_at(session, found, actor)),
+        comparison=comparison(session, found),
+        reason=content.get("change", {}).get("reason"),
         years=sorted(budget.applied.items()),
         applied_ore=budget.total_applied,
         sections=shown(found.form, content),
@@ -345,8 +350,12 @@ def _files(session: Session, application: Application) -> list[dict[str, str]]:
 def _state(application: Application, access: Access) -> tuple[str, str]:
     """Return where the application is, as a mark and a word."""
     mark = _MARKS.get(application.state, "current")
+    if application.declined_on:
+        return "skipped", DECLINED_WORD
     if application.outcome is not None:
-        return mark if application.granted_ore else "rejected", OUTCOME_WORDS[application.outcome]
+        return mark if application.outcome in GRANTED else "rejected", OUTCOME_WORDS[
+            application.outcome
+        ]
     if access.completion_open and application.state in PENDING:
         return "warning", "Väntar på komplettering"
     return mark, OFFICE_WORDS[application.state]
@@ -366,12 +375,12 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
     rows = parties.get("parties") or ()
     direction = application.direction
     return [
-        ("Sökande", application.organisation),
-        ("Organisationsnummer", application.organisation_number),
-        ("Ansökan gäller", KIND_WORDS[application.kind]),
+        ("Sökande", deciding.matter_of(application).applicant),
+        ("Organisationsnummer", "" if application.topic else application.organisation_number),
+        ("Ansökan gäller", application.kind_words),
         ("Inriktning", DIRECTION_WORDS[direction] if direction else ""),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
-        ("Huvudman", parties.get("owner") or ""),
+        ("Huvudman", "" if application.topic else parties.get("owner") or ""),
         ("Samverkande parter", ", ".join(row.get("name") or "" for row in rows)),
         ("Ett slags part godtaget", application.parties_override),
         ("Beviljat", _granted(application, place)),
@@ -383,6 +392,8 @@ def _granted(application: Application, place: str) -> str:
     if application.outcome is None:
         return ""
     amounts = f"{kronor(application.granted_ore or 0)} av sökta {kronor(application.applied_ore)}"
+    if application.applied_ore <= 0:
+        amounts = "Som sökt" if application.outcome in GRANTED else "Nej"
     name = application.paragraph_label
     linked = Markup('<a href="{}">{}</a>').format(place, name) if place else escape(name)
     return Markup("{} ({}, {})").format(amounts, linked, ui.iso(application.decided_on))

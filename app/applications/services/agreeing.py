@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
@@ -18,12 +20,17 @@ from app.applications.domain import (
     SignedBy,
 )
 from app.applications.domain.agreeing import (
+    CANCELLING_TERMS,
     USUAL_TERMS,
     Payment,
     Report,
     SignedAgreement,
     Terms,
+    changed_budget,
+    changed_payments,
+    changed_reports,
     conditions_of,
+    granted_lines,
     shortcomings,
     usual_payments,
     usual_reports,
@@ -36,9 +43,12 @@ from app.applications.domain.budget import (
     budget_of,
     category_words,
 )
+from app.applications.domain.changing import Change, Topic, below_paid
+from app.applications.domain.changing import by_year as sums_by_year
+from app.applications.domain.granting import granted_after
 from app.applications.domain.states import GRANTED
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
-from app.applications.queries import deciding
+from app.applications.queries import changing, deciding
 from app.applications.services.drafting import refuse_personal_numbers
 from app.applications.services.recording import advance, keep_scan, note, put_in_case
 from app.documents import services as documents
@@ -53,8 +63,11 @@ from app.registry.domain import Direction
 
 
 def granted(session: Session, application: Application) -> dict[int, int]:
-    """Return what the board has granted, in öre by calendar year."""
-    return deciding.granted_by_year(session, [application.id])
+    """Return what the board has granted, in öre by calendar year; after a change, in all."""
+    found = Counter(deciding.granted_by_year(session, [application.id]))
+    if change := application.form.change:
+        found.update(sums_by_year(change.before.amounts))
+    return {year: ore for year, ore in sorted(found.items()) if ore}
 
 
 def usual_terms(session: Session, application: Application) -> Terms:
@@ -66,6 +79,8 @@ def usual_terms(session: Session, application: Application) -> Terms:
     people = queries.answers(session, application.id).get("contacts", {}).get("people") or ()
     signatory: dict[str, Any] = next((one for one in people if one.get("role") == "signatory"), {})
     named = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
+    if form.change:
+        return replace(_changed_terms(session, application, form.change), owner_signatory=named)
     return Terms(
         budget=_granted_budget(session, application, by_year),
         reports=tuple(
@@ -78,6 +93,27 @@ def usual_terms(session: Session, application: Application) -> Terms:
             filter(None, (_conditions(session, application), form.terms or USUAL_TERMS))
         ),
         owner_signatory=named,
+    )
+
+
+def _changed_terms(session: Session, application: Application, change: Change) -> Terms:
+    """Return all that holds after a change: earlier conditions stay, and the days follow."""
+    now = changing.in_force(session, application)
+    row = deciding.latest_in_effect(session, application.id)
+    if now is None or row is None:
+        raise DomainError("agreement.no_initiative")
+    matter, lines = deciding.matter_of(application), deciding.lines_of(session, application.id)
+    before, after = change.before, granted_after(change, matter, deciding.ruling_of(row), lines)
+    old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
+    rhythm = application.form.reports
+    reports = changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
+    texts = (_conditions(session, application), CANCELLING_TERMS if cancels else old.terms)
+    return Terms(
+        budget=changed_budget(old.budget, after),
+        reports=() if cancels else reports,
+        payments=changed_payments(old.payments, before, after, today=today),
+        terms="\n\n".join(filter(None, texts)),
+        our_signatory=old.our_signatory,
     )
 
 
@@ -147,10 +183,12 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     application = queries.application(session, application_id)
     if application.outcome not in GRANTED:
         raise DomainError("agreement.not_granted")
+    if application.declined_on:
+        raise DomainError("change.declined")
     if deciding.agreement(session, application.id) is not None:
         raise DomainError("agreement.exists")
     number = deciding.last_agreement_number(session, application.id) + 1
-    made = Agreement(application=application, number=number)
+    made = Agreement(application=application, number=number, restates=application.topic is not None)
     _write(made, usual_terms(session, application))
     session.add(made)
     note(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
@@ -203,12 +241,20 @@ def _opened(session: Session, application_id: int) -> Agreement:
 
 def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
     """Return everything that keeps the agreement from being offered, each on its form field."""
-    return shortcomings(
+    return overdrawn(session, row) + shortcomings(
         terms_of(row),
         granted=granted(session, application),
         starts_on=application.starts_on or clock.today(),
-        goes_on=application.extends_id is not None,
+        goes_on=application.extends_id is not None and application.topic in {None, Topic.CANCEL},
     )
+
+
+def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
+    """Return the lines that a change would leave with less than has been paid (rule CHANGE)."""
+    now = changing.in_force(session, row.application) if row.restates else None
+    after = {(one.text, one.year): one.ore for one in granted_lines([budget_of(row.budget)])}
+    below = below_paid(now.grant.amounts, after, now.paid) if now else ()
+    return [DomainError("change.paid", **details) for details in below]
 
 
 def agreement_context(session: Session, application: Application, row: Agreement) -> papers.Context:
@@ -254,8 +300,9 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         application,
         f"Överenskommelse om insatsen {application.name}",
         "Överenskommelsen om er insats är klar. Läs den, låt den som får teckna er organisation "
-        "skriva under och skicka tillbaka den till oss. Insatsen kan börja när båda parter har "
-        "skrivit under.",
+        "skriva under och skicka tillbaka den till oss. "
+        f"{'Ändringen gäller' if application.extends_id else 'Insatsen kan börja'} när båda parter "
+        "har skrivit under.",
         file=file,
         attached="Överenskommelsen är bifogad som Word-dokument.",
     )
@@ -344,7 +391,23 @@ def sign_agreement(
     if application.state is ApplicationState.DECIDED:  # from now on it is an initiative
         sentence = "avslutade ansökan: överenskommelsen är undertecknad"
         advance(session, actor, application, ApplicationEvent.CLOSE, sentence)
+    if application.topic is Topic.OWNER:
+        _release_old_owner(session, application)
     return row
+
+
+def _release_old_owner(session: Session, application: Application) -> None:
+    """Tell those who asked for a change of owner that it is done; they are its side no longer."""
+    notifications.tell(
+        session,
+        application,
+        f"Insatsen {application.name} har bytt huvudman",
+        f"{application.organisation} är nu huvudman för insatsen, och rapporterar och rekvirerar "
+        "från och med i dag.",
+    )
+    for one in queries.collaborators(session, application.id):
+        session.delete(one)
+    session.flush()
 
 
 def _scan_type(filename: str, content: bytes) -> str:

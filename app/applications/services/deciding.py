@@ -136,7 +136,10 @@ def _apply(
     session.flush()
     total = deciding.ruling_of(row).total
     event, what = {
-        DecisionKind.GRANT: (ApplicationEvent.DECIDE, f"bevilja {kronor(total)}"),
+        DecisionKind.GRANT: (
+            ApplicationEvent.DECIDE,
+            f"bevilja {kronor(total) if total > 0 else 'ansökan'}",
+        ),
         DecisionKind.GRANT_IN_PART: (
             ApplicationEvent.DECIDE,
             f"bevilja ansökan till en del, {kronor(total)}",

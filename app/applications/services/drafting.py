@@ -16,6 +16,15 @@ from app.applications import queries
 from app.applications.domain import INHERITING, ApplicationState, Direction, Kind, Part
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
+from app.applications.domain.changing import (
+    AMOUNTS,
+    NEW_OWNERS_PAGES,
+    Change,
+    Topic,
+    applied_by_year,
+    asked_for,
+    first_amounts,
+)
 from app.applications.domain.differences import both_texts, merge
 from app.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
 from app.applications.domain.listing import Wanted
@@ -31,7 +40,7 @@ from app.applications.models import (
     Collaborator,
     SavedView,
 )
-from app.applications.queries import applications
+from app.applications.queries import applications, changing, deciding
 from app.applications.queries.applicant import (
     application_for_update,
     attached_files,
@@ -67,6 +76,7 @@ def create_draft(
     on_paper: bool = False,
     as_file: bool = False,
     collaborator_id: int | None = None,
+    change: Change | None = None,
 ) -> Application:
     """Begin an application; an extension or a change inherits the answers of the earlier one.
 
@@ -77,20 +87,22 @@ def create_draft(
     when the office writes for one that came on paper.
 
     Raises:
-        DomainError: ``application.cannot_extend`` when the earlier one has not been granted.
+        DomainError: ``application.cannot_extend`` when the earlier one has not been granted;
+            see ``changing.obstacle``.
         NotFound: when there is no such earlier application.
     """
     earlier = queries.application(session, extends_id) if extends_id is not None else None
     if (earlier is None and kind in INHERITING) or (earlier and earlier.outcome not in GRANTED):
         raise DomainError("application.cannot_extend")
+    earlier = earlier and _latest(session, earlier)
     asks_as = earlier or (call_by_id(session, call_id) if call_id is not None else None)
     made = Application(
         call_id=call_id,
-        extends_id=extends_id,
+        extends_id=earlier.id if earlier else None,
         form_version=LATEST_FORM,
         own_form=stored(replace(ready(Start.FILE), own=()))
         if as_file
-        else asks_as and asks_as.own_form,
+        else asks_as and stored(replace(asks_as.form, change=change)),
         kind=kind,
         on_paper=on_paper,
         created_at=clock.now(),
@@ -114,18 +126,29 @@ def create_draft(
     return made
 
 
+def _latest(session: Session, earlier: Application) -> Application:
+    """Return the last signed application about the same initiative, if it can be changed."""
+    now = changing.in_force(session, earlier)
+    if obstacle := changing.obstacle(session, earlier, now):
+        raise obstacle
+    return now.applications[-1] if now else earlier
+
+
 _NEW_FOR_AN_EXTENSION = ("starts_on", "ends_on")
 
 
 def _inherit(session: Session, actor: Actor, earlier: Application, made: Application) -> None:
     """Copy the answers, but no money: that has been granted. An extension begins the day after."""
-    for key, answers in sorted(queries.answers(session, earlier.id).items()):
-        if key == BUDGET:
+    change = made.form.change
+    if change and change.has_amounts:
+        _add_row(session, actor, made, AMOUNTS, first_amounts(change))
+    for key, answers in sorted(deciding.inherited(session, earlier).items()):
+        if made.topic is Topic.OWNER and key in NEW_OWNERS_PAGES:
             continue
         content = deepcopy(answers)
         if key == "initiative":
             content["kind"] = str(made.kind)
-        if made.kind is Kind.EXTENSION:
+        if made.kind is Kind.EXTENSION and not change:
             content = {n: v for n, v in content.items() if n not in _NEW_FOR_AN_EXTENSION}
             if key == "initiative" and earlier.ends_on:
                 content["starts_on"] = (earlier.ends_on + timedelta(days=1)).isoformat()
@@ -270,12 +293,27 @@ def write_head(session: Session, application: Application, key: str, content: An
     elif key == "initiative":
         _write_initiative(session, application, content)
     elif key == BUDGET:
-        applied = budget_of(content).applied
-        application.applied_ore = sum(applied.values())
-        session.execute(delete(AppliedYear).where(AppliedYear.application_id == application.id))
-        for year, ore in applied.items():
-            session.add(AppliedYear(application_id=application.id, year=year, ore=ore))
+        _write_applied(session, application, budget_of(content).applied)
+    if change := application.form.change:
+        _write_change(session, application, change)
     session.flush()
+
+
+def _write_applied(session: Session, application: Application, applied: Mapping[int, int]) -> None:
+    application.applied_ore = sum(applied.values())
+    session.execute(delete(AppliedYear).where(AppliedYear.application_id == application.id))
+    for year, ore in applied.items():
+        session.add(AppliedYear(application_id=application.id, year=year, ore=ore))
+
+
+def _write_change(session: Session, application: Application, change: Change) -> None:
+    """Keep owner and time as they would be, and of the money the difference (rule CHANGE)."""
+    answers = queries.answers(session, application.id)
+    after = asked_for(change, answers)
+    application.organisation, application.organisation_number = after.owner, after.owner_number
+    time = after if after.starts_on <= after.ends_on else change.before  # the check points it out
+    application.starts_on, application.ends_on = time.starts_on, time.ends_on
+    _write_applied(session, application, applied_by_year(change, answers))
 
 
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:

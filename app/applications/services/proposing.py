@@ -18,6 +18,7 @@ from app.applications.domain import (
     DecisionKind,
     Stage,
 )
+from app.applications.domain.changing import as_text
 from app.applications.domain.granting import (
     GRANTING,
     Cell,
@@ -30,6 +31,7 @@ from app.applications.domain.granting import (
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.notifications import letter_place
 from app.applications.queries import deciding, preparing
+from app.applications.queries.changing import comparison
 from app.applications.services import lettering
 from app.applications.services.drafting import refuse_personal_numbers
 from app.applications.services.recording import advance, note
@@ -186,7 +188,7 @@ def put_on_agenda(
         raise DomainError("application.no_proposal")
     matter = AgendaMatter(
         case_id=deciding.case_id_of(application),
-        heading=heading_of(application.name),
+        heading=f"{application.about}, {application.name}",
         background=background.strip(),
         presenter=presenter.strip(),
         clauses=composed(session, application, deciding.ruling_of(row)),
@@ -197,11 +199,6 @@ def put_on_agenda(
     if not placed:
         _advance_on(session, actor, application, meeting.held_on)
     return row
-
-
-def heading_of(name: str) -> str:
-    """Return what the item about an application of that name is called."""
-    return f"Ansökan om medfinansiering, {name}"
 
 
 def _advance_on(
@@ -308,9 +305,12 @@ def background(session: Session, application: Application) -> str:
     """Return what stands above the proposal on the agenda, to begin from."""
     answers = queries.answers(session, application.id)
     found = preparing.standing(session, application.id)
+    table = comparison(session, application)
     parts = (
         asked(deciding.matter_of(application), application.applied_ore),
-        answers.get("initiative", {}).get("summary"),
+        f"Ansökan innebär följande.\n\n{as_text(table)}"
+        if table
+        else answers.get("initiative", {}).get("summary"),
         found.sentence if found else "",
     )
     return "\n\n".join(filter(None, parts))
@@ -321,7 +321,7 @@ def waiting(session: Session) -> tuple[AgendaMatter, ...]:
     return tuple(
         AgendaMatter(
             case_id=row.case_id,
-            heading=heading_of(row.name),
+            heading=row.heading,
             lacks="" if row.proposed else "Förslag saknas",
         )
         for row in deciding.ready(session)

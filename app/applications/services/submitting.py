@@ -17,10 +17,12 @@ from app.applications.domain import (
     ApplicationState,
     CompletionEvent,
     Promise,
+    changing,
 )
 from app.applications.domain.checking import fingerprint, hindering, is_late, missing, ready_from
+from app.applications.domain.completing import titles
 from app.applications.domain.form import Content
-from app.applications.domain.refusals import Lack
+from app.applications.domain.refusals import Lack, error
 from app.applications.domain.states import UNDECIDED, receipt_sentences, written_day, written_moment
 from app.applications.domain.tailoring import Start
 from app.applications.models import Application, ApplicationFile, Submission
@@ -29,6 +31,7 @@ from app.applications.queries.applicant import (
     attached_files,
     last_submission_number,
 )
+from app.applications.queries.changing import in_force, obstacle_to_sending
 from app.applications.queries.preparing import open_preparation
 from app.applications.queries.whole import board_day, group_and_day, open_request
 from app.applications.services.opinions import leave_meeting
@@ -45,7 +48,7 @@ from app.applications.services.talking import register_earlier
 from app.documents import services as documents
 from app.documents.kinds import ANSOKAN
 from app.documents.services import RenderedFile
-from app.kernel import clock, history
+from app.kernel import clock, errors, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
@@ -114,13 +117,31 @@ def draft_context(session: Session, application: Application) -> papers.Context:
 
 def lacks_of(session: Session, application: Application, content: Content) -> tuple[Lack, ...]:
     """Return what ``content``, the answers of the application, lacks today; see ``missing``."""
-    return missing(
+    found = missing(
         application.form,
         content,
         today=clock.today(),
         goes_on=application.extends_id is not None,
         attached=[one.title for one in attached_files(session, application.id)],
     )
+    if application.extends_id is None:
+        return found
+    order = list(titles(application.form))
+    found += tuple(_lacks_of_change(session, application, content, order[0]))
+    return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
+
+
+def _lacks_of_change(
+    session: Session, application: Application, content: Content, first_page: str
+) -> Iterable[Lack]:
+    now = in_force(session, application)
+    if obstacle := obstacle_to_sending(session, application, now):
+        yield error(first_page, "", obstacle.code, errors.sentence(obstacle))
+    if change := application.form.change:
+        yield from changing.lacks(change, content, now.paid if now else {})
+    elif now:
+        starts_as = now.applications[-1].starts_on
+        yield from changing.whole_form_lacks(now.grant, content, starts_as=starts_as)
 
 
 _PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
@@ -187,11 +208,13 @@ def submit(
             ``received_on``, ``late_reason`` or ``scan``.
     """
     application = application_for_update(session, application_id)
+    if application.extends_id is not None:  # of two changes sent at once, one sees the other
+        application_for_update(session, application.extends_id)
     came_on = _came_on(application, received_on, late_reason, scan)
     reason = late_reason.strip()
     facts = submission_facts(session, application, came_on, let_in=bool(reason))
     APPLICATION_MACHINE.next(application.state, ApplicationEvent.SUBMIT, facts)
-    heading = f"Ansökan om medfinansiering, {application.name}"
+    heading = f"{application.about}, {application.name}"
     case = application.case = registry.open_case(
         session,
         actor=_registrar(actor, application),

@@ -377,6 +377,7 @@ BESLUTSMEDDELANDE = DocumentKind(
         "beslut": lines("Beslutets att-satser utan ordet ”att”.", Empty.GAP),
         "belopp": Rows("Det beviljade beloppet per år.", BY_YEAR),
         "summa": may("Det beviljade beloppet i allt: ”600 000 kr”."),
+        "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
         "skal": prose("Skälen, i ett stycke."),
         "nu": lines("Vad som händer nu, en mening per rad."),
         "overklagande": may("Hur beslutet kan överklagas, en eller flera rader (regel A5)."),
@@ -406,6 +407,7 @@ OVERENSKOMMELSE = DocumentKind(
         "beslutet": need("Beslutet som överenskommelsen bygger på: ”§ 62 den 24 februari 2017”."),
         "beviljat": need("Beviljat belopp: ”600 000 kr”."),
         "beviljat_per_ar": Rows("Det beviljade beloppet per år.", BY_YEAR, Empty.GAP),
+        "andring": prose("Vid en ändring: en tabell över vad som gällde och vad som ska gälla."),
         "forlanger": may("Vilken överenskommelse den förlänger eller ändrar."),
         "mal": Rows(
             "Målen som insatsen följs upp mot.",

@@ -1,0 +1,140 @@
+"""What holds of the initiative that an application would change, and what stands in its way."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import and_, or_, select
+from sqlalchemy.orm import Session
+
+from app.applications.domain import ApplicationState, Part, changing
+from app.applications.domain.agreeing import Terms
+from app.applications.domain.changing import STILL_CHANGED, Grant, Line, Topic
+from app.applications.domain.form import Content, ShownTable
+from app.applications.domain.granting import GRANTING, Ruling, granted_after
+from app.applications.domain.states import GRANTED, UNDECIDED
+from app.applications.models import Application, Collaborator
+from app.applications.queries import deciding
+from app.applications.queries.applicant import granted_of
+from app.applications.queries.whole import counting_answers
+from app.kernel import clock
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.hooks import Hook
+
+
+@dataclass(frozen=True, slots=True)
+class InForce:
+    """An initiative after all its signed agreements; ``applications`` are theirs, in order."""
+
+    grant: Grant
+    terms: Terms
+    paid: Mapping[Line, int]
+    applications: Sequence[Application]
+    people: Sequence[Collaborator]
+    begun: bool
+    over: bool
+
+    def is_written_by(self, actor: Actor) -> bool:
+        """Say whether somebody writes for the owner."""
+        writing = (one for one in self.people if one.part is not Part.COMMENT)
+        return any(one.person_id == actor.person_id for one in writing)
+
+
+initiative_in_force: Hook[[Session, int], InForce | None] = Hook("applications.in_force")
+"""Answers with the initiative that an application (its id) began or has been added to."""
+
+
+def in_force(session: Session, application: Application) -> InForce | None:
+    """Return the initiative that an application belongs to or goes on from, or None."""
+    asked = (initiative_in_force(session, one.id) for one in deciding.chain(session, application))
+    return next((found for answers in asked for found in answers if found), None)
+
+
+def under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
+    """Return the changes of these that have been sent and are neither signed nor at an end."""
+    unsigned = and_(Application.state == ApplicationState.DECIDED, Application.outcome.in_(GRANTED))
+    return session.scalars(
+        select(Application)
+        .where(
+            Application.extends_id.in_(application_ids),
+            or_(Application.state.in_(UNDECIDED), unsigned),
+        )
+        .order_by(Application.id)
+    ).all()
+
+
+def drafts(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
+    """Return the changes of these that are being written."""
+    return session.scalars(
+        select(Application)
+        .where(
+            Application.extends_id.in_(application_ids),
+            Application.state == ApplicationState.DRAFT,
+        )
+        .order_by(Application.id)
+    ).all()
+
+
+def obstacle(session: Session, earlier: Application, now: InForce | None) -> DomainError | None:
+    """Return why no change of what was granted can be begun or sent today, or None.
+
+    One is handled at a time, so that what it is compared with still holds when it is signed.
+    """
+    if now.over if now else earlier.declined_on:
+        return DomainError("change.over")
+    ends_on = now.grant.ends_on if now else earlier.ends_on
+    if ends_on and ends_on < clock.today() - STILL_CHANGED:
+        return DomainError("change.too_late", day=ends_on.isoformat())
+    for other in under_way(session, [one.id for one in (now.applications if now else [earlier])]):
+        return DomainError("change.under_way", number=other.case and other.case.number)
+    return None
+
+
+def changeable(session: Session, actor: Actor) -> list[Application]:
+    """Return the first application of each initiative that somebody can ask to have changed."""
+    found = {}
+    for one in granted_of(session, actor):
+        now = in_force(session, one)
+        if (now is None or now.is_written_by(actor)) and not obstacle(session, one, now):
+            first = now.applications[0] if now else one
+            found[first.id] = first
+    return list(found.values())
+
+
+def obstacle_to_sending(
+    session: Session, draft: Application, now: InForce | None
+) -> DomainError | None:
+    """Return what has come in the way of a change since it was begun, or None."""
+    if draft.extends is None or draft.state is not ApplicationState.DRAFT:
+        return None
+    if now and now.applications[-1].id != draft.extends_id:
+        return DomainError("change.outdated")
+    if now and now.begun and draft.topic is Topic.CANCEL:
+        return DomainError("change.begun")
+    return obstacle(session, draft.extends, now)
+
+
+def comparison(
+    session: Session,
+    application: Application,
+    *,
+    ruling: Ruling | None = None,
+    content: Content | None = None,
+) -> ShownTable | None:
+    """Return a change beside what held: as a ruling or the board grants it, or else as it is asked.
+
+    None for an application that is no change.
+    """
+    change = application.form.change
+    if change is None:
+        return None
+    if ruling is None and (row := deciding.latest_in_effect(session, application.id)):
+        ruling = deciding.ruling_of(row)
+    if ruling and ruling.kind in GRANTING:
+        lines = deciding.lines_of(session, application.id)
+        after = granted_after(change, deciding.matter_of(application), ruling, lines)
+    else:
+        after = changing.asked_for(change, content or counting_answers(session, application.id))
+    return changing.side_by_side(change, after)

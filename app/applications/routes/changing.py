@@ -1,0 +1,84 @@
+"""Choosing what to change in an initiative, and declining what was granted."""
+
+from __future__ import annotations
+
+from flask import url_for
+
+from app.applications import notifications, queries
+from app.applications.domain.changing import TOPIC_HELP, Topic, declined
+from app.applications.forms.board import WHOLE_FORM, DeclineForm, TopicForm
+from app.applications.models import Application
+from app.applications.policies import APPLY, DECLINE_GRANT, READ_APPLICATION, WRITE_APPLICATION
+from app.applications.queries import changing, deciding
+from app.applications.routes.loading import ONE, opened, pages, see_page, see_part
+from app.applications.services import changing as services
+from app.kernel import db
+from app.kernel.actor import office
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound, sentence
+from app.kernel.web import Answer, see_other
+
+
+def to_change(application_id: int) -> tuple[Application, changing.InForce | None]:
+    """Return an application and its initiative to the office and the owner's writers."""
+    session, actor = db.session(), acting()
+    found = queries.application(session, application_id)
+    now = changing.in_force(session, found)
+    if office(actor, None):
+        opened(application_id, READ_APPLICATION)
+    elif now is None:
+        opened(application_id, WRITE_APPLICATION)
+    elif not now.is_written_by(actor):
+        raise NotFound
+    return found, now
+
+
+@pages.route(f"{ONE}/andra", methods=["GET", "POST"])
+@requires(APPLY)
+def change(application_id: int) -> Answer:
+    """Show what holds and ask what shall change; before the agreement the whole form is used."""
+    found, now = to_change(application_id)
+    obstacle = changing.obstacle(db.session(), found, now)
+    form = TopicForm.offering(begun=bool(now and now.begun))
+    if obstacle is None and (now is None or form.topic.data == WHOLE_FORM):
+        return see_other("applications.start", utgar_fran=found.id)
+    if (
+        obstacle is None
+        and form.validate_on_submit()
+        and (
+            made := form.makes(
+                services.begin_change,
+                actor=acting(),
+                application_id=found.id,
+                topic=Topic(form.topic.data),
+                on_paper=office(acting(), None),
+            )
+        )
+    ):
+        return see_part(made.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver.")
+    return form.rendered(
+        "applications/change.html",
+        application=found,
+        grant=now and now.grant,
+        obstacle=obstacle and sentence(obstacle),
+        helps={**TOPIC_HELP, WHOLE_FORM: "Hela ansökan öppnas med era tidigare svar."},
+        on_paper=office(acting(), None),
+        back=url_for("followup.index"),
+    )
+
+
+@pages.route(f"{ONE}/avsta", methods=["GET", "POST"])
+@requires(DECLINE_GRANT)
+def decline(application_id: int) -> Answer:
+    """Ask, and then note that the applicant says no to what was granted."""
+    found, _ = opened(application_id, DECLINE_GRANT)
+    form = DeclineForm()
+    if form.validate_on_submit() and form.does(
+        form.explaining(notifications.letter_place(found), services.decline),
+        actor=acting(),
+        application_id=found.id,
+        reason=form.reason.data or "",
+    ):
+        return see_page("applications.workspace", found.id, "Avståendet är registrerat.")
+    table = declined(deciding.granted_by_year(db.session(), [found.id]))
+    return form.rendered("applications/decline.html", application=found, comparison=table)

@@ -1,0 +1,123 @@
+"""Changing what was granted: begin a change, let a new owner in, decline a grant."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from sqlalchemy.orm import Session
+
+from app.applications import notifications, queries
+from app.applications.documents import application as papers
+from app.applications.domain import ApplicationEvent, Part
+from app.applications.domain.changing import Change, Topic
+from app.applications.models import Application
+from app.applications.queries import changing, deciding
+from app.applications.queries.applicant import application_for_update
+from app.applications.services import agreeing, collaborating
+from app.applications.services.drafting import create_draft, refuse_personal_numbers
+from app.applications.services.recording import advance, news, put_in_case
+from app.documents import services as documents
+from app.documents.domain import in_a_name
+from app.documents.kinds import ANSOKAN
+from app.kernel import clock
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.registry.domain import Direction
+
+
+def begin_change(
+    session: Session, *, actor: Actor, application_id: int, topic: Topic, on_paper: bool = False
+) -> Application:
+    """Begin a change of the initiative that an application belongs to, from what holds today.
+
+    Everybody on the owner's side takes part in it.
+
+    Raises:
+        DomainError: ``agreement.no_initiative``, ``change.begun``; see ``changing.obstacle``.
+    """
+    now = changing.in_force(session, queries.application(session, application_id))
+    if now is None:
+        raise DomainError("agreement.no_initiative")
+    if topic is Topic.CANCEL and now.begun:
+        raise DomainError("change.begun")
+    change = Change(topic, now.grant, now.begun)
+    made = create_draft(
+        session,
+        actor=actor,
+        kind=change.kind,
+        extends_id=application_id,
+        on_paper=on_paper,
+        change=change,
+    )
+    there = {one.person_id: one for one in queries.collaborators(session, made.id)}
+    for one in now.people:
+        if one.person_id in there:  # beginning a change gives nobody the right to send it
+            there[one.person_id].part = one.part
+        else:
+            collaborating.add(session, actor, made, one.person, one.part)
+    return made
+
+
+def invite_new_owner(
+    session: Session, *, actor: Actor, application_id: int, link_of: Callable[[str], str], page: str
+) -> None:
+    """Give the contacts that a signed change of owner names their logins; other changes name none.
+
+    Raises:
+        DomainError: ``application.login_closed``.
+    """
+    application = queries.application(session, application_id)
+    named = notifications.contacts(session, application) if application.topic is Topic.OWNER else []
+    for one in {one.email.lower(): one for one in named}.values():
+        given, _, family = one.name.rpartition(" ")
+        collaborating.add_collaborator(
+            session,
+            actor=actor,
+            application_id=application_id,
+            colleague=collaborating.Colleague(given, family, one.email, Part.SUBMIT),
+            link_of=link_of,
+            page=page,
+        )
+
+
+def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
+    """Say no to what was granted, before it is signed for; the frame has it back (rule FRAME).
+
+    It is the applicant's own act and needs no §. It is registered, and both sides are told.
+
+    Raises:
+        DomainError: ``change.cannot_decline``; on ``reason`` (rule F4).
+    """
+    application = application_for_update(session, application_id)
+    if not application.awaits_agreement:
+        raise DomainError("change.cannot_decline")
+    place, code = notifications.letter_place(application), "grant.personal_number"
+    refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
+    if deciding.agreement(session, application.id) is not None:
+        agreeing.give_up_agreement(session, actor=actor, application_id=application.id)
+    sentence = "anmälde att sökanden avstår från det som beviljades"
+    advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
+    application.declined_on = clock.today()
+    context = papers.declining_context(session, application, by=actor.name, reason=reason)
+    title = f"{context['dokumenttyp']}, {application.name}"
+    file = documents.make(
+        session,
+        ANSOKAN,
+        context,
+        papers.application_properties(context, clock.now(), title=title),
+        actor=actor,
+        filename=f"{context['dokumenttyp']} {in_a_name(application.name)}.docx",
+        title=title,
+    )
+    put_in_case(session, actor, application, Direction.IN, title, [file.id])
+    notifications.tell(
+        session,
+        application,
+        f"Ni har avstått: {application.name}",
+        f"Vi har antecknat att ni avstår från det som styrelsen beviljade i "
+        f"{application.paragraph_label}. Ärendet är avslutat.",
+        file=file,
+        attached="Anmälan är bifogad som Word-dokument.",
+    )
+    news(session, actor, application, title)
+    return application

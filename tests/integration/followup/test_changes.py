@@ -1,0 +1,400 @@
+"""Each kind of change, from the owner's pages through § and agreement to what then holds."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+from datetime import date, timedelta
+
+import pytest
+from docx import Document
+from sqlalchemy import select, text
+
+from app.applications import exchange
+from app.applications.domain import ApplicationEvent, DecisionKind, Kind, Part
+from app.applications.domain.changing import Topic
+from app.applications.models import Application
+from app.applications.queries import deciding
+from app.applications.services import agreeing, changing, drafting, lettering, proposing
+from app.applications.services.recording import advance
+from app.followup import queries, services
+from app.followup.models import Initiative
+from app.kernel import clock as time
+from app.kernel.actor import Role
+from app.kernel.errors import DomainError
+from tests.factories import board, cycle
+from tests.factories.applications import full_answers
+from tests.factories.meetings import PDF, create_meeting
+from tests.factories.people import create_login, create_person, create_seat, create_world
+
+KR = 100
+FIRST = dict.fromkeys(range(2017, 2021), 150_000)
+
+
+def plain(words: str) -> str:
+    return " ".join(words.split())
+
+
+def word_text(response) -> str:
+    body = Document(io.BytesIO(response.data)).element.body
+    return plain(" ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t")))
+
+
+class Story:
+    """Vägen vidare, granted 150 000 kr a year 2017–2020, with its owner and the office."""
+
+    def __init__(self, session, clock, new_client, sign_in):
+        self.session, self.clock, self.sign_in = session, clock, sign_in
+        self.world = create_world(session)
+        session.execute(text("UPDATE seat SET valid_to = NULL"))
+        self.actor = cycle.office(self.world)
+        person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+        self.user = create_login(session, person)
+        create_seat(session, person, Role.APPLICANT).valid_to = None
+        self.owner, self.office = new_client(), new_client()
+        self.first = board.ready(session, self.world, applicant=person)
+        self.on("2017-02-15")
+
+    def on(self, day):
+        self.clock.stop(f"{day}T12:00")
+        self.sign_in(self.owner, self.user)
+        self.sign_in(self.office, self.world.director)
+
+    def run(self, day):
+        self.on(day)
+        services.start(self.session, actor=self.actor, initiative_id=self.initiative.id)
+
+    @property
+    def initiative(self) -> Initiative:
+        return self.session.scalars(select(Initiative)).one()
+
+    @property
+    def frame(self) -> dict[int, int]:
+        decided = deciding.frame_facts(self.session).decided
+        return {year: ore // KR for year, ore in decided.items() if ore}
+
+    def write(self, topic, amounts=None, **told) -> Application:
+        self.owner.post(f"/ansokningar/{self.first.id}/andra", data={"topic": topic})
+        made = self.session.scalars(select(Application).order_by(Application.id.desc())).first()
+        parts = {"change": {"reason": "Rekryteringen tog tid.", **told}, "amounts": amounts}
+        for key, typed in parts.items():
+            if typed:
+                address = f"/ansokningar/{made.id}/del/{key}"
+                shown = self.owner.get(address).tree.iter("input")
+                kept = {one.get("name"): one.get("value") or "" for one in shown}
+                assert self.owner.post(address, data=kept | typed).status_code == 303
+        return made
+
+    def check(self, made) -> str:
+        return plain(self.owner.get(f"/ansokningar/{made.id}/kontroll").words)
+
+    def send(self, made) -> Application:
+        sent = self.owner.post(f"/ansokningar/{made.id}/skicka-in", data={"confirmed": "y"})
+        assert sent.status_code == 303, sent.words
+        for event in (ApplicationEvent.REGISTER, ApplicationEvent.MAKE_READY):
+            advance(self.session, self.actor, made, event, "gick vidare")
+        return made
+
+    def decide(self, made, kind=DecisionKind.GRANT, **values) -> list[str]:
+        """Take it through a meeting, and return the att-satser of the §."""
+        session, world = self.session, self.world
+        self.meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
+        board.propose(session, world, made)
+        proposing.call_up(session, self.actor, made.case_id, self.meeting.id)
+        board.opened(session, world, self.meeting)
+        board.state(session, world, made, kind, **values)
+        board.attested(session, world, self.meeting)
+        self.on(self.meeting.held_on)
+        return list(map(plain, board.clauses_of(session, self.meeting, made.case_id)))
+
+    def offer(self, made):
+        own = {"actor": self.actor, "application_id": made.id}
+        row = agreeing.begin_agreement(self.session, **own)
+        assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
+        terms = replace(agreeing.terms_of(row), our_signatory="Maj Ek")
+        agreeing.save_agreement(self.session, version=row.version_id, terms=terms, **own)
+        return agreeing.offer_agreement(self.session, **own)
+
+    def sign(self, made):
+        data = {"signed_on": str(time.today()), "signed_by": "on_paper"}
+        address = f"/ansokningar/{made.id}/overenskommelse/underskrift"
+        return self.office.post(address, data={**data, "file": (io.BytesIO(PDF), "sida.pdf")})
+
+    def agree(self, made):
+        row = self.offer(made)
+        signed = self.sign(made)
+        assert signed.status_code == 303, signed.words
+        return row
+
+    def holds(self, kronor: dict[int, int]) -> None:
+        """Every place that counts the money has the same sums."""
+        found, total = self.initiative, sum(kronor.values()) * KR
+        assert self.frame == kronor
+        by_year = queries.granted_by_year(self.session, found)
+        assert by_year == {year: amount * KR for year, amount in kronor.items()}
+        assert found.granted_ore == total
+        assert sum(one.ore for one in queries.granted_lines(self.session, found)) == total
+        assert sum(one.ore for one in queries.planned_payments(self.session, found)) == total
+        assert sum(one.granted_ore for one in deciding.granted(self.session)) == total
+
+
+@pytest.fixture
+def applied(db_session, clock, new_client, sign_in) -> Story:
+    return Story(db_session, clock, new_client, sign_in)
+
+
+@pytest.fixture
+def story(applied) -> Story:
+    applied.decide(applied.first, conditions=["Styrgruppen möts varje kvartal."])
+    applied.agree(applied.first)
+    return applied
+
+
+# What is typed, a row of the table, an att-sats, the kronor of each year, the final report.
+KINDS = {
+    "time": (
+        {"ends_on": "2020-12-31"},
+        "Tid 2017-04-03 – 2020-03-31 2017-04-03 – 2020-12-31",
+        "det sammanlagda beviljade beloppet, 600 000 kr, är oförändrat",
+        FIRST,
+        ["2021-03-01"],
+    ),
+    "money": (
+        {"amounts": {"ore_2018_1": "200 000 kr"}},
+        "Beviljat sammanlagt 600 000 kr 650 000 kr (50 000 kr mer)",
+        "bevilja Medlefors folkhögskola ytterligare högst 50 000 kr för insatsen Vägen vidare",
+        FIRST | {2018: 200_000},
+        ["2020-05-30"],
+    ),
+    "years": (
+        {
+            "starts_on": "2018-01-08",
+            "ends_on": "2021-03-31",
+            "amounts": {"ore_2017_1": "", "ore_2021_1": "150000"},
+        },
+        "Medfinansiering, 2021 0 kr 150 000 kr",
+        "flytta starten för insatsen Vägen vidare från den 3 april 2017 till den 8 januari 2018",
+        dict.fromkeys(range(2018, 2022), 150_000),
+        ["2021-05-30"],
+    ),
+    "lines": (
+        {"amounts": {"ore_2018_1": "110 000", "text_2": "Tolk", "ore_2018_2": "40 000"}},
+        "Tolk, 2018 0 kr 40 000 kr",
+        "Medfinansiering 2018 från 150 000 kr till 110 000 kr och Tolk 2018 från 0 kr till 40 000",
+        FIRST,
+        ["2020-05-30"],
+    ),
+    "end": (
+        {"ends_on": "2019-06-30", "amounts": {"ore_2019_1": "75 000", "ore_2020_1": "0"}},
+        "Beviljat sammanlagt 600 000 kr 375 000 kr (225 000 kr mindre)",
+        "återföra 225 000 kr till ramen för insatser",
+        {2017: 150_000, 2018: 150_000, 2019: 75_000},
+        ["2019-08-29"],
+    ),
+    "cancel": (
+        {},
+        "Tid 2017-04-03 – 2020-03-31 Genomförs inte",
+        "insatsen Vägen vidare, som skulle ha börjat den 3 april 2017, ställs in",
+        {},
+        [],
+    ),
+}
+
+
+def rows_of(page) -> list[str]:
+    return [plain(" ".join(row.itertext())) for row in page.tree.iter("tr")]
+
+
+@pytest.mark.parametrize("topic", KINDS)
+def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic):
+    """Rule CHANGE."""
+    typed, row, clause, kronor, final = KINDS[topic]
+    made = story.write(topic, **typed)
+    here, office = f"/ansokningar/{made.id}", story.office
+    for part in ("", "/kontroll", "/skicka-in", "/forhandsgranska"):
+        assert row in rows_of(story.owner.get(here + part)), part
+    assert row in word_text(story.owner.get(f"{here}/forhandsgranska.docx"))
+    story.send(made)
+    board.propose(story.session, story.world, made)
+    for part in ("", "/forslag"):
+        assert row in rows_of(office.get(here + part)), part
+    assert row in word_text(office.get(f"{here}/forslag/tjansteskrivelse"))
+    story.holds(FIRST)
+
+    assert clause in "\n".join(story.decide(made))
+    assert row in rows_of(office.get(f"/sammantraden/{story.meeting.held_on}/protokoll"))
+    agreement = story.agree(made)
+
+    for part in ("/beslutsmeddelande", "/overenskommelse"):
+        assert row in rows_of(office.get(here + part)), part
+        assert row in word_text(office.get(f"{here}{part}/word")), part
+    story.holds(kronor)
+    found = story.initiative
+    assert [str(r.due_on) for r in queries.report_days(story.session, found) if r.final] == final
+    assert all(found.starts_on <= one.due_on <= found.ends_on for one in agreement.payments)
+    cancelled = topic == "cancel"
+    assert (found.state == "cancelled") is cancelled
+    assert agreement.terms.count("Styrelsens villkor:") == (not cancelled)  # the first § only
+    for address in (here, f"/insatser/{found.id}", f"/beviljade-insatser/{found.id}"):
+        words = story.owner.get(address).words
+        assert ("Genomförs inte" in words) is cancelled
+    assert "Avslutad" not in story.owner.get(here).words
+    file = exchange.export_application(story.session, made.case.number)
+    with pytest.raises(DomainError) as refused:
+        exchange.import_application(story.session, actor=story.actor, content=file)
+    assert [one.path for one in refused.value.problems] == ["$.application.case.number"]
+
+
+@pytest.mark.both_databases
+def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
+    made = story.write("owner")
+    answers = full_answers()
+    new = {"name": "Älvby kommun", "organisation_number": "222000-1933"}
+    tove = {"name": "Tove Lind", "email": "tove@alvby.example"}
+    people = [{"role": role, **tove} for role in ("contact", "signatory")]
+    assert "Organisationens namn" in story.check(made)
+    own = {"actor": story.actor, "application_id": made.id, "version": 0}
+    organisation = answers["organisation"] | new
+    drafting.save_section(story.session, key="organisation", content=organisation, **own)
+    drafting.save_section(story.session, key="contacts", content={"people": people}, **own)
+
+    assert story.decide(story.send(made))[0] == (
+        "godkänna Älvby kommun (222000-1933) som huvudman för insatsen Vägen vidare i stället för "
+        "Medlefors folkhögskola (894701-8480)"
+    )
+    assert story.initiative.owner == "Medlefors folkhögskola"
+    story.agree(made)
+
+    found = story.initiative
+    story.holds(FIRST)
+    assert (found.owner, queries.owners_application(found)) == ("Älvby kommun", made)
+    assert [one.name for one in queries.owners(story.session, found)] == ["Tove Lind"]
+    assert "Medlefors folkhögskola (894701-8480) Älvby kommun (222000-1933)" in word_text(
+        story.office.get(f"/ansokningar/{made.id}/overenskommelse/word")
+    )
+    to_tove = [one for one in outbox() if one.recipient == tove["email"]]
+    assert to_tove[0].heading == "Överenskommelse om insatsen Vägen vidare"
+    assert any("/inbjudan/" in one.body for one in to_tove)
+    assert "Inga insatser ännu" in story.owner.get("/insatser").words
+    assert "Vägen vidare" not in story.owner.get("/ansokningar/ny").words
+    for address in (
+        f"/insatser/{found.id}",
+        f"/ansokningar/{story.first.id}/andra",
+        f"/ansokningar/ny?utgar_fran={story.first.id}",
+    ):
+        assert story.owner.get(address).status_code == 404
+
+
+def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
+    story.run("2018-05-02")
+    waiting = story.write("time", ends_on="2020-06-30")
+    more = story.send(story.write("money", {"ore_2019_1": "250 000"}, ends_on="2020-09-30"))
+    assert "En annan ändring av insatsen behandlas" in story.check(waiting)
+    page = story.owner.get(f"/insatser/{story.initiative.id}").words
+    assert "Ändringar som inte gäller ännu" in page
+    assert "Ansök om förlängning" not in page
+    with pytest.raises(DomainError):
+        services.end(story.session, actor=story.actor, initiative_id=story.initiative.id)
+
+    clauses = story.decide(more, DecisionKind.GRANT_IN_PART, amounts={(2019, 1): 30_000 * KR})
+    assert clauses[-1] == "i övrigt avslå ansökan"
+    story.agree(more)
+    story.holds(FIRST | {2019: 180_000})
+    assert "Insatsen har ändrats sedan utkastet påbörjades" in story.check(waiting)
+
+    whole = drafting.create_draft(
+        story.session,
+        actor=story.actor,
+        collaborator_id=story.user.person_id,
+        kind=Kind.CHANGE,
+        extends_id=story.first.id,
+    )
+    assert (whole.topic, whole.extends, whole.ends_on) == (None, more, date(2020, 9, 30))
+    assert deciding.changes_nothing(story.session, whole)
+    assert deciding.last_report_before(story.session, whole) == date(2020, 11, 29)
+    assert "Inget saknas" in story.check(whole)
+
+    longer = story.send(story.write("time", ends_on="2020-12-31"))
+    assert "i stället för den 30 september 2020" in story.decide(longer)[0]
+    story.agree(longer)
+    story.holds(FIRST | {2019: 180_000})
+
+
+def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
+    session, own = story.session, {"actor": story.actor, "application_id": story.first.id}
+    cancel, late = story.write("cancel"), story.write("time", ends_on="2021-03-31")
+    on_paper = changing.begin_change(session, topic=Topic.END, on_paper=True, **own)
+    assert story.owner.get(f"/ansokningar/{on_paper.id}").status_code == 200
+    story.run("2020-09-30")
+    assert "kan inte ställas in" in story.check(cancel)
+    with pytest.raises(DomainError, match=r"change\.begun"):
+        changing.begin_change(session, topic=Topic.CANCEL, **own)
+    assert "Inget saknas" in story.check(late)
+
+    story.on("2020-10-01")
+    assert "för mer än ett halvår sedan" in story.check(late)
+    asked = {"topic": "time", "kind": "extension", "call_id": "0"}
+    choose = f"/ansokningar/{story.first.id}/andra"
+    for client in (story.owner, story.office):
+        for address in (choose, f"/ansokningar/ny?utgar_fran={story.first.id}"):
+            page = client.post(address, data=asked, follow_redirects=True)
+            assert "Insatsen slutade 2020-03-31" in page.words
+    with pytest.raises(DomainError, match=r"change\.too_late"):
+        changing.begin_change(session, topic=Topic.TIME, **own)
+    assert len(session.scalars(select(Application)).all()) == 4
+
+    services.end(session, actor=story.actor, initiative_id=story.initiative.id)
+    assert "Insatsen är avslutad" in story.owner.get(choose).words
+    queries.owner_side(session, story.initiative)[0].part = Part.COMMENT
+    assert story.owner.get(choose).status_code == 404
+
+
+def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story):
+    cancel = story.send(story.write("cancel"))
+    story.on("2017-04-03")
+    with pytest.raises(DomainError):
+        services.start(story.session, actor=story.actor, initiative_id=story.initiative.id)
+    (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
+    assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
+    assert "söktes men genomförs inte" in story.owner.get(f"/ansokningar/{cancel.id}").words
+
+    more = story.send(story.write("money", {"ore_2018_1": "200 000"}))
+    story.decide(more)
+    assert story.frame[2018] == 200_000
+    story.office.post(f"/ansokningar/{more.id}/avsta", data={"reason": "Behövs inte längre."})
+    story.holds(FIRST)
+
+    story.initiative.unused = {"2017": 10_000 * KR}
+    assert story.frame == FIRST | {2017: 140_000}
+
+
+def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(applied, outbox):
+    """Rule FRAME."""
+    story, made = applied, applied.first
+    here, own = f"/ansokningar/{made.id}", {"actor": story.actor, "application_id": made.id}
+    story.decide(made, DecisionKind.REFER_BACK, refer_to="för att beskriva målgruppen")
+    assert "Återremitterad" in story.owner.get("/ansokningar").words
+    assert "återremittera ärendet för att beskriva målgruppen" in story.owner.get(here).words
+    assert story.owner.post(f"{here}/avsta", data={"reason": "Nej."}).status_code == 422
+    lettering.send_letter(story.session, **own)
+    advance(story.session, story.actor, made, ApplicationEvent.MAKE_READY, "gick vidare")
+    story.decide(made)
+    assert "Läs beslutet" not in story.owner.get(here).words  # only the referral has been sent
+    with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
+        changing.begin_change(story.session, topic=Topic.TIME, **own)
+    agreement = story.offer(made)
+    assert story.frame == FIRST
+
+    assert "Beviljat sammanlagt 600 000 kr 0 kr" in rows_of(story.owner.get(f"{here}/avsta"))
+    story.owner.post(f"{here}/avsta", data={"reason": "ESF sade nej."})
+
+    assert (story.frame, agreement.state) == ({}, "given_up")
+    for client in (story.owner, story.office):
+        for address in (here, "/ansokningar?vy=tabell"):
+            assert "Avstådd" in client.get(address).words
+    assert "Sökanden avstod" in story.owner.get("/beviljade-insatser").words
+    (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
+    assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
+    assert deciding.to_tell(story.session) == deciding.to_agree(story.session) == []
+    with pytest.raises(DomainError, match=r"change\.declined"):
+        agreeing.begin_agreement(story.session, **own)
