@@ -22,6 +22,7 @@ from app.followup.models import Initiative
 from app.kernel import clock as time
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
+from app.kernel.json_files import ImportRefused
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
@@ -240,7 +241,7 @@ def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic)
         assert ("Genomförs inte" in words) is cancelled
     assert "Avslutad" not in story.owner.get(here).words
     file = exchange.export_application(story.session, made.case.number)
-    with pytest.raises(DomainError) as refused:
+    with pytest.raises(ImportRefused) as refused:  # nothing else is wrong with the file
         exchange.import_application(story.session, actor=story.actor, content=file)
     assert [one.path for one in refused.value.problems] == ["$.application.case.number"]
 
