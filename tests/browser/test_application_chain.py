@@ -317,6 +317,10 @@ def decide(helena):
     helena.link(re.compile(NAME))
     clause = helena.page.get_by_role("textbox", name="Att-sats 1", exact=True)
     expect(clause).to_have_value(re.compile("Norrlands folkhögskola.*320"))
+    read_every_paragraph(helena)
+
+
+def read_every_paragraph(helena):
     helena.goto(f"/sammantraden/{DAY}/protokoll/skriv", "Protokoll")
     count = helena.page.get_by_role("navigation", name="Paragrafer").get_by_role("link").count()
     for number in range(count):

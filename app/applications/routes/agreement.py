@@ -263,7 +263,7 @@ def sign_agreement(application_id: int) -> Answer:
     return form.rendered("applications/agreement_sign.html", application=found)
 
 
-def _sign(session: Session, *, application_id: int, **signed: Any) -> None:
+def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
     actor, page = acting(), application_page(application_id)
     agreeing.sign_agreement(session, actor=actor, application_id=application_id, **signed)
     invite_new_owner(

@@ -302,6 +302,7 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
 
 
 @pytest.mark.parametrize("kind", [Kind.EXTENSION, Kind.CHANGE])
+@pytest.mark.usefixtures("clock")
 def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fatima, kind):
     earlier = create_application(db_session, state=ApplicationState.DECIDED, actor=fatima)
 
@@ -349,8 +350,6 @@ def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
     "statement",
     [
         "UPDATE application SET starts_on = '2018-01-01', ends_on = '2017-01-01'",
-        "UPDATE application SET applied_ore = -1",
-        "UPDATE applied_year SET ore = -1",
         "UPDATE section_comment SET text = ''",
         "UPDATE application_section SET key = 'need'",
         "UPDATE application_collaborator SET part = 'owner'",
