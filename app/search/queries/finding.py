@@ -12,13 +12,13 @@ from operator import add
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
+    CTE,
+    ColumnElement,
     Subquery,
     and_,
     case,
+    false,
     func,
-    literal,
-    null,
-    or_,
     select,
     true,
     union_all,
@@ -39,6 +39,7 @@ from app.search.queries.told import told
 PAGE = 30
 _MOST_WORDS = 8
 _SHORTEST_BEGINNING = 3
+_FORMS = 4  # of one word that a thing seldom has more of
 
 
 class Found(NamedTuple):
@@ -46,16 +47,6 @@ class Found(NamedTuple):
 
     hits: list[tuple[Kind, Told]]
     numbers: Counter[Kind]
-
-
-class _Row(NamedTuple):
-    kind: Kind
-    subject_id: int
-    rank: int
-    day: date | None
-
-    def place(self) -> tuple[Any, ...]:
-        return -self.rank, -(self.day or date.min).toordinal(), self.kind, -self.subject_id
 
 
 def wanted(session: Session, text: str) -> list[Token]:
@@ -79,20 +70,17 @@ def find(
     if not words:
         return Found([], Counter())
     bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
-    asked = _asked(
-        actor,
-        bodies,
-        tuple(map(_way, words)),
-        tuple(kinds),
-        today=clock.today(),
-        start=(page - 1) * PAGE,
-        **{name: value for place, word in enumerate(words) for name, value in _said(place, word)},
-    )
-    rows = [_Row(*row) for row in db.rows(session, asked)]
-    return Found(
-        list(_told(session, sorted((row for row in rows if row.subject_id), key=_Row.place))),
-        Counter({row.kind: row.rank for row in rows if not row.subject_id}),
-    )
+    shape, today = (actor, bodies, tuple(map(_way, words))), clock.today()
+    said = {name: value for place, word in enumerate(words) for name, value in _said(place, word)}
+    ((every,),) = db.rows(session, _kinds_found(*shape, today=today, **said))
+    numbers = Counter({Kind(kind): n for kind, n in Counter((every or "").split()).items()})
+    end = most = page * PAGE
+    while True:
+        most *= _FORMS
+        rows = list(db.rows(session, _hits(*shape, tuple(kinds), today=today, most=most, **said)))
+        things = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
+        if len(things) >= end or len(rows) < most:
+            return Found(list(_told(session, things[end - PAGE : end])), numbers)
 
 
 class _Way(Enum):
@@ -120,62 +108,106 @@ def _said(place: int, word: Token) -> Iterator[tuple[str, Any]]:
 
 
 @prepared
-def _asked(
+def _kinds_found(
+    actor: Actor | None,
+    bodies: tuple[int, ...],
+    ways: tuple[_Way, ...],
+    *,
+    today: date,
+    **said: Any,
+) -> Statement:
+    """Ask for the kind of every hit in one text: to count by GROUP BY would sort them all."""
+    kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
+    return kinds.where(*_holds_all(ways, said), _may_read(actor, bodies, today))
+
+
+@prepared
+def _hits(
     actor: Actor | None,
     bodies: tuple[int, ...],
     ways: tuple[_Way, ...],
     kinds: tuple[Kind, ...],
     *,
     today: date,
-    start: int,
+    most: int,
     **said: Any,
 ) -> Statement:
-    """Ask for a page of hits, and for the number of each kind in rows whose subject is 0."""
-    found = [_holding(way, place, said) for place, way in enumerate(ways)]
-    rank = reduce(add, (one.c.rank for one in found)).label("rank")
-    statement = select(SearchEntry.kind, SearchEntry.subject_id, rank, SearchEntry.day)
+    """Ask for the best hits.
+
+    What holds a lone word in several forms comes once for each: to make them one here would sort
+    all that is found, which takes longer than the rest of the search.
+    """
+    entry = SearchEntry
+    statement = select(entry.kind, entry.subject_id).where(_may_read(actor, bodies, today, kinds))
+    forms = [_forms(way, place, said) for place, way in enumerate(ways)]
+    common = select(entry.id).where(*_holds_all(ways, said)).cte("common")
+    found = [_newest_first(one) if len(forms) == 1 else _best(one, common) for one in forms]
     for one in found:
-        statement = statement.join(one, one.c.entry_id == SearchEntry.id)
-    may_read = (
-        and_(SearchEntry.kind == kind, true() if ids is None else SearchEntry.subject_id.in_(ids))
+        statement = statement.join(one, one.c.entry_id == entry.id)
+    rank = reduce(add, (one.c.rank for one in found))
+    order = rank.desc(), entry.day.desc().nulls_last(), entry.kind, entry.subject_id.desc()
+    return statement.order_by(*order).limit(most)
+
+
+def _may_read(
+    actor: Actor | None, bodies: tuple[int, ...], today: date, kinds: Collection[Kind] = ()
+) -> ColumnElement[bool]:
+    # As an OR, SQLite could look up all that may be read instead of checking what is found.
+    ways = [
+        (SearchEntry.kind == kind, true() if ids is None else SearchEntry.subject_id.in_(ids))
         for kind, ids in readable(actor, bodies, today).items()
-    )
-    hits = statement.where(or_(*may_read)).cte("hits")
-    order = hits.c.rank.desc(), hits.c.day.desc().nulls_last(), hits.c.kind
-    shown = select(hits).order_by(*order, hits.c.subject_id.desc()).offset(start).limit(PAGE)
-    if kinds:
-        shown = shown.where(hits.c.kind.in_(kinds))
-    numbers = select(hits.c.kind, literal(0), func.count(), null()).group_by(hits.c.kind)
-    return union_all(select(shown.subquery()), numbers)
+        if kind in kinds or not kinds
+    ]
+    return case(*ways, else_=false()) if ways else false()
 
 
-def _holding(way: _Way, place: int, said: Mapping[str, Any]) -> Subquery:
-    """Ask for what holds a word, and how much it tells of it; a mere beginning tells less."""
-    word, entry, weight = SearchWord.word, SearchWord.entry_id, SearchWord.weight
+class _Forms(NamedTuple):
+    """The stretches of the index that hold a word, and how much a row there tells."""
+
+    stretches: list[ColumnElement[bool]]
+    rank: ColumnElement[int]
+
+
+def _forms(way: _Way, place: int, said: Mapping[str, Any]) -> _Forms:
+    word, weight = SearchWord.word, SearchWord.weight
     same = word.in_(said[f"keys_{place}"])
-    rows: Any = select(entry, weight.label("weight")).where(same)
+    stretches: list[ColumnElement[bool]] = [] if way is _Way.BEGINS else [same]
     if way is not _Way.SAME:
-        begins = and_(word >= said[f"from_{place}"], word < said[f"to_{place}"])
-        told = case((same, weight), else_=weight - 1) if way is _Way.BEGINS else weight - 1
-        beginnings = select(entry, told.label("weight")).where(begins)
-        rows = beginnings if way is _Way.BEGINS else union_all(rows, beginnings)
-    each = rows.subquery()
-    return (
-        select(each.c.entry_id, func.max(each.c.weight).label("rank"))
-        .group_by(each.c.entry_id)
-        .subquery(f"word_{place}")
-    )
+        stretches.append(and_(word >= said[f"from_{place}"], word < said[f"to_{place}"]))
+    return _Forms(stretches, case((same, weight), else_=weight - 1))  # a beginning tells less
 
 
-def _told(session: Session, rows: Iterable[_Row]) -> Iterator[tuple[Kind, Told]]:
-    rows = list(rows)
+def _holds_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
+    for place, way in enumerate(ways):
+        ids = map(select(SearchWord.entry_id).where, _forms(way, place, said).stretches)
+        yield SearchEntry.id.in_(union_all(*ids))
+
+
+def _best(forms: _Forms, among: CTE) -> Subquery:
+    """Ask for the best form in each of some things; "+ 0" has the index read by its words."""
+    rows = select(SearchWord.entry_id, forms.rank.label("rank"))
+    rows = rows.where((SearchWord.entry_id + 0).in_(select(among.c.id)))
+    each = union_all(*map(rows.where, forms.stretches)).subquery()
+    best = func.max(each.c.rank).label("rank")
+    return select(each.c.entry_id, best).group_by(each.c.entry_id).subquery()
+
+
+def _newest_first(forms: _Forms) -> Subquery:
+    """Read the index backwards, so that few rows push another off the page; OFFSET keeps it so."""
+    order = SearchWord.word.desc(), SearchWord.entry_id.desc()
+    rows = select(SearchWord.entry_id, forms.rank.label("rank")).order_by(*order).offset(0)
+    each = (rows.where(one).subquery() for one in forms.stretches)
+    return union_all(*map(select, each)).subquery()
+
+
+def _told(session: Session, things: Sequence[tuple[Kind, int]]) -> Iterator[tuple[Kind, Told]]:
     ids: dict[Kind, list[int]] = defaultdict(list)
-    for row in rows:
-        ids[row.kind].append(row.subject_id)
+    for kind, subject_id in things:
+        ids[kind].append(subject_id)
     says = {kind: told(session, kind, some) for kind, some in ids.items()}
-    for row in rows:
-        if one := says[row.kind].get(row.subject_id):
-            yield row.kind, one
+    for kind, subject_id in things:
+        if one := says[kind].get(subject_id):
+            yield kind, one
 
 
 def spans(text: str, words: Sequence[Token]) -> list[Span]:

@@ -150,6 +150,19 @@ def test_pages_and_numbers_count_all_that_is_found(db_session, world, find):
     assert len(set(pages[0]) | set(pages[1])) == 36
     assert found.numbers == {Kind.RECORD: 35, Kind.CASE: 1}
     assert [kind for kind, _ in found.hits] == [Kind.CASE]
+    assert queries.find(db_session, None, words, [Kind.CASE]) == ([], {})
+
+
+def test_what_holds_many_forms_of_a_word_pushes_nothing_off_the_page(db_session, find):
+    owner = case(db_session, "Ärende")
+    many = "samråd samtal samverkan samarbete samordning samsyn samling"
+    for number in range(queries.PAGE + 1):
+        record(db_session, owner, f"{many} {number}")
+
+    first, second = (find("sam", Kind.RECORD, page=page) for page in (1, 2))
+
+    assert (len(set(first)), len(set(first + second))) == (30, 31)
+    assert first == find("sam sam", Kind.RECORD)
 
 
 def test_what_changes_is_found_by_its_new_words_alone(db_session, find):
