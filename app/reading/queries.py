@@ -86,6 +86,7 @@ class Standing(NamedTuple):
     read_at: datetime | None
     changed: tuple[str, ...]
     notes: int
+    agenda: tuple[tuple[int, str], ...] = ()  # id and label of each item
 
 
 def standing(session: Session, meeting: Meeting, person_id: int) -> Standing:
@@ -97,7 +98,8 @@ def standing(session: Session, meeting: Meeting, person_id: int) -> Standing:
     items = meetings.papers(session, meeting, written=False).items
     found = changes(mark.digests, shown(items))
     changed = tuple(f"{one.label}. {one.heading}" for one in items if str(one.id) in found)
-    return Standing(mark.read_at, changed, len(notes(session, **own)))
+    agenda = tuple((one.id, one.label) for one in items)
+    return Standing(mark.read_at, changed, len(notes(session, **own)), agenda)
 
 
 class MarkRow(NamedTuple):

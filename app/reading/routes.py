@@ -140,16 +140,17 @@ def papers(day: date) -> Answer:
     notes = _at_their_items(queries.notes(session, **own), items)
     copies = queries.readable_as_pdf(session, meeting.id)
     rows = tuple((i.id, i.label, i.heading, str(i.id) in changed) for i in items)
+    here = url_for("reading.papers", day=meeting.day)
     page = render_template(
         "reading/papers.html",
         meeting=meeting,
         time=read.time,
         contents=_part("contents", rows),
-        sections=_sections(items, meeting.day, _said(read, meeting, changed), notes, copies),
+        sections=_sections(items, here, _said(read, meeting, changed), notes, copies),
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
-        loose=_papers(tuple(a for a in read.annexes if a.item_id is None), meeting.day, "", copies),
+        loose=_papers(tuple(a for a in read.annexes if a.item_id is None), here, "", copies),
         size=_size(),
         sizes=SIZE_WORDS,
         last_day=meeting.hours.last_day,
@@ -182,7 +183,7 @@ class Section(NamedTuple):
 
 def _sections(
     items: tuple[ItemRow, ...],
-    day: date,
+    here: str,
     changed: Mapping[str, str],
     notes: Iterable[NoteRow],
     copies: Mapping[str, str],
@@ -193,24 +194,56 @@ def _sections(
     for item, before, after in zip(items, [None, *ways], [*ways[1:], None], strict=False):
         note = own.get(item.id)
         written = (note.version, note.text) if note else (0, "")
-        kind, said = KIND_WORDS[item.kind], changed.get(str(item.id), "")
         yield Section(
             item.id,
-            _part("item", item, kind, said),
-            _part("note", item.id, item.label, day, *written, token),
-            _papers(item.annexes, day, item.label, copies),
+            _part("item", item, _facts(item), changed.get(str(item.id), "")),
+            _part("note", item.id, item.label, here, *written, token),
+            _papers(item.annexes, here, item.label, copies),
             _part("onwards", before, after),
         )
 
 
+def _facts(item: ItemRow) -> str:
+    facts = (
+        KIND_WORDS[item.kind] if item.standing == "none" else "",
+        item.case_number and f"dnr {item.case_number}",
+        item.election,
+        item.presenter and f"föredragande: {item.presenter}",
+    )
+    return ", ".join(filter(None, facts))
+
+
+class ListedPaper(NamedTuple):
+    """An annex under its item; ``copied`` when it can be had as PDF too."""
+
+    annex: AnnexRow
+    words: str
+    path: str
+    version: str
+    kind: str
+    copied: bool
+    pages: Sizes
+
+
 def _papers(
-    annexes: tuple[AnnexRow, ...], day: date, label: str, copies: Mapping[str, str]
+    annexes: tuple[AnnexRow, ...], here: str, label: str, copies: Mapping[str, str]
 ) -> Markup:
     """Return the annexes of an item, each with its pages as far as they can be drawn."""
     if not annexes:
         return Markup()
-    papers = tuple((one, one.sha256 in copies, _pages(one, copies)) for one in annexes)
-    return _part("paper_list", papers, day, label, _SHOWN, _IMAGES)
+    papers = tuple(
+        ListedPaper(
+            one,
+            f"{one.number}, {one.title}",
+            f"{here}/bilaga/{one.number}",
+            f"?v={one.sha256[:12]}",
+            one.filename.rpartition(".")[2].upper(),
+            one.sha256 in copies,
+            _pages(one, copies),
+        )
+        for one in annexes
+    )
+    return _part("paper_list", papers, label, _SHOWN, _IMAGES)
 
 
 def _pages(annex: AnnexRow, copies: Mapping[str, str]) -> Sizes:

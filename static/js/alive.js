@@ -28,6 +28,7 @@ const wanted = [
   ["[data-reading]", "./reading.js"],
   ["[data-worker]", "./offline.js"],
   ["[data-search]", "./search.js"],
+  ["[data-bookmark]", "./bookmark.js"],
 ];
 
 /** @type {Map<string, {start: (element: Element) => void}>} */

@@ -3,6 +3,8 @@
  * one's own notes.
  * @module reading
  */
+import { savePlace } from "./bookmark.js";
+
 const COOKIE = "klubba-text";
 const YEAR = 365 * 24 * 3600;
 
@@ -35,7 +37,7 @@ function sizes(reading) {
 }
 
 /**
- * Marks in the list the item that is being read.
+ * Marks the item that is being read, in the list too, and keeps the place.
  * @param {HTMLElement} reading
  */
 function follow(reading) {
@@ -56,11 +58,24 @@ function follow(reading) {
     column.scrollTop = current.offsetTop - column.clientHeight / 3;
   };
   const items = [...reading.querySelectorAll("[data-item]")];
-  const seen = new IntersectionObserver(() => {
-    const above = items.filter((item) => item.getBoundingClientRect().top < innerHeight / 3);
-    mark((above.at(-1) ?? items[0]).id);
-  }, { rootMargin: "0px 0px -66% 0px", threshold: [0, 1] });
-  items.forEach((item) => seen.observe(item));
+  if (items.length === 0) return;
+  const top = (/** @type {Element} */ item) => item.getBoundingClientRect().top;
+  let current;
+  const look = () => {
+    const atEnd = scrollY > 0 && scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
+    const above = items.filter((item) => top(item) < (atEnd ? innerHeight : innerHeight / 3));
+    // The item that one went to holds while its heading is seen, however short it is.
+    const item = above.find((one) => one.matches(":target") && top(one) >= 0) ?? above.at(-1) ?? items[0];
+    if (item === current) return;
+    current?.removeAttribute("data-current");
+    current = item;
+    item.setAttribute("data-current", "");
+    mark(item.id);
+    if (item !== items[0]) savePlace(item.id);
+  };
+  addEventListener("scroll", look, { passive: true });
+  addEventListener("hashchange", look);
+  look();
 }
 
 /** @param {HTMLElement} reading */
