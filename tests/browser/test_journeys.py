@@ -142,5 +142,30 @@ def test_who_got_a_no_reads_why_and_is_one_step_from_how_to_appeal(guest: Any) -
     expect(why).to_be_visible()
     there = len(way.pages)
     page.get_by_role("link", name="Läs hur man överklagar").click()
-    expect(page.get_by_text(re.compile("[Öö]verklag")).first).to_be_visible()
+    expect(page.get_by_text(re.compile("[Ff]örvaltningsrätten")).first).to_be_visible()
     assert len(way.pages) == there + 1
+
+
+def test_the_office_sees_its_day_and_a_meeting_in_two_screens(guest: Any) -> None:
+    page, _ = guest("helena")
+    for path, most in (("/oversikt", 1800), ("/sammantraden/2018-10-26", 1600)):
+        assert page.goto(path).ok
+        assert page.evaluate("document.documentElement.scrollHeight") <= most, path
+
+
+def test_a_member_reads_on_with_her_thumb_and_comes_back_to_where_she_was(walker: Any) -> None:
+    page, _ = walker(board_with_papers, "Kent", width=820)
+    page.goto(f"{PAPERS}/las-handlingar")
+    expect(page.locator("html.js-ready")).to_be_attached()
+    for way, number in (("Nästa", 2), ("Nästa", 3), ("Nästa", 4), ("Föregående", 3)):
+        link = page.get_by_role("link", name=f"{way}: ")
+        expect(link).to_contain_text(f"Ärende {number},")  # and there is only one
+        link.click()
+    here = page.locator("[data-current] h2")
+    expect(here).to_have_text(re.compile(r"^3\."))
+
+    page.goto("/oversikt")
+    expect(page.get_by_text("Läst hittills: 3 av")).to_be_visible()
+    page.get_by_role("link", name="Fortsätt med ärende 3").click()
+    expect(here).to_have_text(re.compile(r"^3\."))
+    expect(here).to_be_in_viewport()

@@ -134,7 +134,7 @@ class TestSubmit:
         receipt = client.get(done.headers["Location"])
         (sent,) = queries.submissions(db_session, application.id)
         assert application.case.number in receipt.words
-        assert sent.sha256 in receipt.words
+        assert sent.sha256 in receipt.words.replace(" ", "")
         assert "den 24 mars 2017" in receipt.words
         assert len(outbox()) == 1
         assert client.get(address).status_code == 303

@@ -83,7 +83,7 @@ class TestSummons:
         assert "Det finns en nyare kallelse" in old.words
         file = member.get(f"{DAY}/kallelse/{second.version}.docx")
         assert file.data.startswith(b"PK")
-        assert second.file_version.sha256 in page.words
+        assert second.file_version.sha256 in page.words.replace(" ", "")
 
     def test_a_cancellation_has_no_document(self, office, db_session, world, director, seed):
         make.send_summons(db_session, world, seed)
