@@ -311,7 +311,7 @@ def test_after_the_meeting_nothing_is_kept(reader: Any) -> None:
 def test_the_page_fits_and_the_list_follows(reader: Any, axe: Any, width: int) -> None:
     page = reader(width=width)
     expect(page.locator("html.js-ready")).to_be_attached()
-    page.get_by_role("button", name="Störst text").click()
+    page.get_by_role("button", name="Störst text", exact=True).click()
     axe(page)
     if width < 900:
         page.get_by_role("button", name="Innehåll").first.click()
