@@ -23,7 +23,7 @@ from app import CAPABILITIES, create_app
 from app.config import ROOT, Settings
 from app.devtools import seed_people
 from app.devtools.demo import loading
-from app.kernel import clock, db, schema
+from app.kernel import clock, db, schema, signs
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -33,9 +33,10 @@ FOLDER = ROOT / "docs" / "images"
 WIDTH, HEIGHT = 1280, 900
 # File name, who looks, address.
 PICTURES = (
+    ("overview", "helena", "/oversikt"),
     ("workspace", "helena", f"/sammantraden/{(TODAY + timedelta(days=9)).date()}"),
     ("editor", "helena", f"/sammantraden/{TODAY.date()}/protokoll/skriv/5"),
-    ("anslagstavla", "", "/anslagstavla"),
+    ("decisions", "", "/beslut"),
 )
 _BROWSERS = ("chromium", "chromium-browser", "google-chrome")
 
@@ -64,6 +65,7 @@ def _demonstration(folder: Path) -> Flask:
     schema.metadata(CAPABILITIES).create_all(app.extensions["engine"])
     with app.app_context(), db.new_session() as session, db.committing(session):
         loading.load(session)
+        signs.leave(session, signs.Program.WORKER)  # which `klubba run` would have started
     return app
 
 
