@@ -391,6 +391,11 @@ class SettingsForm(Form):
         [InputRequired("Skriv ett antal personer.")],
         description="Mindre grupper döljs i sammanställningar för styrelsen och allmänheten.",
     )
+    move_percent = Whole(
+        "Kansliet får omfördela",
+        [InputRequired("Skriv ett antal procent.")],
+        description="Så stor del av en insats belopp för ett år får flyttas mellan kostnader.",
+    )
     board_shown_tolerance_hours = Whole(
         "Längsta avbrott på anslagstavlan",
         [InputRequired("Skriv ett antal timmar.")],

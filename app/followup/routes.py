@@ -81,7 +81,6 @@ def initiative(initiative_id: int) -> Answer:
     changes = [*changing.under_way(session, ids), *changing.drafts(session, ids)]
     opens = readable(session, actor, [*ids, *(one.id for one in changes)])
     panels = [
-        _money(session, found),
         InitiativePanel(40, "followup/_goals.html"),
         InitiativePanel(
             80, "followup/_grants.html", {"grants": grants, "places": places, "opens": opens}

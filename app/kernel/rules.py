@@ -131,6 +131,28 @@ APPLICATIONS: tuple[Rule, ...] = (
         "figures.domain",
     ),
     Rule(
+        "PAY",
+        "En utbetalning granskas och attesteras av två olika personer, överstiger aldrig beviljat "
+        "minus utbetalt plus återbetalt, och väntar medan en förfallen rapport saknas.",
+        "intern kontroll",
+        (E,),
+        "economy.services",
+    ),
+    Rule(
+        "MOVE",
+        "Kansliet får flytta en del av ett års belopp mellan kostnader. Mer beslutar styrelsen om.",
+        "delegationsordningen",
+        (S,),
+        "economy.domain",
+    ),
+    Rule(
+        "BACK",
+        "Pengar som inte har använts begärs tillbaka när slutrapporten är godkänd.",
+        "förbundets villkor",
+        (W,),
+        "economy.domain",
+    ),
+    Rule(
         "F3",
         "Varje insats tjänar något av ändamålen i 7 § lagen om finansiell samordning.",
         "lag (2003:1210) 7 §",

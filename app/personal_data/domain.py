@@ -44,6 +44,7 @@ ABOUT = {  # what names a row, and what it is called before the name
     "paragraph": ("heading", "Paragraf"),
     "agenda_item": ("heading", "Punkt på dagordningen"),
     "application": ("name", "Ansökan"),
+    "initiative": ("name", "Insats"),
     "case_file": ("number", "Ärende"),
     "motion": ("text", "Yrkande"),
     "body": ("name", "Organ"),
@@ -202,6 +203,14 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             {"statement": "Svar", "answered_at": "Svarade"},
             ("per_capsulam_decision",),
         ),
+    ),
+    "Rekvisitioner": tuple(
+        Held("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
+        for by, day, word in (
+            ("written_by_id", "sent_on", "Inskickad"),
+            ("checked_by_id", "checked_on", "Granskad"),
+            ("approved_by_id", "approved_on", "Attesterad"),
+        )
     ),
     APPLICATIONS: (
         Held(

@@ -41,6 +41,7 @@ ELSEWHERE = {
     APPLICATION: {
         "initiative": "followed up where the money is paid",
         "initiative_extension": "followed up where the money is paid",
+        "payment_part": "followed up where the money is paid",
     },
 }
 forms = pytest.mark.parametrize("form", [MEETING, APPLICATION], ids=["meeting", "application"])

@@ -205,6 +205,7 @@ class Charter:
     report_days_before: int = 14  # rule LATE
     report_days_after: int = 7
     smallest_group: int = 5  # rule SMALL
+    move_percent: int = 10  # rule MOVE: of a year's grant, what the office may move between costs
     case_pattern: str = "{year}/{serial:04d}"  # rule O9
     appeal_text: str = APPEAL_TEXT  # rule F28
     appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
@@ -292,6 +293,7 @@ SETTINGS: Mapping[str, Mapping[str, tuple[str, str]]] = {
     },
     "Ansökningar": {
         "arrivals_by_mail": ("Förbundets val", ""),
+        "move_percent": ("Delegationsordningen", "procent"),
     },
     "Rapporter": {
         "report_days_before": ("Förbundets val", "dagar före"),
@@ -335,6 +337,7 @@ _RANGES = {
     "summons_reminder_days": (1, 30),
     "application_days": (0, 180),
     "group_days": (0, 180),
+    "move_percent": (0, 100),
     "board_seats": (0, 99),
     "term_years": (1, 10),
     "attestation_days": (1, 60),

@@ -14,6 +14,7 @@ from app.devtools.demo.agendas import MEETINGS
 from app.devtools.demo.answers import answer_the_summons
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.between import between_meetings
+from app.devtools.demo.paying import pay
 from app.devtools.demo.people import FOUNDED, NAME, load_association
 from app.devtools.demo.plans import plan_the_years
 from app.devtools.demo.play import Player
@@ -50,6 +51,7 @@ def load(session: Session) -> None:
     plan_the_years(session, cast.director, clock.today())
     desk.pending()
     report(session, cast.director, clock.today())
+    pay(session, cast, clock.today())
     player.mail_has_left()
 
 

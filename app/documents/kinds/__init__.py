@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from app.documents.kinds import applications, decisions, meetings, reports
+from app.documents.kinds import applications, decisions, economy, meetings, reports
 from app.documents.kinds.applications import (
     ANSOKAN,
     ANSOKNINGSBLANKETT,
@@ -42,5 +42,11 @@ from app.documents.kinds.parts import DocumentKind
 
 KINDS: Mapping[str, DocumentKind] = {
     kind.name: kind
-    for kind in (*meetings.KINDS, *applications.KINDS, *decisions.KINDS, *reports.KINDS)
+    for kind in (
+        *meetings.KINDS,
+        *applications.KINDS,
+        *decisions.KINDS,
+        *reports.KINDS,
+        *economy.KINDS,
+    )
 }

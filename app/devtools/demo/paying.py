@@ -1,0 +1,76 @@
+"""The demonstration's money: earlier years are paid, one request is paid and one waits."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.accounts.models import User
+from app.devtools.demo.people import Cast
+from app.devtools.demo.plans import at
+from app.economy import queries
+from app.economy.domain import Asked
+from app.economy.domain.account import spread
+from app.economy.models import PaymentRequest
+from app.economy.services import adjusting, paying, requesting
+from app.followup import queries as followup
+from app.followup.models import Initiative
+from app.kernel.actor import Actor, Role
+from app.kernel.spreadsheets import Ore, as_csv
+
+
+def pay(session: Session, cast: Cast, today: date) -> None:
+    """Enter what the plans had before this year, and two requests for this one."""
+    person, director = cast.people["jonas"], cast.director
+    user_id = session.scalars(select(User.id).filter_by(person_id=person.id)).one()
+    clerk = Actor(user_id, person.id, person.name, frozenset({(Role.ADMINISTRATOR, None)}))
+    ready = []
+    for found in followup.initiatives(session, director, everything=True):
+        _earlier(session, clerk, found, today)
+        due = queries.due_now(session, found, queries.account(session, found))
+        signed = found.agreement_signed_on < today - timedelta(days=9)
+        if due.ore and signed and not queries.awaited_reports(session, found):
+            ready.append((found, due.ore // 200 * 100))
+    # Owners who can log in are left their own requests to write.
+    ready.sort(key=lambda one: len(followup.owners(session, one[0])))
+    for found, ore in ready[:1]:
+        with at(today - timedelta(days=9)):
+            row = _checked(session, clerk, found, ore, "januari–juni")
+            requesting.approve(session, actor=director, row=row, version=row.version_id)
+            listed = paying.make_list(session, actor=clerk)
+        with at(day := today - timedelta(days=6)):
+            paying.mark_list_paid(session, actor=clerk, listed=listed, day=day)
+    for found, ore in ready[1:2] or ready:
+        with at(today - timedelta(days=1)):
+            _checked(session, clerk, found, ore // 200 * 100, "juli–september")
+
+
+def _earlier(session: Session, clerk: Actor, found: Initiative, today: date) -> None:
+    plan = [(one.due_on, one.ore) for one in followup.planned_payments(session, found)]
+    for number, (planned, ore) in enumerate(plan):
+        day = max(planned, found.agreement_signed_on)
+        if day.year < today.year:
+            entry = adjusting.Entry(clerk, found, number, f"Verifikation A{found.id}{number}")
+            amounts = spread(queries.account(session, found), ore)
+            adjusting.enter_earlier(session, entry, amounts=amounts, day=day)
+
+
+def _checked(
+    session: Session, clerk: Actor, found: Initiative, ore: int, months: str
+) -> PaymentRequest:
+    amounts, known = spread(queries.account(session, found), ore), queries.payee(session, found)
+    kind, _, giro = known.giros[0].partition(" ")
+    book = as_csv(("Kostnad", "Belopp"), [(str(key), Ore(one)) for key, one in amounts.items()])
+    row = requesting.save(
+        session,
+        actor=clerk,
+        found=found,
+        version=0,
+        asked=Asked(amounts, f"Kostnader för {months}.", kind, giro, known.signatory),
+        uploads=[("Kostnader.csv", book)],
+    )
+    for step in (requesting.send, requesting.check):
+        step(session, actor=clerk, row=row, version=row.version_id)
+    return row

@@ -1,0 +1,35 @@
+"""Money out and back: an owner's request, its two approvals, the payment, and what is left."""
+
+from __future__ import annotations
+
+from flask import Flask
+
+from app.economy import domain, notifications, policies, queries
+from app.economy.routes import accounts, panels, paying, requesting
+from app.followup.queries import committed
+from app.followup.services import initiative_panels
+from app.kernel import errors, menu
+from app.kernel.hooks import tasks
+from app.registry.services import case_panels
+from app.reminders.services import awaited
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    for part in (requesting, accounts, paying):
+        app.register_blueprint(part.pages)
+    committed.subscribe(queries.committed)
+    awaited.subscribe(notifications.awaited)
+    tasks.subscribe(panels.tasks)
+    initiative_panels.subscribe(panels.initiative_panel)
+    case_panels.subscribe(panels.case_panel)
+    menu.add_place(
+        app,
+        "Ekonomi",
+        "Utbetalningar",
+        "payments.index",
+        order=40,
+        needed=policies.SEE_PAYMENTS,
+        covers=("payments.", "requisitions.", "money."),
+    )

@@ -1,0 +1,164 @@
+"""What a request says in Word and on its page, and the tables for the accounting firm."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.association.domain import letterhead
+from app.documents.engine import prose
+from app.economy import queries
+from app.economy.domain.account import Account, Key, Line, drawn
+from app.economy.models import Payment, PaymentList, PaymentRequest
+from app.followup import queries as followup
+from app.kernel import clock
+from app.kernel.money import kronor
+from app.kernel.spreadsheets import Cell, Ore, as_xlsx
+
+if TYPE_CHECKING:
+    from app.applications.models import Application
+
+ASSURANCE = (
+    "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av "
+    "någon annan."
+)
+
+
+def _cited(grants: Iterable[Application]) -> str:
+    return "; ".join(f"{one.paragraph_label}, {one.decided_on}" for one in grants)
+
+
+def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
+    """Return the applications whose §§ pay a request, or would if it were approved today."""
+    if row.payment:
+        return row.payment.grants
+    found = row.initiative
+    paying = {one.application_id for one in drawn(queries.account(session, found), row.amounts)}
+    every = [one.application for one in followup.grants(session, found)]
+    return [one for one in every if one.id in paying] or every
+
+
+def _figures(lines: Sequence[Line], amounts: Mapping[Key, int]) -> dict[str, str]:
+    now = sum(amounts.get(one.key, 0) for one in lines)
+    return {
+        "beviljat": kronor(sum(one.granted - one.released for one in lines)),
+        "tidigare": kronor(sum(one.taken for one in lines)),
+        "nu": kronor(now),
+        "kvar": kronor(sum(one.free for one in lines) - now),
+    }
+
+
+def table(money: Account, amounts: Mapping[Key, int]) -> dict[str, Any]:
+    """Return every line of the years that a request is about, and their sum."""
+    years = {key.year for key in amounts}
+    keys = dict.fromkeys([*(one.key for one in money.lines if one.key.year in years), *amounts])
+    lines = [money.line(key) for key in keys]
+    return {
+        "rader": [{"kostnad": str(one.key), **_figures([one], amounts)} for one in lines],
+        "summa": _figures(lines, amounts),
+    }
+
+
+def request_context(session: Session, row: PaymentRequest, sent: str = "") -> dict[str, Any]:
+    """Return the data of a request that is not yet a payment, in the vocabulary of REKVISITION."""
+    found = row.initiative
+    return {
+        "forbund": letterhead(association.get_association(session)),
+        "dokumenttyp": "Rekvisition" if sent else "Rekvisition, utkast",
+        "organ": "Kansliet",
+        "datum": clock.today().isoformat(),
+        "dnr": found.case.number,
+        "rubrik": f"Rekvisition {row.number} för {found.name}",
+        "mottagare": row.payee,
+        "orgnr": row.organisation_number,
+        "konto": row.giro,
+        "referens": row.reference,
+        "beslutet": _cited(grants_of(session, row)),
+        **table(queries.account(session, found), row.amounts),
+        "avser": prose(row.purpose),
+        "underlag": [one.file_version.filename for one in row.files],
+        "intyg": ASSURANCE,
+        "foretradare": row.signatory,
+        "inskickad": sent,
+        "granskad": f"{row.checked_on} av {row.checked_by.name}" if row.checked_by else "",
+        "attesterad": f"{row.approved_on} av {row.approved_by.name}" if row.approved_by else "",
+    }
+
+
+def _persons(row: PaymentRequest | None) -> list[Cell]:
+    both = (row.checked_by, row.approved_by) if row else (None, None)
+    return [one.name if one else None for one in both]
+
+
+_LIST_HEAD = (
+    "Mottagare", "Organisationsnummer", "Konto", "Att betala, kr", "Referens", "Insats",
+    "Diarienummer", "Rekvisition", "Avser år", "Beslut", "Granskad av", "Attesterad av",
+    "Attestdag", "Anmärkning",
+)  # fmt: skip
+
+
+def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cell]:
+    found, years = payment.initiative, sorted({one.year for one in payment.parts})
+    remark = ""
+    if payment.paid_on:
+        remark = f"Redan betald {payment.paid_on}: {kronor(payment.ore)}"
+    elif payment.struck_on or queries.faults(session, row):
+        remark = f"Ska inte betalas: {kronor(payment.ore)}"
+    shares = [
+        f"{year}: {kronor(sum(one.ore for one in payment.parts if one.year == year))}"
+        for year in years
+    ]
+    return [
+        row.payee,
+        row.organisation_number,
+        row.giro,
+        None if remark else Ore(payment.ore),
+        row.reference or f"{found.case.number} rekv {row.number}",
+        found.name,
+        found.case.number,
+        row.number,
+        "; ".join(shares) if years[1:] else years[0],
+        _cited(payment.grants),
+        *_persons(row),
+        row.approved_on,
+        remark,
+    ]
+
+
+def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
+    """Return a row for each transfer; fetched again, it has no amount for what is done with."""
+    rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
+    return as_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
+
+
+_BOOK_HEAD = (
+    "Betald", "Insats", "Diarienummer", "Post", "Kostnad", "Avser år", "Belopp, kr", "Beslut",
+    "Granskad av", "Attesterad av", "Registrerad av", "Lista", "Anteckning",
+)  # fmt: skip
+
+
+def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
+    """Return what has been paid, a row for each line and §, to be held against the books."""
+    rows: list[list[Cell]] = [
+        [
+            one.paid_on,
+            one.initiative.name,
+            one.initiative.case.number,
+            one.name,
+            part.text,
+            part.year,
+            Ore(part.ore),
+            _cited([part.application]),
+            *_persons(one.request),
+            None if one.request else one.made_by,
+            one.listed.number if one.listed else None,
+            one.note,
+        ]
+        for one in payments
+        if one.paid_on and not one.struck_on
+        for part in one.parts
+    ]
+    return as_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())

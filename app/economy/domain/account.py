@@ -1,0 +1,317 @@
+"""An initiative's money line by line: what is left, may be moved, and goes back. Pure, in öre."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import date, timedelta
+from typing import NamedTuple
+
+from app.kernel.errors import DomainError
+from app.kernel.money import kronor
+
+AHEAD = timedelta(days=30)  # a planned payment is asked for in time to be paid on its day
+
+
+class Key(NamedTuple):
+    """One granted cost in one calendar year; agreements come and go, this stays."""
+
+    text: str
+    year: int
+
+    def __str__(self) -> str:
+        return f"{self.text} {self.year}"
+
+    @property
+    def field(self) -> str:
+        """Return its name in a form, which no change of the other lines can shift."""
+        return f"line-{self.year}-{hashlib.sha256(self.text.encode()).hexdigest()[:10]}"
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """What has happened to one granted line."""
+
+    key: Key
+    agreed: int = 0
+    moved: int = 0  # into it by the office; less than nothing: out of it
+    cut: int = 0  # by a § whose agreement is not yet signed
+    released: int = 0  # given back to the year's frame
+    approved: int = 0  # and not yet paid
+    paid: int = 0  # less what has been repaid
+    used: int | None = None  # by the accepted final report
+
+    @property
+    def granted(self) -> int:
+        """Return what the line has after the office's moves and the board's cuts."""
+        return self.agreed + self.moved - self.cut
+
+    @property
+    def taken(self) -> int:
+        """Return what is paid or on its way."""
+        return self.approved + self.paid
+
+    @property
+    def free(self) -> int:
+        """Return what is neither taken nor given back; less than nothing when overdrawn."""
+        return self.granted - self.released - self.taken
+
+    @property
+    def _balance(self) -> int:
+        return self.free if self.used is None else min(self.free, self.used - self.taken)
+
+    @property
+    def left(self) -> int:
+        """Return what can be requested: after the final report no more than was used (rule PAY)."""
+        return max(self._balance, 0)
+
+    @property
+    def owed(self) -> int:
+        """Return what has been paid and was not used, or is granted no longer (rule BACK)."""
+        return max(-self._balance - self.approved, 0)
+
+    @property
+    def spare(self) -> int:
+        """Return what was never paid and can no longer be requested."""
+        return max(self.free - self.left, 0)
+
+
+class Part(NamedTuple):
+    """An amount on one line that comes from the § about one application."""
+
+    key: Key
+    application_id: int
+    ore: int
+
+
+@dataclass(frozen=True, slots=True)
+class Account:
+    """All lines of an initiative, the oldest year first.
+
+    ``grants`` is what each § still stands for, by (application id, year), the oldest first;
+    ``parts`` is everything that has been paid or approved, repayments with a minus.
+    """
+
+    lines: Sequence[Line]
+    grants: Mapping[tuple[int, int], int]
+    parts: Sequence[Part] = ()
+
+    def line(self, key: Key) -> Line:
+        """Return a line; one that no agreement has any more is empty."""
+        return next((one for one in self.lines if one.key == key), Line(key))
+
+    @property
+    def years(self) -> list[int]:
+        """Return the years that have lines."""
+        return sorted({one.key.year for one in self.lines})
+
+    def of(self, year: int) -> list[Line]:
+        """Return the lines of one year."""
+        return [one for one in self.lines if one.key.year == year]
+
+    def room(self, year: int) -> int:
+        """Return what the board's decisions leave; a cut counts before it is signed."""
+        decided = sum(ore for (_, of), ore in self.grants.items() if of == year)
+        return max(decided - sum(one.taken + one.released for one in self.of(year)), 0)
+
+    def left_in(self, year: int) -> int:
+        """Return what can be requested for one year."""
+        return min(self.room(year), sum(one.left for one in self.of(year)))
+
+    @property
+    def left(self) -> int:
+        """Return what can be requested in all."""
+        return sum(map(self.left_in, self.years))
+
+    @property
+    def paid(self) -> int:
+        """Return what the owner has got and kept."""
+        return sum(one.paid for one in self.lines)
+
+    @property
+    def owed(self) -> int:
+        """Return what the owner is to pay back (rule BACK)."""
+        return sum(one.owed for one in self.lines)
+
+    def before(self, approved: Mapping[Key, int]) -> Account:
+        """Return the lines as they would be had these amounts not been approved."""
+        lines = [
+            replace(one, approved=one.approved - approved.get(one.key, 0)) for one in self.lines
+        ]
+        return replace(self, lines=lines)
+
+
+def standing_grants(decided: Iterable[tuple[int, Mapping[int, int]]]) -> dict[tuple[int, int], int]:
+    """Return what each § stands for in each year: a cut takes from the latest grant before it."""
+    found: dict[tuple[int, int], int] = {}
+    for application_id, years in decided:
+        for year, ore in years.items():
+            if ore > 0:
+                found[application_id, year] = ore
+            earlier = [(one, has) for (one, of), has in reversed(found.items()) if of == year]
+            for one, cut in _in_turn(-ore, earlier):
+                found[one, year] -= cut
+    return found
+
+
+def _in_turn(ore: int, sources: Iterable[tuple[int, int]]) -> Iterator[tuple[int, int]]:
+    """Take an amount from (name, what it has) one after the other, as far as they reach."""
+    for name, has in sources:
+        if (share := min(ore, has)) > 0:
+            ore -= share
+            yield name, share
+
+
+def _unsound(amounts: Mapping[Key, int]) -> list[DomainError]:
+    if not any(amounts.values()):
+        return [DomainError("payment.nothing")]
+    return [
+        DomainError("payment.negative", field=key.field, line=key)
+        for key, ore in amounts.items()
+        if ore < 0
+    ]
+
+
+def _over(code: str, key: Key, ore: int, left: int, used: int = 0) -> DomainError:
+    told = {"asked": kronor(ore), "left": kronor(max(left, 0)), "used": kronor(used)}
+    return DomainError(code, field=key.field, line=key, **told)
+
+
+def beyond_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
+    """Return why amounts do not fit in granted − paid + repaid, by line or year (rule PAY)."""
+    years: Counter[int] = Counter()
+    found = _unsound(amounts)
+    for key, ore in amounts.items():
+        years[key.year] += ore
+        if ore > max(free := account.line(key).free, 0):
+            found.append(_over("payment.over_line", key, ore, free))
+    return found or [
+        DomainError("payment.over_year", year=year, asked=kronor(ore), left=kronor(room))
+        for year, ore in years.items()
+        if ore > (room := account.room(year))
+    ]
+
+
+def unpayable(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
+    """Return why amounts cannot be paid: beyond the grant, or beyond what was used (rule PAY)."""
+    return beyond_grant(account, amounts) or [
+        _over("payment.over_used", key, ore, line.left, line.used or 0)
+        for key, ore in amounts.items()
+        if ore > (line := account.line(key)).left
+    ]
+
+
+def beyond_paid(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
+    """Return why amounts cannot have been paid back."""
+    return _unsound(amounts) or [
+        _over("payment.over_paid", key, ore, paid)
+        for key, ore in amounts.items()
+        if ore > (paid := account.line(key).paid)
+    ]
+
+
+def drawn(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
+    """Return which §§ pay amounts that fit: each year's oldest grant is used up first."""
+    room = Counter(account.grants)
+    for part in account.parts:
+        room[part.application_id, part.key.year] -= part.ore
+    found = []
+    for key, ore in amounts.items():
+        sources = [(one, has) for (one, year), has in room.items() if year == key.year]
+        for application_id, share in _in_turn(ore, sources):
+            room[application_id, key.year] -= share
+            found.append(Part(key, application_id, share))
+    return found
+
+
+def repaid(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
+    """Return which §§ get money back: those that paid the line, the latest first."""
+    paid: dict[Key, Counter[int]] = {}
+    for part in account.parts:
+        paid.setdefault(part.key, Counter())[part.application_id] += part.ore
+    return [
+        Part(key, application_id, -share)
+        for key, sources in paid.items()
+        for application_id, share in _in_turn(amounts.get(key, 0), reversed(sources.items()))
+    ]
+
+
+def releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:
+    """Return what the frame can get of amounts: what the board has cut, it has got already."""
+    room = {year: account.room(year) for year in account.years}
+    found = {}
+    for line in account.lines:
+        if (ore := min(amounts.get(line.key, 0), line.free, room[line.key.year])) > 0:
+            room[line.key.year] -= ore
+            found[line.key] = ore
+    return found
+
+
+class Due(NamedTuple):
+    """What the plan has that is not yet requested, and the first day that it was planned for."""
+
+    ore: int = 0
+    day: date | None = None
+
+
+def due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
+    """Return what the agreement's plan lets the owner request by now."""
+    ore, first = -sum(one.taken + one.released for one in account.lines), None
+    for day, planned in plan:
+        if day <= today + AHEAD:
+            ore += planned
+            first = first or (day if ore > 0 else None)
+    ore = min(ore, account.left)
+    return Due(ore, first) if ore > 0 else Due()
+
+
+def spread(account: Account, ore: int) -> dict[Key, int]:
+    """Share an amount out, the oldest year first, by what each line has left; in whole kronor."""
+    found = {}
+    for year, share in _in_turn(ore, [(year, account.left_in(year)) for year in account.years]):
+        lines = account.of(year)
+        whole = sum(one.left for one in lines)
+        shares = [one.left * share // whole // 100 * 100 for one in lines]
+        rooms = [one.left - got for one, got in zip(lines, shares, strict=True)]
+        for at, rest in _in_turn(share - sum(shares), enumerate(rooms)):
+            shares[at] += rest
+        found |= {one.key: got for one, got in zip(lines, shares, strict=True) if got}
+    return found
+
+
+def move_limit(account: Account, year: int, percent: int) -> int:
+    """Return how much of a year's budget the office may have moved in all (rule MOVE)."""
+    return sum(one.agreed for one in account.of(year)) * percent // 100
+
+
+def moved_in(account: Account, year: int) -> int:
+    """Return how far a year's lines are from the agreement; what was moved back does not count."""
+    return sum(max(one.moved, 0) for one in account.of(year))
+
+
+def check_move(account: Account, source: Key, target: Key, ore: int, percent: int) -> None:
+    """Refuse a move that is the board's to decide, or of money that is gone (rule MOVE)."""
+    if source == target:
+        raise DomainError("payment.move_same", field="target")
+    if source.year != target.year:
+        raise DomainError("payment.move_year", field="target")
+    for fault in beyond_grant(account, {source: ore}):
+        raise DomainError(fault.code, field="amount", **fault.details)
+    change, year = {source: -ore, target: ore}, source.year
+    moved = sum(max(one.moved + change.get(one.key, 0), 0) for one in account.of(year))
+    limit = move_limit(account, year, percent)
+    if moved > max(limit, moved_in(account, year)):
+        told = {"limit": kronor(limit), "moved": kronor(moved), "percent": percent}
+        raise DomainError("payment.move_limit", field="amount", year=year, **told)
+
+
+def check_struck(before: Account, after: Account, percent: int) -> None:
+    """Refuse to strike an entry that later ones stand on."""
+    for line in after.lines:
+        year = line.key.year
+        allowed = max(move_limit(after, year, percent), moved_in(before, year))
+        overdrawn = line.free < min(before.line(line.key).free, 0)
+        if overdrawn or line.paid < 0 or (line.moved and moved_in(after, year) > allowed):
+            raise DomainError("payment.needed", line=line.key)

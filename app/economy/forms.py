@@ -1,0 +1,203 @@
+"""Forms about money; those with an amount for each granted line get their fields from the lines."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, TypeVar
+
+from wtforms import BooleanField, MultipleFileField, RadioField, SelectField, SelectMultipleField
+from wtforms.validators import InputRequired, Optional
+
+from app.economy.documents import ASSURANCE
+from app.economy.domain import GIROS, Asked, account_number
+from app.economy.domain.account import Key, Line
+from app.kernel.errors import DomainError, sentence
+from app.kernel.forms import Day, Form, LongText, Money, Text, ValidationError, Version
+
+_NOTE = 1000  # characters
+_MAILED = "Huvudmannen får läsa det du skriver."
+
+
+class StepForm(Form):
+    """Something done to what the page showed; its other fields are called as the service's."""
+
+    class Meta(Form.Meta):
+        """Several stand on one page with prefixes; the request's token is checked before them."""
+
+        csrf = False
+
+    version = Version()
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was filled in, as the service takes it."""
+        own = {name: self[name].data for name in ("note", "day", "confirmed") if name in self}
+        return {"version": self.version.data or 0, **own}
+
+
+class SendForm(StepForm):
+    """The owner's assurance."""
+
+    assured = BooleanField(
+        f"Huvudmannens behöriga företrädare har godkänt rekvisitionen och intygar: {ASSURANCE}",
+        [InputRequired("Kryssa i att den behöriga företrädaren intygar uppgifterna.")],
+    )
+
+
+class CheckForm(StepForm):
+    """The first person's word."""
+
+    confirmed = BooleanField(
+        "Jag har stämt av det nya kontot med huvudmannen",
+        description="Ring ett nummer som förbundet har sedan tidigare.",
+    )
+
+
+class NoteForm(StepForm):
+    """Why something is done."""
+
+    note = LongText("Skäl", "Skriv skälet.", limit=_NOTE, description=_MAILED)
+
+
+class StopForm(NoteForm):
+    """Why a listed payment is stopped."""
+
+    confirmed = BooleanField("Ekonomibyrån har bekräftat att pengarna inte betalas ut")
+
+
+class PaidForm(StepForm):
+    """When money left or came."""
+
+    day = Day("Betalningsdag", "Ange dagen då pengarna betalades.")
+
+
+class _GiroForm(StepForm):
+    giro_kind = RadioField(
+        "Betalas till",
+        [InputRequired("Välj bankgiro eller plusgiro.")],
+        choices={kind: kind for kind in GIROS},
+    )
+    giro = Text("Gironummer", "Skriv bankgironumret eller plusgironumret.", limit=40)
+
+    def validate_giro(self, field: Text) -> None:
+        """Tell of a wrong number together with everything else that is wrong."""
+        try:
+            if self.giro_kind.data in GIROS:
+                account_number(self.giro_kind.data, field.data or "")
+        except DomainError as error:
+            raise ValidationError(sentence(error)) from None
+
+
+def giro_fields(account: str) -> dict[str, str]:
+    """Return "Bankgiro 670-6600" as a form's two fields."""
+    kind, _, number = account.partition(" ")
+    return {"giro_kind": kind or "Bankgiro", "giro": number}
+
+
+class LinesForm(StepForm):
+    """An amount for each of some lines; made by :func:`with_lines`."""
+
+    lines: Sequence[Line] = ()
+
+    @property
+    def amounts(self) -> dict[Key, int]:
+        """Return the lines that something is written on."""
+        return {one.key: ore for one in self.lines if (ore := self[one.key.field].data)}
+
+    def fits(self, faults: Iterable[DomainError]) -> bool:
+        """Put every fault beside its line, and say whether there was none."""
+        for fault in faults:
+            self.refuse(fault)
+        return not self.summary_errors
+
+
+L = TypeVar("L", bound=LinesForm)
+
+
+def with_lines(kind: type[L], lines: Sequence[Line], amounts: Mapping[Key, int], **data: Any) -> L:
+    """Return a form of a kind with a field for each line."""
+    fields = {one.key.field: Money(str(one.key)) for one in lines}
+    made: type[L] = type(kind.__name__, (kind,), {**fields, "lines": lines})
+    return made(data=data | {key.field: ore or None for key, ore in amounts.items()})
+
+
+class RequestForm(LinesForm, _GiroForm):
+    """A rekvisition."""
+
+    purpose = LongText(
+        "Vad beloppet avser",
+        "Skriv vad beloppet avser.",
+        limit=4000,
+        description="Period och kostnader, till exempel: löner och hyra januari–juni.",
+    )
+    file = MultipleFileField(
+        "Underlag",
+        description="Utdrag ur bokföringen eller fakturor, om kostnaderna har uppstått. Du kan "
+        "välja flera filer. De blir allmänna handlingar: ta bort personnummer och deltagares namn.",
+    )
+    removed = SelectMultipleField(
+        "Bifogade filer: kryssa i dem som ska tas bort",
+        [Optional()],
+        coerce=int,
+        validate_choice=False,
+    )
+    reference = Text("Er referens", limit=50, description="Följer med betalningen.")
+    signatory = Text(
+        "Behörig företrädare",
+        "Skriv vem som står för rekvisitionen.",
+        limit=200,
+        description="Den som får rekvirera pengar för huvudmannen.",
+    )
+
+    @property
+    def asked(self) -> Asked:
+        """Return what was written."""
+        names = ("purpose", "giro_kind", "giro", "signatory", "reference")
+        return Asked(self.amounts, **{name: self[name].data or "" for name in names})
+
+    @property
+    def uploads(self) -> list[Any]:
+        """Return the files that were chosen."""
+        return [one for one in self.file.data or () if getattr(one, "filename", "")]
+
+
+class ReleaseForm(LinesForm, NoteForm):
+    """What goes back to the frame without having been paid."""
+
+
+class EarlierForm(LinesForm, PaidForm):
+    """A payment that stands in the books."""
+
+    note = Text(
+        "Verifikation eller anteckning",
+        "Skriv var betalningen finns i bokföringen.",
+        description=_MAILED,
+    )
+
+
+class RepaymentForm(EarlierForm):
+    """Money that has come back."""
+
+    goes_to = RadioField(
+        "Vad händer med pengarna?",
+        choices={
+            "frame": "De går tillbaka till ramen och kan beviljas till annat",
+            "initiative": "Insatsen får rekvirera dem igen",
+        },
+        default="frame",
+    )
+
+
+class MoveForm(NoteForm):
+    """Money from one line to another."""
+
+    source = SelectField("Från", [InputRequired("Välj kostnaden som pengarna tas från.")])
+    target = SelectField("Till", [InputRequired("Välj kostnaden som får pengarna.")])
+    amount = Money("Belopp", [InputRequired("Skriv beloppet.")])
+
+
+class ClaimForm(NoteForm, _GiroForm):
+    """What the owner is to pay back."""
+
+    amount = Money("Belopp att betala tillbaka", [InputRequired("Skriv beloppet.")])
+    day = Day("Betalas senast", "Ange sista dag att betala.")

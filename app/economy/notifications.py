@@ -1,0 +1,139 @@
+"""Letters about money: to the owner, to whoever is to approve, and reminders."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.applications.domain.differences import day_words
+from app.economy import queries
+from app.economy.domain import NEXT_STEP, STEP_WORDS, RequestState
+from app.economy.models import PaymentRequest, RepaymentClaim
+from app.kernel.finding import without_numbers
+from app.kernel.money import kronor
+from app.kernel.settings import settings
+from app.reminders.services import Awaited, Letter, queue_letter
+from app.reports import queries as reports
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+_TO_CHANGE = timedelta(days=14)
+_TO_APPROVE = timedelta(days=5)
+
+
+def _money_page(found: Initiative) -> str:
+    return f"/insatser/{found.id}/pengar"
+
+
+def _link(place: str) -> str:
+    return settings().base_url.rstrip("/") + place
+
+
+def _to_owner(session: Session, found: Initiative, heading: str, text: str, place: str) -> Letter:
+    name = without_numbers(found.name)
+    return Letter(
+        people=reports.recipients(session, found),
+        heading=f"{heading}: {name}",
+        text=f"{text}\n\nLäs mer här: {_link(place)}",
+        why=f"du företräder insatsen {name.rstrip('.')}",
+    )
+
+
+def tell_owner(session: Session, found: Initiative, heading: str, text: str) -> None:
+    """Mail the owner what the office has done with the initiative's money."""
+    queue_letter(session, _to_owner(session, found, heading, text, _money_page(found)), found)
+
+
+def _about(session: Session, row: PaymentRequest, what: str, text: str) -> Letter:
+    name = f"Rekvisition {row.number}"
+    text = f"{name} på {kronor(row.ore)} {what}. {text}"
+    return _to_owner(session, row.initiative, f"{name} {what}", text, row.place)
+
+
+def tell_of_request(session: Session, row: PaymentRequest, what: str, text: str) -> None:
+    """Mail the owner that a request ``what``: "är utbetald"."""
+    queue_letter(session, _about(session, row, what, text), row.initiative)
+
+
+def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> Letter:
+    verb, name = STEP_WORDS[NEXT_STEP[row.state]], without_numbers(row.initiative.name)
+    checked = f" {row.checked_by.name} har granskat rekvisitionen." if row.checked_by else ""
+    return Letter(
+        people=[(one.name, one.email) for one in queries.in_turn(session, row)],
+        heading=f"{verb} rekvisition {row.number}: {name}",
+        text=(
+            f"{without_numbers(row.payee)} rekvirerar {kronor(row.ore)}.{checked}\n\n"
+            f"{verb} den här: {_link(row.place)}"
+        ),
+        why="varje utbetalning granskas och attesteras av två olika personer",
+    )
+
+
+def ask_next(session: Session, row: PaymentRequest) -> None:
+    """Mail those whose turn it is."""
+    queue_letter(session, _turn(session, row), row.initiative)
+
+
+def claim_text(claim: RepaymentClaim) -> str:
+    """Return what a claim asks for, in the letter and in the register."""
+    return (
+        f"Förbundet begär att ni betalar tillbaka {kronor(claim.outstanding)} till "
+        f"{claim.giro.lower()} senast den {day_words(claim.due_on)}. Märk betalningen med "
+        f"{claim.initiative.case.number}.\n\nSkäl: {claim.note}"
+    )
+
+
+def _of_claim(session: Session, claim: RepaymentClaim, _today: date) -> Letter:
+    found = claim.initiative
+    heading = "Påminnelse om återbetalning"
+    return _to_owner(session, found, heading, claim_text(claim), _money_page(found))
+
+
+def _of_returned(session: Session, row: PaymentRequest, _today: date) -> Letter:
+    return _about(session, row, "väntar på er ändring", f"Förbundet skrev:\n\n{row.remark}")
+
+
+def _awaited(session: Session, row: PaymentRequest, today: date) -> Awaited:
+    returned = row.state is RequestState.RETURNED
+    since = (row.returned_on if returned else row.checked_on) or today
+    names = [row.payee] if returned else [one.name for one in queries.in_turn(session, row)]
+    return Awaited(
+        subject=row,
+        title=row.initiative.name,
+        thing=f"{'ändringen' if returned else 'attesten'} av rekvisition {row.number}",
+        who=" eller ".join(names),
+        since=since,
+        due_on=since + (_TO_CHANGE if returned else _TO_APPROVE),
+        days=(0, 7),
+        place=row.place,
+        letter=partial(_of_returned if returned else _turn, session, row),
+        filed=row.initiative,
+    )
+
+
+def awaited(session: Session, today: date) -> list[Awaited]:
+    """Return the changes, approvals and repayments that somebody is to be reminded of."""
+    waiting = [
+        _awaited(session, row, today)
+        for row in queries.requests_in(session, {RequestState.RETURNED, RequestState.CHECKED})
+        if not queries.awaited_reports(session, row.initiative)
+    ]
+    return waiting + [
+        Awaited(
+            subject=claim,
+            title=claim.initiative.name,
+            thing="återbetalningen",
+            who=claim.initiative.owner,
+            since=claim.made_on,
+            due_on=claim.due_on,
+            days=(7, 21),  # the office learns of a payment some days after it is made
+            place=_money_page(claim.initiative),
+            letter=partial(_of_claim, session, claim),
+            filed=claim.initiative,
+        )
+        for claim in queries.claims(session)
+    ]

@@ -1,0 +1,19 @@
+"""Who may do what with an initiative's money."""
+
+from __future__ import annotations
+
+from app.economy.domain import PRESIDIUM
+from app.followup.domain import owner, owns
+from app.kernel.actor import auditor, board, has_role, office, permission
+
+_presides = has_role(*PRESIDIUM)
+
+SEE_PAYMENTS = permission("economy.see", office, board, auditor)
+READ_MONEY = permission("economy.read", office, board, auditor, (owner, owns))
+# Invoices and payrolls name people: they are for those who check them.
+READ_EVIDENCE = permission("economy.evidence", office, _presides, auditor, (owner, owns))
+WRITE_REQUEST = permission("economy.request", office, (owner, owns))
+# An office of one person has the board's chair for its second pair of eyes (rule PAY).
+APPROVE_REQUEST = permission("economy.approve", office, _presides)
+ACT_ON_REQUEST = permission("economy.act", *WRITE_REQUEST.grants, *APPROVE_REQUEST.grants)
+HANDLE_MONEY = permission("economy.handle", office)

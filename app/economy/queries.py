@@ -1,0 +1,350 @@
+"""Every question about requests and payments, with a deterministic order."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session, aliased, joinedload, selectinload
+
+from app.applications import queries as applications
+from app.applications.domain.differences import day_words
+from app.applications.models import Application
+from app.applications.queries import changing, deciding
+from app.association import queries as association
+from app.association.queries import SeatRow
+from app.economy.domain import (
+    GIROS,
+    NEXT_STEP,
+    OPEN,
+    PRESIDIUM,
+    REQUEST_MACHINE,
+    Hands,
+    RequestState,
+)
+from app.economy.domain.account import (
+    Account,
+    Due,
+    Key,
+    Line,
+    Part,
+    due,
+    standing_grants,
+    unpayable,
+)
+from app.economy.models import (
+    LineChange,
+    Payment,
+    PaymentList,
+    PaymentPart,
+    PaymentRequest,
+    RepaymentClaim,
+    Settlement,
+)
+from app.followup import queries as followup
+from app.followup.models import Initiative
+from app.kernel import clock
+from app.kernel.errors import DomainError, NotFound
+from app.kernel.history import AuditEntry
+from app.reports import queries as reports
+from app.reports.models import ProgressReport, ReportVersion
+
+
+def lock(session: Session, found: Initiative) -> None:
+    """Wait for whoever else is at the initiative's money, and forget what was read before."""
+    session.flush()
+    session.execute(select(Initiative.id).where(Initiative.id == found.id).with_for_update())
+    session.expire_all()
+
+
+def account(session: Session, found: Initiative) -> Account:
+    """Return an initiative's money line by line: the only place where it is added up."""
+    sums: defaultdict[Key, Counter[str]] = defaultdict(Counter)
+    for line in followup.granted_lines(session, found):
+        sums[Key(line.text, line.year)]["agreed"] += line.ore
+    signed = followup.application_ids(found)
+    unsigned = _unsigned(session, signed)
+    for key, ore in _cuts(session, unsigned):
+        if key in sums:  # a cut that names no line is felt in its year
+            sums[key]["cut"] += ore
+    for change in (one for one in line_changes(session, found) if not one.struck_on):
+        if change.target is None:
+            sums[change.key]["released"] += change.ore
+        else:
+            sums[change.key]["moved"] -= change.ore
+            sums[Key(change.target, change.year)]["moved"] += change.ore
+    parts = []
+    for part, paid_on in session.execute(
+        select(PaymentPart, Payment.paid_on)
+        .join(Payment)
+        .where(Payment.initiative_id == found.id, Payment.struck_on.is_(None))
+        .order_by(PaymentPart.id)
+    ):
+        sums[part.key]["paid" if paid_on else "approved"] += part.ore
+        parts.append(Part(part.key, part.application_id, part.ore))
+    used = reports.used_by_final_report(session, found)
+    lines = [
+        Line(key, used=None if used is None else used.get(key, 0), **sums[key])
+        for key in sorted(sums, key=lambda key: key.year)
+        if any(sums[key].values())
+    ]
+    return Account(lines, _grants(session, signed, unsigned), parts)
+
+
+def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
+    """Return the changes that the board has granted and that wait for their agreement."""
+    return [one.id for one in changing.under_way(session, signed) if one.awaits_agreement]
+
+
+def _cuts(session: Session, unsigned: Sequence[int]) -> list[tuple[Key, int]]:
+    decisions = filter(None, (deciding.latest_in_effect(session, one) for one in unsigned))
+    lines = (line for one in decisions for line in one.lines if line.ore < 0)
+    return [(Key(line.text, line.year), -line.ore) for line in lines]
+
+
+def _grants(
+    session: Session, signed: Sequence[int], unsigned: Sequence[int]
+) -> dict[tuple[int, int], int]:
+    """Return what the §§ stand for: more money once it is signed (rule AGR), less at once."""
+    decided = [(one, deciding.granted_by_year(session, [one])) for one in (*signed, *unsigned)]
+    return standing_grants(
+        (one, {year: ore for year, ore in years.items() if ore < 0 or one in signed})
+        for one, years in decided
+    )
+
+
+def committed(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what each line of the agreement must keep, whatever is changed."""
+    lines = account(session, found).lines
+    return {one.key: ore for one in lines if (ore := one.taken + one.released - one.moved) > 0}
+
+
+def due_now(session: Session, found: Initiative, money: Account) -> Due:
+    """Return what the agreement's plan lets the owner request today."""
+    plan = [(one.due_on, one.ore) for one in followup.planned_payments(session, found)]
+    return due(money, plan, clock.today())
+
+
+def version(session: Session, found: Initiative) -> int:
+    """Return a number that grows with each entry, so that a form sent twice enters once."""
+    entries = select(func.count()).where(
+        AuditEntry.subject_type == Initiative.__tablename__,
+        AuditEntry.subject_id == found.id,
+        AuditEntry.action.startswith("economy."),
+    )
+    return session.scalar(entries) or 0
+
+
+def line_changes(session: Session, found: Initiative) -> Sequence[LineChange]:
+    """Return what the office has moved or given back, the oldest first."""
+    own = select(LineChange).where(LineChange.initiative_id == found.id)
+    return session.scalars(own.order_by(LineChange.id)).all()
+
+
+def requests(session: Session, found: Initiative) -> Sequence[PaymentRequest]:
+    """Return an initiative's requests, the latest first."""
+    own = select(PaymentRequest).where(PaymentRequest.initiative_id == found.id)
+    return session.scalars(own.order_by(PaymentRequest.number.desc())).all()
+
+
+def request(session: Session, found: Initiative, number: int) -> PaymentRequest:
+    """Return one request; raises NotFound."""
+    row = session.scalar(select(PaymentRequest).filter_by(initiative_id=found.id, number=number))
+    if row is None:
+        raise NotFound
+    return row
+
+
+def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
+    """Return the request that is being written or dealt with; there is one at most."""
+    return next((one for one in requests(session, found) if one.state in OPEN), None)
+
+
+def requests_in(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
+    """Return all requests in some states, the one that has waited longest first."""
+    return session.scalars(
+        select(PaymentRequest)
+        .where(PaymentRequest.state.in_(states))
+        .order_by(PaymentRequest.sent_on, PaymentRequest.id)
+        .options(joinedload(PaymentRequest.initiative), joinedload(PaymentRequest.payment))
+    ).all()
+
+
+def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
+    """Return a reason to wait for each report that is overdue (rule PAY)."""
+    return [
+        DomainError(
+            "payment.report_due",
+            report=f"{one.name.lower()}en",
+            day=day_words(one.due_on),
+            number=one.number,
+        )
+        for one in reports.overdue(session, found, clock.today())
+    ]
+
+
+def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
+    """Return why a request that is not yet paid does not fit what holds today."""
+    found, money = row.initiative, account(session, row.initiative)
+    if row.state is RequestState.APPROVED:
+        return unpayable(money.before(row.amounts), row.amounts)
+    if row.payee != found.owner:
+        return [DomainError("payment.other_owner", owner=found.owner)]
+    return unpayable(money, row.amounts)
+
+
+def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
+    """Return what the machine's guards look at."""
+    side = followup.access(session, row.initiative).owner_side
+    return Hands(person_id, side, row.written_by_id, row.checked_by_id)
+
+
+def presidium(session: Session) -> list[SeatRow]:
+    """Return the chair and the vice chairs of the board, not those of a committee."""
+    seats = association.seats_at(session, body_id=association.board(session).id, day=clock.today())
+    return [one for one in seats if one.role in PRESIDIUM]
+
+
+def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
+    """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
+    side, step = followup.access(session, row.initiative).owner_side, NEXT_STEP[row.state]
+
+    def able(seats: list[SeatRow]) -> list[SeatRow]:
+        return [
+            seat
+            for person, seat in {one.person_id: one for one in seats}.items()
+            if not REQUEST_MACHINE.reasons(
+                row.state, step, Hands(person, side, row.written_by_id, row.checked_by_id)
+            )
+        ]
+
+    return able(association.office_at(session, clock.today())) or able(presidium(session))
+
+
+@dataclass(frozen=True, slots=True)
+class Payee:
+    """What the association knows of an owner from before; the account to suggest comes first."""
+
+    organisation_number: str
+    giros: tuple[str, ...]
+    signatory: str
+
+
+def payee(session: Session, found: Initiative) -> Payee:
+    """Return what the applications and approved requests of today's owner say."""
+    approved = [
+        one
+        for one in requests(session, found)
+        if one.payee == found.owner and one.state in {RequestState.APPROVED, RequestState.PAID}
+    ]
+    giros, names = [one.giro for one in approved], [one.signatory for one in approved]
+    number = ""
+    for grant in reversed(followup.grants(session, found)):
+        said = applications.answers(session, grant.application.id).get("organisation", {})
+        if grant.application.organisation == found.owner:
+            giros += [f"{kind} {said[kind.lower()]}" for kind in GIROS if said.get(kind.lower())]
+            names.append(grant.agreement.owner_signatory)
+            number = number or said.get("organisation_number") or ""
+    return Payee(number, tuple(giros), next(filter(None, names), ""))
+
+
+def _payments(session: Session, *where: ColumnElement[bool]) -> Sequence[Payment]:
+    return session.scalars(
+        select(Payment)
+        .where(*where)
+        .order_by(func.coalesce(Payment.paid_on, Payment.made_on), Payment.id)
+        .options(
+            joinedload(Payment.initiative),
+            joinedload(Payment.request),
+            selectinload(Payment.parts).joinedload(PaymentPart.application),
+        )
+    ).all()
+
+
+def payments(session: Session, found: Initiative) -> Sequence[Payment]:
+    """Return an initiative's payments by day, struck ones too."""
+    return _payments(session, Payment.initiative_id == found.id)
+
+
+def paid_in(session: Session, year: int) -> Sequence[Payment]:
+    """Return what was paid or came back during a year."""
+    during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
+    return _payments(session, during, Payment.struck_on.is_(None))
+
+
+def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
+    """Return the payments that rest on a decision in a case."""
+    own = select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
+    return _payments(session, Payment.id.in_(own), Payment.struck_on.is_(None))
+
+
+def payment_list(session: Session, number: int) -> PaymentList:
+    """Return one list; raises NotFound."""
+    row = session.scalar(select(PaymentList).filter_by(number=number))
+    if row is None:
+        raise NotFound
+    return row
+
+
+def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
+    """Return the lists of a year and all that are not yet paid, the latest first."""
+    unpaid = PaymentList.payments.any(Payment.paid_on.is_(None) & Payment.struck_on.is_(None))
+    return session.scalars(
+        select(PaymentList)
+        .where(PaymentList.made_on.between(date(year, 1, 1), date(year, 12, 31)) | unpaid)
+        .order_by(PaymentList.number.desc())
+        .options(selectinload(PaymentList.payments))
+    ).all()
+
+
+def claims(session: Session, found: Initiative | None = None) -> list[RepaymentClaim]:
+    """Return what is claimed back and has not come, of one initiative or of all."""
+    rows = select(RepaymentClaim).filter_by(struck_on=None).order_by(RepaymentClaim.id)
+    rows = rows.filter_by(initiative_id=found.id) if found else rows
+    return [one for one in session.scalars(rows) if one.outstanding]
+
+
+def strikable(
+    session: Session, found: Initiative
+) -> dict[tuple[str, int], Payment | LineChange | RepaymentClaim]:
+    """Return the office's own entries that count, by what their addresses call them."""
+    every: dict[tuple[str, int], Payment | LineChange | RepaymentClaim] = {
+        **{("betalning", one.id): one for one in payments(session, found) if not one.request_id},
+        **{("andring", one.id): one for one in line_changes(session, found)},
+        **{("aterkrav", one.id): one for one in claims(session, found)},
+    }
+    return {name: one for name, one in every.items() if not one.struck_on}
+
+
+def own_giro(session: Session) -> str:
+    """Return the account that the association named in its latest claim."""
+    latest = select(RepaymentClaim.giro).order_by(RepaymentClaim.id.desc()).limit(1)
+    return session.scalar(latest) or ""
+
+
+def unsettled(session: Session) -> dict[Initiative, int]:
+    """Return the initiatives that wait to be settled, each with its final report's version."""
+    later = aliased(ReportVersion)
+    rows = session.execute(
+        select(Initiative, ReportVersion.id)
+        .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
+        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
+        .where(
+            ProgressReport.final,
+            ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
+            ReportVersion.accepted_at.is_not(None),
+            ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id),
+            ~exists().where(Settlement.report_version_id == ReportVersion.id),
+        )
+        .order_by(ReportVersion.id)
+    )
+    return {found: version_id for found, version_id in rows}  # noqa: C416 -- a result has keys()
+
+
+def years(session: Session) -> list[int]:
+    """Return this year and those when something was paid, the latest first."""
+    days = session.scalars(select(Payment.paid_on).where(Payment.struck_on.is_(None)).distinct())
+    return sorted({day.year for day in (clock.today(), *days) if day}, reverse=True)

@@ -1,0 +1,204 @@
+"""Pages of one initiative's money: where each krona is, and what the office enters."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any
+
+from flask import Blueprint, flash, render_template, request
+
+from app.association import queries as association
+from app.documents.domain import in_a_name
+from app.economy import documents, forms, queries
+from app.economy.domain import account as rules
+from app.economy.domain.account import Account
+from app.economy.policies import HANDLE_MONEY, READ_MONEY
+from app.economy.routes import panels, places
+from app.economy.services import adjusting
+from app.followup import queries as followup
+from app.kernel import clock, db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.money import kronor
+from app.kernel.spreadsheets import XLSX
+from app.kernel.web import Answer, download, see_done, see_other
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+pages = Blueprint("money", __name__, url_prefix="/insatser/<int:initiative_id>/pengar")
+
+_TO_REPAY = timedelta(days=30)
+
+
+@pages.get("")
+@requires(READ_MONEY)
+def show(initiative_id: int) -> Answer:
+    """Show every line, payment and change, and what has been paid on each §."""
+    session, actor = db.session(), acting()
+    found = followup.initiative_for(session, actor, initiative_id, READ_MONEY)
+    grants = [one.application for one in followup.grants(session, found)]
+    return render_template(
+        "economy/account.html",
+        initiative=found,
+        **panels.summary(session, found, actor),
+        payments=queries.payments(session, found),
+        changes=queries.line_changes(session, found),
+        plan=followup.planned_payments(session, found),
+        grants=grants,
+        places=places(grants),
+        handles=actor.may(HANDLE_MONEY),
+        unsettled=found in queries.unsettled(session),
+    )
+
+
+@pages.get("/betalningar.xlsx")
+@requires(READ_MONEY)
+def workbook(initiative_id: int) -> Answer:
+    """Give the initiative's payments for Excel."""
+    found = followup.initiative_for(db.session(), acting(), initiative_id, READ_MONEY)
+    content = documents.payments_as_xlsx("Betalningar", queries.payments(db.session(), found))
+    return download(content, filename=f"Betalningar {in_a_name(found.name)}.xlsx", media_type=XLSX)
+
+
+def _load(initiative_id: int) -> tuple[Initiative, Account]:
+    found = followup.initiative_for(db.session(), acting(), initiative_id, HANDLE_MONEY)
+    return found, queries.account(db.session(), found)
+
+
+def _enters(form: forms.StepForm, act: Callable[..., Any], found: Initiative, **given: Any) -> bool:
+    entry = adjusting.Entry(acting(), found, form.given["version"], form.given.get("note", ""))
+    return form.does(act, entry, **given)
+
+
+def _ask(form: forms.StepForm, template: str, found: Initiative, **values: Any) -> Answer:
+    form.version.data = queries.version(db.session(), found)
+    return form.rendered(template, initiative=found, **values)
+
+
+@pages.route("/omfordela", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def move(initiative_id: int) -> Answer:
+    """Move money between two costs, within the office's limit."""
+    found, money = _load(initiative_id)
+    years = [year for year in money.years if money.of(year)[1:]]
+    lines = {one.key.field: one for year in years for one in money.of(year)}
+    form = forms.MoveForm()
+    form.source.choices = form.target.choices = {"": "Välj kostnad"} | {
+        name: f"{one.key} ({kronor(one.free)} kvar)" for name, one in lines.items()
+    }
+    if form.validate_on_submit():
+        ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}
+        if _enters(form, adjusting.move, found, ore=form.amount.data or 0, **ends):
+            return see_done("Pengarna är flyttade.", ".show", initiative_id=found.id)
+    percent = association.charter(db.session()).move_percent
+    limits = [
+        (year, kronor(rules.move_limit(money, year, percent)), kronor(rules.moved_in(money, year)))
+        for year in years
+    ]
+    return _ask(form, "economy/move.html", found, percent=percent, limits=limits)
+
+
+@pages.route("/tidigare", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def earlier(initiative_id: int) -> Answer:
+    """Enter a payment that was made without a request here."""
+    found, money = _load(initiative_id)
+    form = forms.with_lines(forms.EarlierForm, money.lines, {})
+    if form.validate_on_submit() and _enters(
+        form, adjusting.enter_earlier, found, amounts=form.amounts, day=form.day.data
+    ):
+        return see_done("Utbetalningen är registrerad.", ".show", initiative_id=found.id)
+    return _ask(form, "economy/enter.html", found, kind="earlier")
+
+
+@pages.route("/aterfor", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def release(initiative_id: int) -> Answer:
+    """Give the frame back money that will not be requested."""
+    found, money = _load(initiative_id)
+    spare = {one.key: one.spare for one in money.lines}
+    form = forms.with_lines(forms.ReleaseForm, money.lines, spare)
+    if form.validate_on_submit() and _enters(form, adjusting.release, found, amounts=form.amounts):
+        return see_done("Pengarna är återförda till ramen.", ".show", initiative_id=found.id)
+    return _ask(form, "economy/enter.html", found, kind="release")
+
+
+@pages.route("/aterbetalning", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def repayment(initiative_id: int) -> Answer:
+    """Enter money that has come back."""
+    found, money = _load(initiative_id)
+    claims = queries.claims(db.session(), found)
+    expected = all(one.outstanding == money.owed for one in claims)
+    owed = {one.key: one.owed for one in money.lines if expected}
+    form = forms.with_lines(forms.RepaymentForm, money.lines, owed)
+    if form.validate_on_submit() and _enters(
+        form,
+        adjusting.enter_repayment,
+        found,
+        amounts=form.amounts,
+        day=form.day.data,
+        to_frame=form.goes_to.data == "frame",
+    ):
+        return see_done("Återbetalningen är registrerad.", ".show", initiative_id=found.id)
+    return _ask(form, "economy/enter.html", found, kind="repayment", claims=claims)
+
+
+def _claim_form(money: Account, note: str = "") -> forms.ClaimForm:
+    data = {"amount": money.owed or None, "day": clock.today() + _TO_REPAY, "note": note}
+    form = forms.ClaimForm(data={**data, **forms.giro_fields(queries.own_giro(db.session()))})
+    form.giro.label.text = "Förbundets gironummer"
+    return form
+
+
+def _claim(form: forms.ClaimForm) -> adjusting.Claim:
+    giro = form.giro_kind.data, form.giro.data or ""
+    return adjusting.Claim(form.amount.data or 0, form.day.data, *giro)
+
+
+@pages.route("/aterkrav", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def claim(initiative_id: int) -> Answer:
+    """Ask the owner for money back."""
+    found, money = _load(initiative_id)
+    form = _claim_form(money)
+    if form.validate_on_submit() and _enters(form, adjusting.claim_back, found, claim=_claim(form)):
+        return see_done("Återkravet är registrerat.", ".show", initiative_id=found.id)
+    return _ask(form, "economy/claim.html", found, money=money, settles=False)
+
+
+@pages.route("/slutreglera", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def settle(initiative_id: int) -> Answer:
+    """Hold what was paid against the final report, and ask back what was not used."""
+    found, money = _load(initiative_id)
+    if found not in queries.unsettled(db.session()):
+        flash(sentence(DomainError("payment.not_final")), "info")
+        return see_other(".show", initiative_id=found.id)
+    claims = queries.claims(db.session(), found)
+    form = forms.StepForm()
+    if money.owed and not claims:
+        waived = "utan-krav" in request.args
+        usual = "Enligt slutrapporten har pengarna inte använts."
+        form = forms.NoteForm() if waived else _claim_form(money, usual)
+    if form.validate_on_submit():
+        asked = _claim(form) if isinstance(form, forms.ClaimForm) else None
+        if _enters(form, adjusting.settle, found, claim=asked):
+            return see_done("Insatsen är slutreglerad.", ".show", initiative_id=found.id)
+    return _ask(form, "economy/claim.html", found, money=money, settles=True, claims=claims)
+
+
+@pages.route("/stryk/<kind>/<int:entry_id>", methods=["GET", "POST"])
+@requires(HANDLE_MONEY)
+def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
+    """Strike something that the office has entered."""
+    found = followup.initiative_for(db.session(), acting(), initiative_id, HANDLE_MONEY)
+    row = queries.strikable(db.session(), found).get((kind, entry_id))
+    if row is None:
+        raise NotFound("Posten finns inte, eller är redan struken.")
+    form = forms.NoteForm()
+    if form.validate_on_submit() and _enters(form, adjusting.strike, found, row=row):
+        return see_done("Posten är struken.", ".show", initiative_id=found.id)
+    return _ask(form, "economy/strike.html", found, row=row)

@@ -1,0 +1,145 @@
+"""Money on others' pages: "Att göra", the initiative, and the case of the § that granted it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from app.economy import queries
+from app.economy.domain import (
+    NEXT_STEP,
+    OPEN,
+    STEP_WORDS,
+    WITH_ASSOCIATION,
+    WITH_OWNER,
+    RequestState,
+)
+from app.economy.models import PaymentRequest
+from app.economy.policies import APPROVE_REQUEST, HANDLE_MONEY, SEE_PAYMENTS
+from app.economy.routes import address, writes
+from app.followup import queries as followup
+from app.followup.domain import InitiativePanel, owner
+from app.kernel.actor import Actor
+from app.kernel.hooks import PanelLink, Task
+from app.kernel.money import kronor
+from app.registry.domain import CasePanel
+from app.reports import queries as reports
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+    from app.registry.models import Case
+
+
+def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Return what somebody has to do about money."""
+    own = followup.initiatives(session, actor, everything=False) if owner(actor, None) else ()
+    return [
+        *(task for _, task in _of_association(session, actor)),
+        *(task for found in own for task in _of_owner(session, actor, found)),
+    ]
+
+
+def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]]:
+    """Yield the tasks of the office and the chairs, each with its initiative's id."""
+    if not actor.may(APPROVE_REQUEST):
+        return
+    handles = actor.may(HANDLE_MONEY)
+    states = WITH_ASSOCIATION | {RequestState.APPROVED} if handles else WITH_ASSOCIATION
+    for row in queries.requests_in(session, states):
+        if task := _of_request(session, actor, row):
+            yield row.initiative_id, task
+    if not handles:
+        return
+    for found in queries.unsettled(session):
+        href = url_for("money.settle", initiative_id=found.id)
+        yield found.id, Task(f"Slutreglera {found.name}", href)
+    for claim in queries.claims(session):
+        text = f"Bevaka återbetalningen av {kronor(claim.outstanding)} för {claim.initiative.name}"
+        href = url_for("money.show", initiative_id=claim.initiative_id)
+        yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
+
+
+def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | None:
+    name = f"rekvisition {row.number} för {row.initiative.name}"
+    if row.payment is None:
+        asked = any(one.person_id == actor.person_id for one in queries.in_turn(session, row))
+        if not asked or queries.awaited_reports(session, row.initiative):
+            return None
+        text = f"{STEP_WORDS[NEXT_STEP[row.state]]} {name}, {kronor(row.ore)}"
+        return Task(text, address(row), mine=row.state is RequestState.CHECKED)
+    if queries.faults(session, row):
+        return Task(f"Stoppa {name}: beloppet ryms inte längre", address(row), mine=True)
+    if listed := row.payment.listed:
+        href = url_for("payments.show_list", number=listed.number)
+        return Task(f"Anteckna när utbetalningslista {listed.number} är betald", href)
+    return Task("Gör en utbetalningslista till ekonomibyrån", url_for("payments.index"))
+
+
+def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Task]:
+    if actor.person_id not in reports.writers(session, found).owner_side:
+        return
+    for claim in queries.claims(session, found):
+        text = f"Betala tillbaka {kronor(claim.outstanding)} för {found.name}"
+        yield Task(text, url_for("money.show", initiative_id=found.id), claim.due_on, mine=True)
+    row = queries.open_request(session, found)
+    if row is None:
+        if ore := queries.due_now(session, found, queries.account(session, found)).ore:
+            href = url_for("requisitions.write", initiative_id=found.id)
+            yield Task(f"Rekvirera upp till {kronor(ore)} för {found.name}", href, mine=True)
+    elif row.state in WITH_OWNER:
+        verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
+        yield Task(f"{verb} rekvisition {row.number} för {found.name}", address(row), mine=True)
+
+
+def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]:
+    """Return what both the initiative's page and its page of money show."""
+    money, rows = queries.account(session, found), queries.requests(session, found)
+    writer = writes(session, actor, found)
+    return {
+        "money": money,
+        "claims": queries.claims(session, found),
+        "may_request": writer and money.left and not any(one.state in OPEN for one in rows),
+        "requests": [
+            PanelLink(
+                f"Rekvisition {one.number}",
+                address(one),
+                kronor(one.ore) + (f", inskickad {one.sent_on}" if one.sent_on else ""),
+                kind=one.tag[0],
+                state=one.tag[1],
+            )
+            for one in rows
+            if one.sent_on or (writer and one.state in OPEN)
+        ],
+    }
+
+
+def initiative_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:
+    """Return the money year by year, the requests, and what this reader has to do."""
+    to_do = (
+        *(task for of, task in _of_association(session, actor) if of == found.id),
+        *_of_owner(session, actor, found),
+    )
+    return InitiativePanel(20, "economy/_panel.html", summary(session, found, actor), to_do)
+
+
+def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Return the way from a decision to what has been paid on it."""
+    links = []
+    for one in queries.paid_by_case(session, case.id) if actor.may(SEE_PAYMENTS) else ():
+        own = [part for part in one.parts if part.application.case_id == case.id]
+        cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in own))
+        page = url_for("money.show", initiative_id=one.initiative_id)
+        links.append(
+            PanelLink(
+                one.name,
+                address(one.request) if one.request else page,
+                f"{kronor(sum(part.ore for part in own))} enligt {cited}",
+                f"Betald {one.paid_on}" if one.paid_on else "Attesterad",
+                "done" if one.paid_on else "current",
+            )
+        )
+    return CasePanel("Betalningar", tuple(links))

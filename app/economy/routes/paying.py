@@ -1,0 +1,120 @@
+"""Pages of all payments: what waits, the lists for the accounting firm, and a year's book."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, render_template, request
+
+from app.economy import documents, forms, queries
+from app.economy.domain import WITH_ASSOCIATION, RequestState
+from app.economy.models import PaymentList, PaymentRequest
+from app.economy.policies import HANDLE_MONEY, SEE_PAYMENTS
+from app.economy.routes import address, places
+from app.economy.services import paying
+from app.kernel import clock, db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound, sentence
+from app.kernel.hooks import PanelLink
+from app.kernel.money import kronor
+from app.kernel.spreadsheets import XLSX
+from app.kernel.web import Answer, download, see_done, see_other
+
+pages = Blueprint("payments", __name__, url_prefix="/utbetalningar")
+
+
+def _year() -> int:
+    year = request.args.get("ar", clock.today().year, type=int)
+    if year not in queries.years(db.session()):
+        raise NotFound("Inget har betalats det året.")
+    return year
+
+
+def _link(row: PaymentRequest) -> PanelLink:
+    """Return a request as a row of a list, with what holds it up."""
+    session, (kind, word) = db.session(), row.tag
+    note, held = f"{kronor(row.ore)} till {row.payee}, {row.giro.lower()}", []
+    if row.state in WITH_ASSOCIATION and (held := queries.awaited_reports(session, row.initiative)):
+        kind, word = "warning", "Väntar på rapport"
+    elif row.state is RequestState.APPROVED and (held := queries.faults(session, row)):
+        kind, word = "late", "Ryms inte längre"
+    text = f"{row.initiative.name}, rekvisition {row.number}"
+    return PanelLink(text, address(row), ". ".join([note, *map(sentence, held[:1])]), word, kind)
+
+
+@pages.get("")
+@requires(SEE_PAYMENTS)
+def index() -> Answer:
+    """Show what waits for somebody, and what was paid during a year."""
+    session, year = db.session(), _year()
+    waiting = queries.requests_in(session, WITH_ASSOCIATION | {RequestState.RETURNED})
+    approved = queries.requests_in(session, {RequestState.APPROVED})
+    paid = queries.paid_in(session, year)
+    return render_template(
+        "economy/index.html",
+        waiting=[_link(one) for one in waiting],
+        approved=[_link(one) for one in approved if one.payment and not one.payment.list_id],
+        to_list=sum(one.ore for one in approved if paying.can_be_listed(session, one)),
+        lists=queries.payment_lists(session, year),
+        claims=queries.claims(session),
+        payments=paid,
+        places=places(grant for one in paid for grant in one.grants),
+        year=year,
+        years=queries.years(session),
+        handles=acting().may(HANDLE_MONEY),
+    )
+
+
+@pages.get("/betalningar.xlsx")
+@requires(SEE_PAYMENTS)
+def workbook() -> Answer:
+    """Give a year's payments for Excel."""
+    year = _year()
+    content = documents.payments_as_xlsx(f"Betalningar {year}", queries.paid_in(db.session(), year))
+    return download(content, filename=f"Betalningar {year}.xlsx", media_type=XLSX)
+
+
+@pages.post("/listor")
+@requires(HANDLE_MONEY)
+def make_list() -> Answer:
+    """Put what is approved on a new list."""
+    form = forms.StepForm()
+    made = form.makes(paying.make_list, actor=acting())
+    if made is None:
+        flash(form.refusal_sentences[0], "info")
+        return see_other(".index")
+    return see_done("Listan är klar att hämta.", ".show_list", number=made.number)
+
+
+@pages.get("/listor/<int:number>")
+@requires(SEE_PAYMENTS)
+def show_list(number: int) -> Answer:
+    """Show one list."""
+    return _list_page(queries.payment_list(db.session(), number), forms.PaidForm())
+
+
+@pages.post("/listor/<int:number>")
+@requires(HANDLE_MONEY)
+def list_paid(number: int) -> Answer:
+    """Note that the accounting firm has paid the list."""
+    listed, form = queries.payment_list(db.session(), number), forms.PaidForm()
+    if form.validate_on_submit() and form.does(
+        paying.mark_list_paid, actor=acting(), listed=listed, day=form.day.data
+    ):
+        return see_done("Listan är antecknad som betald.", ".show_list", number=number)
+    return _list_page(listed, form)
+
+
+def _list_page(listed: PaymentList, form: forms.PaidForm) -> Answer:
+    return form.rendered(
+        "economy/list.html",
+        listed=listed,
+        rows=[_link(one.request) for one in listed.payments if one.request],
+        handles=acting().may(HANDLE_MONEY),
+    )
+
+
+@pages.get("/listor/<int:number>/lista.xlsx")
+@requires(SEE_PAYMENTS)
+def list_workbook(number: int) -> Answer:
+    """Give the list as the accounting firm wants it."""
+    content = documents.list_as_xlsx(db.session(), queries.payment_list(db.session(), number))
+    return download(content, filename=f"Utbetalningslista {number}.xlsx", media_type=XLSX)

@@ -1,0 +1,314 @@
+"""Pages of one request: writing it, reading it, and each step up to its payment."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any
+
+from flask import Blueprint, abort, flash, request, url_for
+
+from app.documents import services as files
+from app.documents.domain import DOCX
+from app.economy import documents, forms, queries
+from app.economy.domain import (
+    NEXT_STEP,
+    OPEN,
+    REQUEST_MACHINE,
+    WITH_OWNER,
+    RequestEvent,
+    RequestState,
+)
+from app.economy.domain.account import Account, spread, unpayable
+from app.economy.models import PaymentRequest
+from app.economy.policies import (
+    ACT_ON_REQUEST,
+    HANDLE_MONEY,
+    READ_EVIDENCE,
+    READ_MONEY,
+    WRITE_REQUEST,
+)
+from app.economy.routes import approves, places, writes
+from app.economy.services import paying, requesting
+from app.followup import queries as followup
+from app.kernel import clock, db, history
+from app.kernel.actor import Permission
+from app.kernel.authz import acting, requires
+from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.money import kronor
+from app.kernel.web import Answer, download, see_done, see_other
+
+pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
+
+_E = RequestEvent
+_LONG_AGO = timedelta(days=120)
+
+
+@dataclass(frozen=True, slots=True)
+class _Step:
+    """A step as the page offers it; one that ``opens`` is folded away under those words."""
+
+    form: type[forms.StepForm]
+    act: Callable[..., None]
+    button: str
+    done: str
+    opens: str = ""
+
+
+_STEPS = {
+    _E.SEND: _Step(forms.SendForm, requesting.send, "Skicka in rekvisitionen på {}", "inskickad"),
+    _E.CHECK: _Step(forms.CheckForm, requesting.check, "Lämna {} till attest", "granskad"),
+    _E.APPROVE: _Step(forms.StepForm, requesting.approve, "Attestera {}", "attesterad"),
+    _E.PAY: _Step(
+        forms.PaidForm, paying.mark_paid, "Anteckna som betald", "utbetald", "Pengarna har betalats"
+    ),
+    _E.RETURN: _Step(
+        forms.NoteForm,
+        requesting.send_back,
+        "Skicka tillbaka rekvisitionen",
+        "tillbakaskickad",
+        "Be huvudmannen ändra något",
+    ),
+    _E.REFUSE: _Step(forms.NoteForm, requesting.refuse, "Avslå rekvisitionen", "avslagen", "Avslå"),
+    _E.STOP: _Step(forms.StopForm, requesting.stop, "Stoppa utbetalningen", "stoppad", "Stoppa"),
+    _E.UNPAY: _Step(
+        forms.NoteForm,
+        paying.mark_unpaid,
+        "Anteckna som obetald",
+        "antecknad som obetald",
+        "Betalningen gick inte igenom, eller dagen är fel",
+    ),
+    _E.WITHDRAW: _Step(
+        forms.StepForm, requesting.withdraw, "Återta rekvisitionen", "återtagen", "Återta"
+    ),
+}
+
+
+def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest:
+    """Return a request; what has never been sent is its writers' own."""
+    session = db.session()
+    found = followup.initiative_for(session, acting(), initiative_id, needed)
+    row = queries.request(session, found, number)
+    if not row.sent_on and not writes(session, acting(), found):
+        raise NotFound
+    return row
+
+
+@pages.route("/rekvirera", methods=["GET", "POST"])
+@requires(WRITE_REQUEST)
+def write(initiative_id: int) -> Answer:
+    """Write the next request, filled in from the agreement, or change the one that is begun."""
+    session, actor = db.session(), acting()
+    found = followup.initiative_for(session, actor, initiative_id, WRITE_REQUEST)
+    if not writes(session, actor, found):
+        abort(403)
+    row = queries.open_request(session, found)
+    if row and row.state not in WITH_OWNER and request.method != "POST":
+        flash(sentence(DomainError("payment.one_at_a_time", number=row.number)), "info")
+        return see_other(".show", initiative_id=found.id, number=row.number)
+    money = queries.account(session, found)
+    due = queries.due_now(session, found, money)
+    form = _request_form(row, money, due.ore, queries.payee(session, found), found.owner)
+    if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
+        saved = form.makes(
+            requesting.save,
+            actor=actor,
+            found=found,
+            asked=form.asked,
+            uploads=[(one.filename, one.read()) for one in form.uploads],
+            removed=form.removed.data or (),
+            **form.given,
+        )
+        if saved:
+            return see_other(".show", initiative_id=found.id, number=saved.number)
+        form.version.data = row.version_id if row else 0
+    return form.rendered(
+        "economy/write.html",
+        initiative=found,
+        row=row,
+        due=due,
+        money=money,
+        waits=_told(found.id, queries.awaited_reports(session, found)),
+    )
+
+
+def _request_form(
+    row: PaymentRequest | None, money: Account, due: int, known: queries.Payee, owner: str
+) -> forms.RequestForm:
+    amounts = row.amounts if row else spread(money, due)
+    # A coming year's money is offered once the plan has reached it.
+    last = max([clock.today().year, *(key.year for key in (*amounts, *spread(money, due)))])
+    lines = [
+        one
+        for one in money.lines
+        if one.key.year <= last
+        and (money.left_in(one.key.year) or one.key in amounts or request.form.get(one.key.field))
+    ]
+    data: dict[str, Any] = {"signatory": known.signatory}
+    data |= forms.giro_fields(next(iter(known.giros), ""))
+    if row:
+        data |= {"version": row.version_id, "purpose": row.purpose, "reference": row.reference}
+    if row and row.payee == owner:
+        data |= {"signatory": row.signatory, **forms.giro_fields(row.giro)}
+    form = forms.with_lines(forms.RequestForm, lines, amounts, **data)
+    form.removed.choices = {
+        str(one.id): one.file_version.filename for one in (row.files if row else ())
+    }
+    return form
+
+
+@pages.get("/rekvisitioner/<int:number>")
+@requires(READ_MONEY)
+def show(initiative_id: int, number: int) -> Answer:
+    """Show a request, with the steps that this reader can take."""
+    return _page(_load(initiative_id, number, READ_MONEY))
+
+
+@pages.post("/rekvisitioner/<int:number>")
+@requires(ACT_ON_REQUEST)
+def step(initiative_id: int, number: int) -> Answer:
+    """Take the step that the button names."""
+    row = _load(initiative_id, number, ACT_ON_REQUEST)
+    event = next((one for one in _STEPS if one == request.form.get("do")), None)
+    if event is None or event not in _permitted(row):
+        abort(403)
+    chosen = _STEPS[event]
+    form = chosen.form(prefix=event)
+    if form.validate_on_submit() and form.does(chosen.act, actor=acting(), row=row, **form.given):
+        told = f"Rekvisitionen är {chosen.done}."
+        return see_done(told, ".show", initiative_id=initiative_id, number=number)
+    form.version.data = row.version_id
+    return _page(row, {event: form})
+
+
+def _permitted(row: PaymentRequest) -> set[RequestEvent]:
+    session, actor = db.session(), acting()
+    found: set[RequestEvent] = set()
+    if writes(session, actor, row.initiative):
+        found |= {_E.SEND, _E.WITHDRAW}
+    if approves(session, actor):
+        found |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
+    if actor.may(HANDLE_MONEY):
+        found |= {_E.PAY, _E.UNPAY}
+    return found
+
+
+def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None = None) -> Answer:
+    session, actor, found, sent = db.session(), acting(), row.initiative, sent or {}
+    is_open, money = row.state in OPEN, queries.account(session, found)
+    faults = queries.faults(session, row) if is_open or row.state is RequestState.APPROVED else []
+    waits = queries.awaited_reports(session, found) if is_open else []
+    hands = queries.hands(session, row, actor.person_id)
+    reasons = {
+        event: REQUEST_MACHINE.reasons(row.state, event, hands)
+        for event in _permitted(row).intersection(REQUEST_MACHINE.allowed(row.state))
+    }
+    if row.state in WITH_OWNER and not row.files and actor.person_id not in hands.owner_side:
+        faults += [DomainError("payment.no_original")] if _E.SEND in reasons else []
+    held = {_E.SEND: faults, _E.CHECK: faults + waits, _E.APPROVE: faults + waits}
+    fresh = {"version": row.version_id, "day": clock.today()}
+    offered = [
+        (event, one, sent.get(event) or one.form(formdata=None, prefix=event, data=fresh))
+        for event, one in _STEPS.items()
+        if reasons.get(event) == [] and not held.get(event)
+    ]
+    grants = documents.grants_of(session, row)
+    judged = row.state in NEXT_STEP and _E.RETURN in reasons
+    new_giro = judged and row.giro not in queries.payee(session, found).giros
+    return next(iter(sent.values()), forms.StepForm(formdata=None)).rendered(
+        "economy/request.html",
+        initiative=found,
+        row=row,
+        d=row.frozen if row.payment else documents.table(money, row.amounts),
+        steps=_progress(row),
+        offered=offered,
+        edits=_E.SEND in reasons,
+        confirms=new_giro or bool(row.payment and row.payment.listed),
+        hindrances=_told(found.id, faults + waits),
+        cautions=list(_cautions(row, money, new_giro=new_giro)) if judged else [],
+        why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
+        in_turn=queries.in_turn(session, row) if row.state in NEXT_STEP else [],
+        grants=grants,
+        places=places(grants),
+        reads_files=actor.may(READ_EVIDENCE, followup.access(session, found)),
+        events=history.events(session, row),
+    )
+
+
+def _told(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]:
+    """Return faults as lines on a page; a missing report leads to itself."""
+    return [
+        {
+            "text": sentence(one),
+            "href": url_for("reports.report", initiative_id=initiative_id, number=number)
+            if (number := one.details.get("number"))
+            else "",
+        }
+        for one in faults
+    ]
+
+
+def _cautions(row: PaymentRequest, money: Account, *, new_giro: bool) -> Iterator[str]:
+    """Yield what those who check and approve should know, and may let pass."""
+    session, found = db.session(), row.initiative
+    due = queries.due_now(session, found, money)
+    if new_giro:
+        yield f"{row.giro} är ett nytt konto: det står inte i ansökan och har inte använts förut."
+    if not row.files:
+        yield "Inget underlag är bifogat."
+    if row.ore > due.ore:
+        yield f"Beloppet är {kronor(row.ore - due.ore)} mer än utbetalningsplanen anger hittills."
+    if not money.parts and due.day and clock.today() - due.day > _LONG_AGO:
+        yield (
+            f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
+            "bokföringen att pengarna inte redan har betalats."
+        )
+    for claim in queries.claims(session, found):
+        yield f"Huvudmannen har {kronor(claim.outstanding)} kvar att betala tillbaka."
+    own = {one.file_version.sha256 for one in row.files}
+    for other in queries.requests(session, found):
+        same = own & {one.file_version.sha256 for one in other.files}
+        alike = (other.amounts, other.purpose) == (row.amounts, row.purpose)
+        if other.payment and not other.payment.struck_on and (same or alike):
+            what = "underlag" if same else "belopp och text"
+            yield f"Rekvisition {other.number} hade samma {what}."
+
+
+def _progress(row: PaymentRequest) -> list[dict[str, str]]:
+    if row.state in {RequestState.REFUSED, RequestState.WITHDRAWN}:
+        return []
+    days = {
+        "Skicka in": None if row.state in WITH_OWNER else row.sent_on,
+        "Granskning": row.checked_on,
+        "Attest": row.approved_on,
+        "Utbetalning": row.payment.paid_on if row.payment else None,
+    }
+    now = next((label for label, day in days.items() if not day), None)
+    return [
+        {
+            "label": label,
+            "date": day.isoformat() if day else "",
+            "state": "done" if day else "current" if label == now else "coming",
+        }
+        for label, day in days.items()
+    ]
+
+
+@pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
+@requires(READ_MONEY)
+def word(initiative_id: int, number: int) -> Answer:
+    """Give the request in Word."""
+    name, content = requesting.in_word(db.session(), _load(initiative_id, number, READ_MONEY))
+    return download(content, filename=name, media_type=DOCX)
+
+
+@pages.get("/rekvisitioner/<int:number>/underlag/<int:file_id>")
+@requires(READ_EVIDENCE)
+def evidence(initiative_id: int, number: int, file_id: int) -> Answer:
+    """Give one of the request's files."""
+    row = _load(initiative_id, number, READ_EVIDENCE)
+    file = next((one.file_version for one in row.files if one.id == file_id), None)
+    if file is None:
+        raise NotFound
+    return download(files.content(file), filename=file.filename, media_type=file.media_type)

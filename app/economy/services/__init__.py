@@ -1,0 +1,94 @@
+"""What is done with an initiative's money.
+
+Every act locks the initiative first and counts again, and names the version that its page showed:
+of two who act at once, the second is told that something has changed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.applications.services.recording import keep_text
+from app.economy import queries
+from app.economy.domain import REQUEST_MACHINE, PaymentKind, RequestEvent
+from app.economy.domain.account import Part
+from app.economy.models import Payment, PaymentPart, PaymentRequest
+from app.kernel import clock, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.registry import services as registry
+from app.registry.domain import Direction
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+
+def lock_request(session: Session, row: PaymentRequest, version: int) -> None:
+    """Lock a request's initiative; raises DomainError unless it is as the person saw it."""
+    queries.lock(session, row.initiative)
+    if row.version_id != version:
+        raise DomainError("payment.changed")
+
+
+def raise_first(faults: Iterable[DomainError]) -> None:
+    """Raise the first of some reasons, if there is any."""
+    for fault in faults:
+        raise fault
+
+
+def advance(
+    session: Session, actor: Actor, row: PaymentRequest, event: RequestEvent, sentence: str
+) -> None:
+    """Take a step of the request's machine and log it."""
+    history.advance(
+        session,
+        actor=actor,
+        subject=row,
+        machine=REQUEST_MACHINE,
+        event=event,
+        facts=queries.hands(session, row, actor.person_id),
+        sentence=sentence,
+    )
+
+
+def add_payment(
+    session: Session,
+    actor: Actor,
+    found: Initiative,
+    kind: PaymentKind,
+    parts: Iterable[Part],
+    **more: Any,
+) -> Payment:
+    """Enter a payment with its parts."""
+    made = Payment(
+        initiative_id=found.id,
+        kind=kind,
+        made_on=clock.today(),
+        made_by=actor.name,
+        parts=[
+            PaymentPart(text=key.text, year=key.year, application_id=application_id, ore=ore)
+            for key, application_id, ore in parts
+        ],
+        **more,
+    )
+    session.add(made)
+    session.flush()
+    return made
+
+
+def register_letter(
+    session: Session, actor: Actor, found: Initiative, title: str, text: str
+) -> None:
+    """Put what the association has written to the owner in the initiative's case (rule O2)."""
+    registry.register_record(
+        session,
+        actor=actor,
+        case_id=found.case_id,
+        direction=Direction.OUT,
+        counterpart=found.owner,
+        content=title,
+        file_version_ids=[keep_text(session, actor, title, text).id],
+    )

@@ -1,0 +1,225 @@
+"""What the office enters itself: moved lines, earlier payments, claims and money back."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.economy import notifications, queries
+from app.economy.domain import PaymentKind, account_number, refuse_personal_numbers
+from app.economy.domain import account as rules
+from app.economy.domain.account import Account, Key
+from app.economy.models import LineChange, Payment, RepaymentClaim, Settlement
+from app.economy.services import add_payment, raise_first, register_letter
+from app.kernel import clock, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.money import kronor
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+_note = history.Noting("economy")
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """Who enters something about which initiative and why; ``version`` is ``queries.version``."""
+
+    actor: Actor
+    found: Initiative
+    version: int
+    note: str
+
+
+@dataclass(frozen=True, slots=True)
+class Claim:
+    """What is to be paid back, by when, and to which account."""
+
+    ore: int
+    due_on: date
+    giro_kind: str
+    giro: str
+
+
+def _open(session: Session, entry: Entry) -> Account:
+    queries.lock(session, entry.found)
+    if entry.version != queries.version(session, entry.found):
+        raise DomainError("payment.changed")
+    refuse_personal_numbers(note=entry.note)
+    return queries.account(session, entry.found)
+
+
+def _log(session: Session, entry: Entry, action: str, did: str) -> None:
+    _note(session, entry.actor, entry.found, action, f"{did}: {entry.note}" if entry.note else did)
+
+
+def _tell(session: Session, entry: Entry, heading: str, text: str) -> None:
+    notifications.tell_owner(session, entry.found, heading, f"{text}\n\n{entry.note}".strip())
+
+
+def _change(session: Session, entry: Entry, amounts: Mapping[Key, int], **more: Any) -> None:
+    session.add_all(
+        LineChange(
+            initiative_id=entry.found.id,
+            text=key.text,
+            year=key.year,
+            ore=ore,
+            note=entry.note or "Slutreglering",
+            made_on=clock.today(),
+            made_by=entry.actor.name,
+            **more,
+        )
+        for key, ore in amounts.items()
+        if ore > 0
+    )
+    _tell_frame(session, entry.found)
+
+
+def _tell_frame(session: Session, found: Initiative) -> None:
+    """Let the years' frames have the room that has been given back (rule FRAME)."""
+    unused: dict[str, int] = {}
+    for one in queries.line_changes(session, found):
+        if one.target is None and not one.struck_on:
+            unused[str(one.year)] = unused.get(str(one.year), 0) + one.ore
+    found.unused = unused
+
+
+def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) -> None:
+    """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
+    money = _open(session, entry)
+    rules.check_move(money, source, target, ore, association.charter(session).move_percent)
+    _change(session, entry, {source: ore}, target=target.text)
+    what = f"{kronor(ore)} från {source} till {target}"
+    _log(session, entry, "moved", f"flyttade {what}")
+    _tell(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
+
+
+def release(session: Session, entry: Entry, *, amounts: Mapping[Key, int]) -> None:
+    """Give the frame back what will never be requested; raises DomainError on an amount."""
+    raise_first(rules.beyond_grant(_open(session, entry), amounts))
+    _change(session, entry, amounts)
+    total = kronor(sum(amounts.values()))
+    _log(session, entry, "released", f"återförde {total} till ramen")
+    _tell(session, entry, "Medel har återförts", f"{total} kan inte längre rekvireras.")
+
+
+def _check_day(found: Initiative, day: date) -> None:
+    if day > clock.today():
+        raise DomainError("payment.future", field="day")
+    if day < found.agreement_signed_on:  # rule AGR
+        raise DomainError("payment.before_agreement", field="day", day=found.agreement_signed_on)
+
+
+def enter_earlier(
+    session: Session, entry: Entry, *, amounts: Mapping[Key, int], day: date
+) -> Payment:
+    """Enter what was paid without a request here, so that it cannot be requested again.
+
+    It reaches no list and moves no money, which is why one person is enough.
+    """
+    money = _open(session, entry)
+    raise_first(rules.beyond_grant(money, amounts))
+    _check_day(entry.found, day)
+    parts = rules.drawn(money, amounts)
+    made = add_payment(
+        session, entry.actor, entry.found, PaymentKind.EARLIER, parts, paid_on=day, note=entry.note
+    )
+    _log(session, entry, "earlier", f"registrerade att {kronor(made.ore)} betalades ut {day}")
+    return made
+
+
+def enter_repayment(
+    session: Session, entry: Entry, *, amounts: Mapping[Key, int], day: date, to_frame: bool
+) -> Payment:
+    """Enter money that has come back: the frame gets it or the initiative keeps it, never both."""
+    money, found = _open(session, entry), entry.found
+    raise_first(rules.beyond_paid(money, amounts))
+    _check_day(found, day)
+    made = add_payment(
+        session,
+        entry.actor,
+        found,
+        PaymentKind.REPAID,
+        rules.repaid(money, amounts),
+        paid_on=day,
+        note=entry.note,
+        claim_id=next((one.id for one in queries.claims(session, found)), None),
+    )
+    if to_frame:
+        back = rules.releasable(queries.account(session, found), amounts)
+        _change(session, entry, back, payment_id=made.id)
+    total = kronor(-made.ore)
+    _log(session, entry, "repaid", f"registrerade att {total} betalades tillbaka {day}")
+    _tell(session, entry, "Återbetalningen har kommit", f"Förbundet har tagit emot {total}.")
+    return made
+
+
+def claim_back(session: Session, entry: Entry, *, claim: Claim) -> None:
+    """Ask the owner to pay money back (rule BACK); raises DomainError on amount, day or account."""
+    _claim(session, entry, _open(session, entry), claim)
+
+
+def _claim(session: Session, entry: Entry, money: Account, claim: Claim) -> None:
+    if queries.claims(session, entry.found):
+        raise DomainError("payment.claim_open")
+    if not 0 < claim.ore <= money.paid:
+        raise DomainError("payment.claim_amount", field="amount", paid=kronor(money.paid))
+    if claim.due_on <= clock.today():
+        raise DomainError("payment.claim_day", field="day")
+    made = RepaymentClaim(
+        initiative_id=entry.found.id,
+        ore=claim.ore,
+        giro=account_number(claim.giro_kind, claim.giro),
+        note=entry.note,
+        made_on=clock.today(),
+        due_on=claim.due_on,
+    )
+    session.add(made)
+    _log(session, entry, "claimed", f"begärde tillbaka {kronor(claim.ore)} senast {claim.due_on}")
+    title, text = "Begäran om återbetalning", notifications.claim_text(made)
+    register_letter(session, entry.actor, entry.found, title, text)
+    notifications.tell_owner(session, entry.found, title, text)
+
+
+def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
+    """Close the money against the final report (rule BACK).
+
+    What was never paid goes back to the frame now, and what is claimed when it has come.
+    """
+    money = _open(session, entry)
+    report = queries.unsettled(session).get(entry.found)
+    if report is None:
+        raise DomainError("payment.not_final")
+    if any(one.approved for one in money.lines):
+        raise DomainError("payment.under_way")
+    session.add(Settlement(report_version_id=report, made_on=clock.today()))
+    spare = rules.releasable(money, {one.key: one.spare for one in money.lines})
+    _change(session, entry, spare)
+    did = f"slutreglerade insatsen och återförde {kronor(sum(spare.values()))} till ramen"
+    _log(session, entry, "settled", did)
+    if claim:
+        _claim(session, entry, money, claim)
+    if money.left:
+        text = f"Enligt slutrapporten har ni {kronor(money.left)} kvar att rekvirera."
+        notifications.tell_owner(session, entry.found, "Rekvirera det sista", text)
+
+
+def strike(session: Session, entry: Entry, *, row: Payment | LineChange | RepaymentClaim) -> None:
+    """Strike an entry of ``queries.strikable``; it stays to be read and counts no more."""
+    before, found = _open(session, entry), entry.found
+    row.struck_on = clock.today()
+    for change in queries.line_changes(session, found):
+        if isinstance(row, Payment) and change.payment_id == row.id:
+            change.struck_on = change.struck_on or row.struck_on
+    percent = association.charter(session).move_percent
+    rules.check_struck(before, queries.account(session, found), percent)
+    _tell_frame(session, found)
+    what = f"{row.name.lower()} på {kronor(abs(row.ore))}"
+    _log(session, entry, "struck", f"strök posten {what}")
+    _tell(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")

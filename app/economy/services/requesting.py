@@ -1,0 +1,288 @@
+"""A request from its draft to its approval by a second person (rule PAY)."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import flag_modified
+
+from app.documents import services as files
+from app.documents.domain import in_a_name
+from app.documents.engine import Properties
+from app.documents.kinds.economy import REKVISITION
+from app.economy import documents, notifications, queries
+from app.economy.domain import (
+    WITH_OWNER,
+    Asked,
+    PaymentKind,
+    RequestEvent,
+    RequestState,
+    account_number,
+    refuse_personal_numbers,
+)
+from app.economy.domain.account import drawn, unpayable
+from app.economy.models import PaymentRequest, RequestFile, RequestLine
+from app.economy.services import add_payment, advance, lock_request, raise_first, register_letter
+from app.followup import queries as followup
+from app.kernel import clock, history
+from app.kernel.actor import OFFICE, Actor
+from app.kernel.errors import DomainError, sentence
+from app.kernel.finding import without_numbers
+from app.kernel.money import kronor
+from app.registry import services as registry
+from app.registry.domain import Direction
+from app.reminders.services.arriving import arrived
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+_note = history.Noting("payment_request")
+
+
+def save(
+    session: Session,
+    *,
+    actor: Actor,
+    found: Initiative,
+    version: int,
+    asked: Asked,
+    uploads: Sequence[tuple[str, bytes]] = (),
+    removed: Collection[int] = (),
+) -> PaymentRequest:
+    """Save the request that the owner has, or with ``version`` 0 begin the next one.
+
+    Raises:
+        DomainError: on an amount, the account, a text or a file; while another is dealt with.
+    """
+    queries.lock(session, found)
+    row = queries.open_request(session, found)
+    if row and row.state not in WITH_OWNER:
+        raise DomainError("payment.one_at_a_time", number=row.number)
+    if version != (row.version_id if row else 0):
+        raise DomainError("payment.changed")
+    raise_first(unpayable(queries.account(session, found), asked.amounts))
+    texts = {"purpose": asked.purpose, "reference": asked.reference, "signatory": asked.signatory}
+    refuse_personal_numbers(**texts)
+    values = texts | {
+        "giro": account_number(asked.giro_kind, asked.giro),
+        "payee": found.owner,
+        "organisation_number": queries.payee(session, found).organisation_number,
+    }
+    row = row or PaymentRequest(
+        initiative_id=found.id,
+        number=len(queries.requests(session, found)) + 1,
+        state=RequestState.DRAFT,
+    )
+    for name, value in values.items():
+        setattr(row, name, value)
+    row.written_by_id = actor.person_id
+    row.lines = [
+        RequestLine(text=key.text, year=key.year, ore=ore)
+        for key, ore in asked.amounts.items()
+        if ore
+    ]
+    row.files = [one for one in row.files if one.id not in removed]
+    session.add(row)
+    flag_modified(row, "purpose")  # other lines or files alone are a new version too
+    for filename, content in uploads:
+        _attach(session, actor, row, filename, content)
+    _note(session, actor, row, "saved", f"sparade {kronor(row.ore)} till {row.giro.lower()}")
+    return row
+
+
+def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, content: bytes) -> None:
+    media_type = files.check_upload(name, content)
+    refuse_personal_numbers(file=name)
+    if hashlib.sha256(content).hexdigest() not in {one.file_version.sha256 for one in row.files}:
+        kept = files.store(
+            session,
+            actor=actor,
+            kind="underlag",
+            title=f"Underlag till rekvisition {row.number}",
+            filename=name,
+            media_type=media_type,
+            content=content,
+        )
+        row.files.append(RequestFile(file_version=kept))
+
+
+def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
+    """Freeze the request and register it as received; an overdue report only makes it wait.
+
+    Raises:
+        DomainError: when it no longer fits, or the office enters it without the owner's paper.
+    """
+    lock_request(session, row, version)
+    found = row.initiative
+    own = actor.person_id in followup.access(session, found).owner_side
+    did = "skickade in" if own else "registrerade"
+    advance(session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {kronor(row.ore)}")
+    raise_first(queries.faults(session, row))
+    if not own and not row.files:
+        raise DomainError("payment.no_original")
+    row.sent_on = clock.today()
+    sent = f"{row.sent_on} av {actor.name}" + ("" if own else ", kansliet, efter bifogat original")
+    _register(session, actor, row, sent, Direction.IN)
+    name = without_numbers(found.name)
+    arrived(session, actor=actor, text=f"Rekvisition {row.number} för {name}", place=row.place)
+    # Everybody on the owner's side hears where the money is to go, so that a false account is seen.
+    told = [f"Pengarna betalas till {row.giro.lower()} när den är granskad och attesterad."]
+    told += map(sentence, queries.awaited_reports(session, found))
+    notifications.tell_of_request(session, row, "har kommit in", " ".join(told))
+    if not any(one.role in OFFICE for one in queries.in_turn(session, row)):
+        notifications.ask_next(session, row)
+
+
+def _properties(context: Mapping[str, Any]) -> Properties:
+    return Properties(
+        title=context["rubrik"],
+        subject=context["dokumenttyp"],
+        keywords="rekvisition",
+        author=context["mottagare"],
+        created=clock.now(),
+        identifier=context["dnr"],
+    )
+
+
+def _filename(row: PaymentRequest) -> str:
+    return f"Rekvisition {row.number} {in_a_name(row.initiative.name)}.docx"
+
+
+def _register(
+    session: Session, actor: Actor, row: PaymentRequest, sent: str, direction: Direction
+) -> None:
+    """Freeze the request as it stands, and put it in the initiative's case (rule O2)."""
+    context, received = documents.request_context(session, row, sent), direction is Direction.IN
+    made = row.file_version = files.make(
+        session,
+        REKVISITION,
+        context,
+        _properties(context),
+        actor=actor,
+        filename=_filename(row),
+        after=row.file_version,
+    )
+    registry.register_record(
+        session,
+        actor=actor,
+        case_id=row.initiative.case_id,
+        direction=direction,
+        counterpart=row.payee if received else actor.name,
+        content=f"Rekvisition {row.number}, {kronor(row.ore)}{'' if received else ', attesterad'}",
+        file_version_ids=[made.id, *(one.file_version_id for one in row.files if received)],
+    )
+
+
+def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
+    """Return name and bytes of the request as it was frozen last, or of the draft."""
+    if row.file_version and row.state not in WITH_OWNER:
+        return row.file_version.filename, files.content(row.file_version)
+    context = documents.request_context(session, row)
+    return _filename(row), files.fill(REKVISITION, context, _properties(context)).content
+
+
+def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
+    raise_first([*queries.faults(session, row), *queries.awaited_reports(session, row.initiative)])
+
+
+def check(
+    session: Session, *, actor: Actor, row: PaymentRequest, version: int, confirmed: bool = False
+) -> None:
+    """Note that the first person has checked it, and ask for the second (rule PAY).
+
+    Raises:
+        DomainError: when a report is due, it does not fit, or a new account is not ``confirmed``.
+    """
+    lock_request(session, row, version)
+    _refuse_hindered(session, row)
+    new = row.giro not in queries.payee(session, row.initiative).giros
+    if new and not confirmed:
+        raise DomainError("payment.new_account", field="confirmed")
+    also = f" och stämde av {row.giro.lower()} med huvudmannen" if new else ""
+    advance(session, actor, row, RequestEvent.CHECK, f"granskade rekvisitionen{also}")
+    row.checked_by_id, row.checked_on = actor.person_id, clock.today()
+    session.flush()
+    notifications.ask_next(session, row)
+
+
+def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
+    """Let a second person make the request a payment, each krona from its § (rule PAY).
+
+    Raises:
+        DomainError: for the same person, when a report is due, or when it does not fit.
+    """
+    lock_request(session, row, version)
+    _refuse_hindered(session, row)
+    told = f"attesterade {kronor(row.ore)} till {row.giro.lower()}"
+    advance(session, actor, row, RequestEvent.APPROVE, told)
+    row.approved_by_id, row.approved_on = actor.person_id, clock.today()
+    session.flush()
+    _register(session, actor, row, row.frozen["inskickad"], Direction.INTERNAL)
+    parts = drawn(queries.account(session, row.initiative), row.amounts)
+    add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
+    text = f"Rekvisition {row.number} för {without_numbers(row.initiative.name)} är attesterad"
+    arrived(session, actor=actor, text=text, place="/utbetalningar")
+
+
+def send_back(
+    session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str
+) -> None:
+    """Return the request to its owner; what comes again is checked anew."""
+    lock_request(session, row, version)
+    _answer(session, actor, row, RequestEvent.RETURN, note)
+    row.checked_by_id, row.checked_on, row.returned_on = None, None, clock.today()
+
+
+def refuse(session: Session, *, actor: Actor, row: PaymentRequest, version: int, note: str) -> None:
+    """Say no to the request; the money can be requested anew."""
+    lock_request(session, row, version)
+    _answer(session, actor, row, RequestEvent.REFUSE, note)
+
+
+def stop(
+    session: Session,
+    *,
+    actor: Actor,
+    row: PaymentRequest,
+    version: int,
+    note: str,
+    confirmed: bool = False,
+) -> None:
+    """Stop an approved payment; of a listed one the accounting firm has ``confirmed`` it."""
+    lock_request(session, row, version)
+    payment = row.payment
+    if payment is None:
+        raise DomainError("transition.not_allowed")
+    if payment.listed and not confirmed:
+        raise DomainError("payment.listed", field="confirmed", number=payment.listed.number)
+    _answer(session, actor, row, RequestEvent.STOP, note)
+    payment.struck_on = clock.today()
+
+
+_ANSWERS = {
+    RequestEvent.RETURN: ("skickade tillbaka rekvisitionen", "behöver ändras"),
+    RequestEvent.REFUSE: ("avslog rekvisitionen", "är avslagen"),
+    RequestEvent.STOP: ("stoppade utbetalningen", "är stoppad"),
+}
+
+
+def _answer(
+    session: Session, actor: Actor, row: PaymentRequest, event: RequestEvent, note: str
+) -> None:
+    refuse_personal_numbers(note=note)
+    did, what = _ANSWERS[event]
+    advance(session, actor, row, event, f"{did}: {note}")
+    row.remark = note
+    register_letter(session, actor, row.initiative, f"Rekvisition {row.number} {what}", note)
+    notifications.tell_of_request(session, row, what, f"Förbundet skriver:\n\n{note}")
+
+
+def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
+    """Take back a request that is not yet approved."""
+    lock_request(session, row, version)
+    advance(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
+    if row.sent_on:
+        notifications.tell_of_request(session, row, "är återtagen", f"Det gjordes av {actor.name}.")

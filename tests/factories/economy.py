@@ -1,0 +1,73 @@
+"""An initiative with money from a real §."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+from sqlalchemy import select, text
+from sqlalchemy.orm import Session
+
+from app.accounts.models import User
+from app.applications.domain import SignedBy
+from app.applications.domain.agreeing import Payment, Report
+from app.applications.domain.budget import budget_of
+from app.applications.services import agreeing
+from app.economy.domain.account import Key
+from app.followup.models import Initiative
+from app.kernel import clock
+from app.kernel.actor import Role
+from tests.factories import board, cycle
+from tests.factories.applications import full_answers
+from tests.factories.meetings import PDF
+from tests.factories.people import World, create_login, create_person, create_seat
+from tests.support.kept import kept
+
+KR = 100
+STAFF, RENT = Key("Personal", 2017), Key("Lokal", 2017)
+
+
+@kept
+def financed(session: Session, world: World) -> tuple[Initiative, User]:
+    """Return Vägen vidare and its owner: 80 000 kr for staff and 20 000 kr for rent in 2017.
+
+    Half is planned for 3 April and half for 1 September; reports are due 15 August and 1 March.
+    """
+    person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+    user = create_login(session, person)
+    create_seat(session, person, Role.APPLICANT)
+    session.execute(text("UPDATE seat SET valid_to = NULL"))
+    costs = [
+        {"category": "staff", "text": key.text, "amounts": {"2017": kronor * KR}}
+        for key, kronor in ((STAFF, 80_000), (RENT, 20_000))
+    ]
+    answers = full_answers(
+        initiative={"ends_on": "2017-12-31"},
+        budget={"periods": ["2017"], "costs": costs, "applied": {"2017": 100_000 * KR}},
+    )
+    application = board.ready(session, world, applicant=person, answers=answers)
+    board.decided(session, world, application=application)
+    own = {"actor": cycle.office(world), "application_id": application.id}
+    with clock.stopped_at(clock.now().replace(month=3, day=10)):
+        row = agreeing.begin_agreement(session, **own)
+        terms = replace(
+            agreeing.terms_of(row),
+            budget=budget_of({"periods": ["2017"], "costs": costs}),
+            reports=(Report(date(2017, 8, 15)), Report(date(2018, 3, 1), final=True)),
+            payments=tuple(
+                Payment(day, 50_000 * KR) for day in (date(2017, 4, 3), date(2017, 9, 1))
+            ),
+            owner_signatory="Gunvor Hedlund",
+            our_signatory="Maj Ek",
+        )
+        agreeing.save_agreement(session, version=row.version_id, terms=terms, **own)
+        agreeing.offer_agreement(session, **own)
+        agreeing.sign_agreement(
+            session,
+            signed_on=clock.today(),
+            signed_by=SignedBy.ON_PAPER,
+            filename="sida.pdf",
+            content=PDF,
+            **own,
+        )
+    return session.scalars(select(Initiative)).one(), user

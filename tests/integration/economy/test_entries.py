@@ -1,0 +1,95 @@
+"""What the office enters: moves, earlier payments, and money back (rules MOVE, BACK)."""
+
+from __future__ import annotations
+
+import pytest
+
+from app.association.models import Setting
+from app.economy import queries
+from app.economy.services import adjusting
+from app.kernel import clock
+from app.kernel.errors import DomainError
+from app.reminders.services import send_due
+from tests.factories.economy import KR, RENT, STAFF
+from tests.factories.reports import send_report
+
+TODAY, GIRO = "2017-04-03", "670-6600"
+
+
+def strike(desk, kind, at=-1) -> str:
+    ids = [one for of, one in queries.strikable(desk.session, desk.found) if of == kind]
+    return desk.enter(f"stryk/{kind}/{ids[at]}")
+
+
+def finished(desk, staff, rent):
+    desk.on("2018-02-01")
+    for _ in range(2):
+        used = {STAFF: staff * KR, RENT: rent * KR}
+        send_report(desk.session, desk.actors[desk.director], desk.found, used, accept=True)
+
+
+def test_rule_move_small_moves_add_up_to_the_limit(desk):
+    way = {"source": STAFF.field, "target": RENT.field}
+    assert "är flyttade" in desk.enter("omfordela", amount="5 000", **way)
+    assert "har ändrats" in desk.clerk.post(f"{desk.home}/pengar/omfordela", data=desk.sent).words
+    assert "skulle bli 10 001 kr" in desk.enter("omfordela", amount="5 001", **way)
+    desk.session.add(Setting(name="move_percent", value=20, changed_at=clock.now()))
+    assert "är flyttade" in desk.enter("omfordela", amount="5 001", **way)
+    desk.approved(staff="", rent="25 000")
+    assert "är struken" in strike(desk, "andring")
+    assert "bygger på den" in strike(desk, "andring")
+    assert queries.committed(desk.session, desk.found) == {STAFF: 5_000 * KR, RENT: 20_000 * KR}
+
+
+def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, outbox):
+    assert "undertecknades 2017-03-10" in desk.enter("tidigare", staff="1", day="2017-03-09")
+    assert "har inte varit" in desk.enter("tidigare", staff="1", day="2017-04-04")
+    desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
+    finished(desk, 60_000, 15_000)
+    assert "Slutreglera Vägen vidare" in desk.clerk.get(desk.home).words
+    assert "10 000 kr ska betalas tillbaka" in desk.enter("slutreglera", giro=GIRO)
+    assert "Slutreglera" not in desk.clerk.get(desk.home).words
+    entry = adjusting.Entry(desk.actors[desk.clerk], desk.found, 3, "")
+    with pytest.raises(DomainError, match="not_final"):
+        adjusting.settle(desk.session, entry, claim=None)
+    assert desk.frame == 85_000
+    assert "Rekvirera upp till 5 000 kr" in desk.owner.get(desk.home).words
+    desk.on("2018-03-12")
+    desk.enter("aterbetalning", staff="4 000", day="2018-03-12")
+    send_due(desk.session)
+    assert "tillbaka 6 000 kr till bankgiro 670-6600" in " ".join(outbox()[-1].body.split())
+    assert "ska betalas tillbaka" not in desk.enter("aterbetalning", day="2018-03-12")
+    assert (desk.frame, desk.money.left) == (75_000, 5_000 * KR)
+    assert "bygger på den" in strike(desk, "betalning", 0)
+    assert "6 000 kr ska betalas tillbaka" in strike(desk, "betalning")
+    assert desk.frame == 81_000
+
+
+def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
+    desk.approved()
+    desk.step(desk.clerk, "pay", day=TODAY)
+    assert "högst det utbetalda" in desk.enter("aterkrav", amount="50 001", giro=GIRO)
+    assert "efter i dag" in desk.enter("aterkrav", amount="5", giro=GIRO, day=TODAY)
+    desk.enter("aterkrav", amount="9 000", giro=GIRO)
+    assert "redan ett återkrav" in desk.enter("aterkrav", amount="5")
+    assert "som har betalats ut" in desk.enter("aterbetalning", rent="10 001", day=TODAY)
+    desk.enter("aterbetalning", rent="3 000", day=TODAY, goes_to="initiative")
+    assert (desk.frame, desk.money.left) == (100_000, 53_000 * KR)
+    desk.enter("aterbetalning", rent="2 000", day=TODAY)
+    assert (desk.frame, desk.money.left) == (98_000, 53_000 * KR)
+    desk.enter("aterfor", staff="1 000")
+    assert (desk.frame, desk.money.left) == (97_000, 52_000 * KR)
+    assert "ska betalas tillbaka" not in strike(desk, "aterkrav")
+    assert "bygger på den" in desk.step(desk.clerk, "unpay").words
+
+
+def test_a_listed_payment_that_the_final_report_does_not_bear_is_held(desk):
+    desk.approved()
+    desk.make_list()
+    finished(desk, 30_000, 10_000)
+    assert "Stoppa rekvisition 1" in desk.clerk.get(desk.home).words
+    assert desk.fill(desk.clerk, "/utbetalningar/listor/1", day=TODAY).status_code == 422
+    assert "är inte betald" in desk.enter("slutreglera")
+    desk.step(desk.clerk, "pay", day=TODAY)
+    assert "10 000 kr mer har betalats ut" in desk.enter("slutreglera?utan-krav=1")
+    assert (desk.frame, queries.claims(desk.session)) == (50_000, [])

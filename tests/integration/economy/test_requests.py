@@ -1,0 +1,229 @@
+"""From a request to its payment (rule PAY)."""
+
+from __future__ import annotations
+
+import io
+from datetime import date
+
+import pytest
+from docx import Document
+from openpyxl import load_workbook
+from sqlalchemy import text, update
+from sqlalchemy.exc import DBAPIError
+
+from app.association.models import Seat
+from app.economy import queries
+from app.economy.models import PaymentRequest
+from app.economy.services import adjusting, paying, requesting
+from app.kernel.actor import Role
+from app.reminders.services import send_due
+from tests.factories.economy import KR, RENT, STAFF
+from tests.factories.meetings import PDF
+from tests.factories.people import create_seat
+from tests.factories.reports import send_report
+from tests.integration.meetings.test_at_once import at_once
+
+LIST = "/utbetalningar/listor/1"
+
+
+def invoice():
+    return io.BytesIO(PDF), "Faktura.pdf"
+
+
+def sheet(response) -> list[dict]:
+    head, *rows = load_workbook(io.BytesIO(response.data), data_only=True).worksheets[0].values
+    return [dict(zip(head, row, strict=True)) for row in rows]
+
+
+def word(response) -> str:
+    return " ".join(Document(io.BytesIO(response.data)).element.xpath("//w:t/text()"))
+
+
+def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
+    desk, outbox, client, sign_in
+):
+    assert "Rekvirera upp till 50 000 kr" in desk.owner.get(desk.home).words
+    draft = desk.write(file=[invoice(), invoice()], reference="=1+1")
+    assert desk.row.amounts == {STAFF: 40_000 * KR, RENT: 10_000 * KR}
+    assert (desk.row.signatory, draft.words.count("Faktura.pdf")) == ("Gunvor Hedlund", 1)
+    place = desk.row.place
+    assert "utkast" in word(desk.owner.get(f"{place}/rekvisition.docx"))
+    assert desk.chair.get(place).status_code == 404
+    assert "Kryssa i att" in desk.step(desk.owner, "send", assured="").words
+    desk.step(desk.owner, "send")
+    assert desk.row.giro.lower() in outbox()[-1].body
+    assert (
+        "redan inskickad"
+        in desk.owner.post(f"{desk.home}/rekvirera", data=desk.sent | {"file": ""}).words
+    )
+    assert desk.step(desk.owner, "check").status_code == 403
+    assert "Granska rekvisition 1" in desk.clerk.get(desk.home).words
+    desk.step(desk.clerk, "check")
+    assert outbox()[-1].recipient == desk.world.director.person.email
+    assert "Attestera rekvisition" not in desk.chair.get(desk.home).words
+    for client_, event in ((desk.clerk, "approve"), (desk.clerk, "pay"), (desk.chair, "stop")):
+        assert desk.step(client_, event, day="2017-04-03").status_code == 422
+    desk.step(desk.director, "approve")
+
+    assert "utbetalningslista på 50 000 kr" in desk.clerk.get("/utbetalningar").words
+    assert desk.make_list().heading == "Utbetalningslista 1"
+    assert "Det finns inga attesterade" in desk.make_list().words
+    (listed,) = sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))
+    assert (listed["Att betala, kr"], listed["Referens"]) == (50_000, "=1+1")
+    assert "har inte varit" in desk.fill(desk.clerk, LIST, day="2017-04-04").words
+    assert "före attesten" in desk.fill(desk.clerk, LIST, day="2017-04-02").words
+    desk.fill(desk.clerk, LIST, day="2017-04-03")
+    assert "är utbetald" in outbox()[-1].heading
+    assert desk.clerk.post(LIST, data=desk.sent).status_code == 422
+    assert sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))[0]["Att betala, kr"] is None
+
+    sign_in(client, desk.world.auditor)
+    label = desk.found.application.paragraph_label
+    both = [desk.world.administrator.person.name, desk.world.director.person.name]
+    book = client.get("/utbetalningar")
+    assert " och ".join(both) in book.words
+    (link,) = (one for one in book.tree.iter("a") if (one.text or "").startswith(label))
+    assert "Vägen vidare" in client.get(link.get("href"), follow_redirects=True).words
+    page = client.get(place)
+    case = next(one for one in page.tree.iter("a") if one.text == desk.found.case.number)
+    assert f"50 000 kr enligt {label}" in client.get(case.get("href"), follow_redirects=True).words
+    assert all(one in word(client.get(f"{place}/rekvisition.docx")) for one in (*both, label))
+    for address in ("/utbetalningar", f"{desk.home}/pengar"):
+        rows = sheet(client.get(f"{address}/betalningar.xlsx"))
+        assert [one["Belopp, kr"] for one in rows] == [40_000, 10_000]
+    file = f"{place}/underlag/{desk.row.files[0].id}"
+    assert client.get(file).data == PDF
+    assert desk.step(client, "unpay").status_code == 403
+    sign_in(client, Role.APPLICANT)
+    assert {client.get(one).status_code for one in (place, file, f"{desk.home}/pengar")} == {404}
+
+
+def test_what_looks_like_a_second_payment_is_pointed_out(desk):
+    desk.approved(file=invoice())
+    desk.write(staff="100", file=invoice())
+    desk.step(desk.owner, "send")
+    cautions = desk.clerk.get(desk.row.place).words
+    assert "Rekvisition 1 hade samma underlag" in cautions
+    assert "100 kr mer än utbetalningsplanen" in cautions
+
+
+def test_rule_pay_it_waits_while_a_report_is_overdue(desk):
+    desk.on("2017-08-15")
+    desk.checked()
+    desk.on("2017-08-16")
+    assert "väntar på lägesrapporten" in desk.step(desk.director, "approve").words
+    assert desk.row.state == "checked"
+    assert "Väntar på rapport" in desk.director.get("/utbetalningar").words
+    send_report(desk.session, desk.actors[desk.owner], desk.found)
+    assert "är attesterad" in desk.step(desk.director, "approve").words
+
+
+def test_rule_pay_an_office_of_one_has_the_chair(desk, outbox):
+    clerk = Seat.person_id == desk.world.administrator.person_id
+    desk.session.execute(update(Seat).where(clerk).values(valid_to=date(2017, 3, 31)))
+    desk.write(desk.director)
+    assert desk.step(desk.director, "send").status_code == 422
+    desk.write(desk.director, file=invoice())
+    desk.step(desk.director, "send")
+    assert desk.world.chair.person.name in desk.step(desk.director, "check").words
+    desk.on("2017-04-10")
+    send_due(desk.session)
+    asked = [one.recipient for one in outbox() if one.heading.startswith("Attestera")]
+    assert asked.count(desk.world.chair.person.email) == 2
+    assert "Attestera rekvisition 1" in desk.chair.get(desk.home).words
+    assert "är attesterad" in desk.step(desk.chair, "approve").words
+
+
+def test_an_office_that_runs_the_initiative_itself_leaves_it_to_the_chairs(desk, outbox):
+    office = Seat.role.in_([Role.DIRECTOR, Role.ADMINISTRATOR])
+    desk.session.execute(update(Seat).where(office).values(valid_to=date(2017, 3, 31)))
+    create_seat(desk.session, desk.users[desk.owner].person, Role.ADMINISTRATOR)
+    desk.write()
+    desk.step(desk.owner, "send")
+    assert outbox()[-1].heading.startswith("Granska rekvisition 1")
+    assert desk.step(desk.owner, "check").status_code == 422
+    assert "är granskad" in desk.step(desk.chair, "check").words
+
+
+def test_what_is_wrong_is_named_returned_refused_or_withdrawn(desk, outbox):
+    both = desk.write(staff="80 000,01", rent="-5", file=invoice()).words
+    assert all(one in both for one in ("mer än de 80 000 kr", "utan minustecken", "Välj dem igen"))
+    assert "Bankgironumret stämmer inte" in desk.write(giro="670-6601").words
+    assert "som ett personnummer" in desk.write(purpose="Lön 19121212-1212").words
+    desk.write()
+    assert "har ändrats" in desk.owner.post(f"{desk.home}/rekvirera", data=desk.sent).words
+    desk.step(desk.owner, "withdraw")
+
+    desk.checked(file=invoice())
+    seen = desk.row.version_id
+    desk.step(desk.director, "return")
+    assert "Fel period" in outbox()[-1].body
+    assert "Ändra och skicka in rekvisition 2" in desk.owner.get(desk.home).words
+    desk.write(
+        staff="12 tkr", giro_kind="Plusgiro", giro="pg 9020900", removed=desk.row.files[0].id
+    )
+    desk.step(desk.owner, "send")
+    assert (desk.row.ore, desk.row.files, desk.row.checked_by) == (22_000 * KR, [], None)
+    assert "Stäm av kontot" in desk.step(desk.clerk, "check").words
+    assert "stämde av plusgiro" in desk.step(desk.clerk, "check", confirmed="y").words
+    assert "har ändrats" in desk.step(desk.director, "approve", version=seen).words
+    desk.step(desk.director, "refuse")
+    assert "är avslagen" in outbox()[-1].heading
+
+    desk.checked()
+    desk.step(desk.owner, "withdraw")
+    assert "är återtagen" in outbox()[-1].heading
+    assert desk.money.left == 100_000 * KR
+
+
+def test_a_payment_that_the_bank_refused_is_stopped_and_can_be_requested_again(desk):
+    desk.approved()
+    desk.make_list()
+    desk.step(desk.clerk, "pay", day="2017-04-03")
+    desk.step(desk.clerk, "unpay")
+    assert "Be ekonomibyrån stryka" in desk.step(desk.clerk, "stop").words
+    assert desk.money.left == 50_000 * KR
+    desk.step(desk.clerk, "stop", confirmed="y")
+    assert "100 000 kr finns kvar" in desk.owner.get(f"{desk.home}/pengar").words
+    assert sheet(desk.clerk.get(f"{LIST}/lista.xlsx"))[0]["Att betala, kr"] is None
+
+
+@pytest.mark.both_databases
+def test_rule_pay_clicks_at_once_pay_once(app, desk):
+    desk.checked(staff="80 000")
+    row_id, version, actor = desk.row.id, desk.row.version_id, desk.actors[desk.director]
+    desk.session.commit()
+
+    def approve(session):
+        row = session.get_one(PaymentRequest, row_id)
+        requesting.approve(session, actor=actor, row=row, version=version)
+
+    def release(session):
+        entry = adjusting.Entry(
+            actor, session.get_one(PaymentRequest, row_id).initiative, 0, "Klart"
+        )
+        adjusting.release(session, entry, amounts={RENT: 10_000 * KR})
+
+    for act, code in (
+        (approve, "payment.changed"),
+        (release, "payment.changed"),
+        (lambda session: paying.make_list(session, actor=actor), "payment.none_to_list"),
+    ):
+        assert list(map(str, at_once(app, act))) == [code, code]
+    assert [one.free for one in desk.money.lines] == [0, 0]
+    assert len(queries.payment_lists(desk.session, 2017)) == 1
+
+
+@pytest.mark.both_databases
+def test_rule_pay_the_database_refuses_the_same_person_and_later_changes(desk):
+    def refused(statement):
+        with pytest.raises(DBAPIError), desk.session.begin_nested():
+            desk.session.execute(text(statement))
+
+    desk.checked()
+    refused("UPDATE payment_request SET approved_by_id = checked_by_id")
+    desk.step(desk.director, "approve")
+    desk.make_list()
+    refused("UPDATE payment_request SET giro = 'Bankgiro 5051-4900'")
+    refused("UPDATE payment_part SET ore = 1")
+    refused("UPDATE payment SET list_id = NULL")
