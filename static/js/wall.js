@@ -13,6 +13,8 @@ export function start(wall) {
   let tag = wall.dataset.tag ?? "";
   let seen = wall.dataset.seen ?? "";
 
+  let lost = false;
+
   const tell = (/** @type {string} */ text) => {
     if (notice.textContent !== text) notice.textContent = text;
   };
@@ -33,10 +35,21 @@ export function start(wall) {
   async function follow() {
     try {
       if (!document.hidden) await ask();
+      lost = false;
     } catch {
-      tell(`Ingen kontakt. Bilden visar läget kl. ${seen}.`);
+      if (!lost) tell(`Ingen kontakt. Bilden visar läget kl. ${seen}.`);
+      lost = true;
     }
     setTimeout(follow, EVERY);
   }
   setTimeout(follow, EVERY);
+
+  // Sent without a network, a form would leave the chair with the browser's own error page.
+  wall.addEventListener("submit", (event) => {
+    if (navigator.onLine && !lost) return;
+    event.preventDefault();
+    lost = true;
+    tell("Ingen kontakt. Det du valde är inte sparat. Välj det igen när nätet är tillbaka.");
+    notice.scrollIntoView({ block: "nearest" });
+  });
 }

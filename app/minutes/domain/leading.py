@@ -9,7 +9,13 @@ from dataclasses import dataclass
 from enum import StrEnum
 
 from app.minutes.domain.ballots import result
-from app.minutes.domain.facts import BallotFacts, MinutesFacts, MotionFacts, ParagraphFacts
+from app.minutes.domain.facts import (
+    BallotFacts,
+    MinutesFacts,
+    MotionFacts,
+    ParagraphFacts,
+    PropositionFacts,
+)
 from app.minutes.domain.motions import (
     ON_THE_PROPOSAL,
     Suggestion,
@@ -17,9 +23,11 @@ from app.minutes.domain.motions import (
     still_to_put,
     suggestions,
 )
+from app.minutes.domain.outcomes import RETURNS, matters
 from app.minutes.domain.terms import MotionKind, Outcome
 
 REJECTED = "avslå förslaget"
+_PUTS_OFF = {MotionKind.TABLING: Outcome.TABLED, MotionKind.REFERRAL_BACK: Outcome.REFERRED_BACK}
 
 
 class Side(StrEnum):
@@ -63,20 +71,55 @@ class Consequence:
     outcome: Outcome = Outcome.NONE
     clauses: tuple[str, ...] | None = None
     by_hand: bool = False  # nobody but the secretary knows how it is to read
+    reopens: bool = False  # what had been found no longer holds
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """How one of the usual questions was answered, and by which proposition or ballot."""
+
+    question: Suggestion
+    side: Side
+    act: PropositionFacts | BallotFacts
+
+    @property
+    def voted(self) -> bool:
+        """Say whether votes were counted."""
+        return isinstance(self.act, BallotFacts)
 
 
 def to_say(facts: MinutesFacts, place: int) -> Spoken | None:
     """Return the next question of a § in the chair's own words; nothing when all are answered."""
-    voted = _voted(facts, place)
-    if voted is not None:
-        question, side = voted
-        left = [one for one in still_to_put(facts, place) if one.asked != question.asked]
-        if not (left and _goes_on(facts.at(place), question, side)):
-            answer = found(question, side)
-            return Spoken(f"Omröstningen gav att {answer}.", "", question, side)
-    else:
-        left = still_to_put(facts, place)
+    left, last = unanswered(facts, place), last_answer(facts, place)
+    if last and last.voted and (not left or _unwritten(facts.at(place), last)):
+        answer = found(last.question, last.side)
+        return Spoken(f"Omröstningen gav att {answer}.", "", last.question, last.side)
     return _spoken(facts, left[0]) if left else None
+
+
+def unanswered(facts: MinutesFacts, place: int) -> list[Suggestion]:
+    """Return the usual questions that have neither been put nor voted on."""
+    answered = [one.question for one in _answers(facts, place) if one]
+    return [one for one in still_to_put(facts, place) if one not in answered]
+
+
+def last_answer(facts: MinutesFacts, place: int) -> Answer | None:
+    """Return what the last proposition or ballot gave; nothing when it has words of its own."""
+    return next(reversed(_answers(facts, place)), None)
+
+
+def overturned(facts: MinutesFacts, place: int) -> bool:
+    """Say whether the last vote went against what stands as the decision."""
+    last = last_answer(facts, place)
+    return last is not None and last.voted and _unwritten(facts.at(place), last)
+
+
+def may_undo(facts: MinutesFacts, place: int) -> bool:
+    """Say whether the chair found something that can be taken back; a vote cannot."""
+    paragraph, last = facts.at(place), last_answer(facts, place)
+    if paragraph.deliberation.in_turn:
+        return last is not None and not last.voted
+    return paragraph.outcome is not Outcome.NONE
 
 
 def _spoken(facts: MinutesFacts, question: Suggestion) -> Spoken:
@@ -91,34 +134,84 @@ def _spoken(facts: MinutesFacts, question: Suggestion) -> Spoken:
     return Spoken(f"{asked} … {finds}", vote, question)
 
 
-def _voted(facts: MinutesFacts, place: int) -> tuple[Suggestion, Side] | None:
-    """Return the question that the last ballot settled, and how; nothing without a result."""
-    last = next(reversed(facts.at(place).deliberation.in_turn), None)
-    if not isinstance(last, BallotFacts):
-        return None
-    winner = result(facts, place, last).winner
-    for one in suggestions(facts, place) if winner else ():
+def _answers(facts: MinutesFacts, place: int) -> list[Answer | None]:
+    """Return what each proposition and ballot of a § gave, in their order."""
+    questions = suggestions(facts, place)
+    answers: list[Answer | None] = []
+    for act in facts.at(place).deliberation.in_turn:
+        if isinstance(act, BallotFacts):
+            likely = _likeliest_first(questions, answers, act)
+            answers.append(_voted(likely, result(facts, place, act).winner, act))
+        else:
+            ways = (Answer(one, side, act) for one in questions for side in Side)
+            put = (act.asked, act.found)
+            same = (a for a in ways if (a.question.asked, found(a.question, a.side)) == put)
+            answers.append(next(same, None))
+    return answers
+
+
+def _likeliest_first(
+    questions: list[Suggestion], before: list[Answer | None], ballot: BallotFacts
+) -> list[Suggestion]:
+    """Order by what a ballot can be about: its own words, what was just put, what is left."""
+    means = {ballot.yes_means, ballot.no_means}
+    answered = [one.question for one in before if one]
+    just_put = [one.question for one in before[-1:] if one and not one.voted]
+    return sorted(
+        questions,
+        key=lambda q: ({q.yes_means, q.no_means} != means, q not in just_put, q in answered),
+    )
+
+
+def _voted(questions: list[Suggestion], winner: str | None, ballot: BallotFacts) -> Answer | None:
+    for one in questions:
         if winner in {one.yes_means, one.no_means}:
-            return one, Side.YES if winner == one.yes_means else Side.NO
+            return Answer(one, Side.YES if winner == one.yes_means else Side.NO, ballot)
     return None
 
 
-def _goes_on(paragraph: ParagraphFacts, question: Suggestion, side: Side) -> bool:
-    """Say whether an answer leaves the matter open, and is written in already."""
-    follows = consequence(paragraph, question, side)
-    same = follows.clauses is None or follows.clauses == paragraph.clauses
-    return follows.outcome is Outcome.NONE and same and not follows.by_hand
+def _unwritten(paragraph: ParagraphFacts, answer: Answer) -> bool:
+    """Say whether the § lacks what follows from an answer; the secretary's own words stand."""
+    follows = consequence(paragraph, answer.question, answer.side)
+    if follows.outcome in RETURNS:
+        return paragraph.outcome is not follows.outcome
+    if follows.reopens:
+        return True
+    written = tuple(matters(paragraph.clauses))
+    if follows.by_hand:
+        return written == tuple(matters(paragraph.proposal))
+    moved = {one.text for one in paragraph.deliberation.standing_motions}
+    own_words = set(written) - {*paragraph.proposal, *moved, REJECTED}
+    return follows.clauses not in {None, written} and not own_words
 
 
 def consequence(paragraph: ParagraphFacts, question: Suggestion, side: Side) -> Consequence:
     """Return what follows from an answer, before it is known whether anything is left to ask."""
-    motion, yes = question.motion, side is Side.YES
+    motion = question.motion
+    adds = motion is not None and motion.kind is MotionKind.ADDITION
+    if side is (Side.NO if adds else Side.YES):
+        return taken_back(paragraph, question)
     if motion is None:
-        return Consequence() if yes else Consequence(Outcome.DECIDED, (REJECTED,))
-    if motion.kind is MotionKind.ADDITION:
-        others = tuple(text for text in paragraph.clauses if text != motion.text)
-        return Consequence(clauses=(*others, motion.text)) if yes else Consequence()
-    return Consequence() if yes else _instead(paragraph, motion)
+        return Consequence(Outcome.DECIDED, (REJECTED,))
+    if adds:
+        return Consequence(clauses=tuple(dict.fromkeys((*matters(paragraph.clauses), motion.text))))
+    return _instead(paragraph, motion)
+
+
+def taken_back(paragraph: ParagraphFacts, question: Suggestion) -> Consequence:
+    """Return what makes a § read as if a question had changed nothing."""
+    motion, written = question.motion, tuple(matters(paragraph.clauses))
+    if motion is not None and motion.kind in _PUTS_OFF:
+        return Consequence(reopens=paragraph.outcome is _PUTS_OFF[motion.kind])
+    text = motion.text if motion else REJECTED
+    if text not in written or text in paragraph.proposal:
+        return Consequence()
+    if motion is not None and motion.kind is MotionKind.ADDITION:
+        return Consequence(clauses=tuple(one for one in written if one != text))
+    moved = paragraph.deliberation.standing_motions
+    amended = any(one.kind is MotionKind.AMENDMENT and one != motion for one in moved)
+    # With other amendments about, what stood before may have been one of them.
+    return Consequence(clauses=paragraph.proposal, by_hand=amended, reopens=True)
 
 
 def _instead(paragraph: ParagraphFacts, motion: MotionFacts) -> Consequence:
@@ -127,6 +220,6 @@ def _instead(paragraph: ParagraphFacts, motion: MotionFacts) -> Consequence:
         return Consequence(Outcome.TABLED)
     if motion.kind is MotionKind.REFERRAL_BACK:
         return Consequence(Outcome.REFERRED_BACK, by_hand=True)
-    if len(paragraph.clauses) > 1:
+    if len(matters(paragraph.clauses)) > 1:
         return Consequence(by_hand=True)
     return Consequence(clauses=(motion.text,))

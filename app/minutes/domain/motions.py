@@ -276,6 +276,15 @@ def put_before(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int | No
     return found if found < len(put) else None
 
 
+def voted_before(facts: MinutesFacts, place: int, asked: str) -> list[int]:
+    """Return the ballots that settled earlier questions than the first one that is written in."""
+    happened, questions = facts.at(place).deliberation, suggestions(facts, place)
+    at = next((at for at, one in enumerate(questions) if one.asked == asked), 0)
+    earlier = {(one.yes_means, one.no_means) for one in questions[:at]}
+    found = [one.id for one in happened.ballots if (one.yes_means, one.no_means) in earlier]
+    return [] if happened.propositions else found
+
+
 def election_clause(
     people: Iterable[str],
     *,

@@ -14,11 +14,13 @@ from app.meetings.domain import ItemKind, Standing
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.ballots import introduction, result
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.minutes.domain.leading import overturned
 from app.minutes.domain.motions import motion_sentences
 from app.minutes.domain.presence import Quorum, recused_in_part
 from app.minutes.domain.roster import out_at
 from app.minutes.domain.terms import Outcome, Weight
 
+_MOST_MOTIONS = 2  # however short, each takes a line
 _LONG = 420  # characters that fit in large type on a screen of 1080 lines
 
 
@@ -74,7 +76,7 @@ class Wall:
     def long(self) -> bool:
         """Say whether there is so much to read that the letters have to be smaller."""
         told = [text for ballot in self.ballots for text in (ballot.about, ballot.outcome)]
-        return (
+        return len(self.motions) > _MOST_MOTIONS or (
             sum(map(len, [*(self.decision if self.ended else self.proposal), *self.motions, *told]))
             > _LONG
         )
@@ -90,7 +92,8 @@ def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wa
     closed = paragraph.behind_closed_doors
     outside = any(p.person_id == reader_id and recused_in_part(p, place) for p in facts.attendees)
     leader = facts.table.chair(place)
-    ended = "" if closed or outside else _ENDED.get(paragraph.outcome, "")
+    hidden = closed or outside or overturned(facts, place)
+    ended = "" if hidden else _ENDED.get(paragraph.outcome, "")
     return Wall(
         label=paragraph.label,
         heading="" if closed else paragraph.heading,
@@ -183,6 +186,16 @@ def lacks_decision(paragraph: ParagraphFacts) -> bool:
     """Say whether a § that asks for a decision has none yet; a matter taken off needs none."""
     withdrawn = paragraph.outcome is Outcome.WITHDRAWN
     return paragraph.kind in ASKS_FOR_DECISION and not paragraph.clauses and not withdrawn
+
+
+def undecided(facts: MinutesFacts) -> list[ParagraphFacts]:
+    """Return the §§ that still read as proposed with nothing found, or against their last vote."""
+    return [
+        one
+        for one in facts.paragraphs
+        if (one.from_proposal and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION)
+        or overturned(facts, one.place)
+    ]
 
 
 def first_unfinished(facts: MinutesFacts) -> int:

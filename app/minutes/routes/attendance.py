@@ -20,6 +20,7 @@ from app.minutes.domain.presence import Attendee, Presence, PresenceTable, offer
 from app.minutes.domain.roster import quorum_runs
 from app.minutes.domain.sentences import at_distance, change_words, listed, vacant_words
 from app.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode, runs
+from app.minutes.domain.wall import undecided
 from app.minutes.forms.attendance import (
     KIND_CHOICES,
     MODE_WORDS,
@@ -207,7 +208,9 @@ def close_meeting(day: date) -> Answer:
             return see_done(
                 "Sammanträdet är avslutat. Protokollet kan skrivas klart.", "minutes.edit", day=day
             )
-    return form.rendered("minutes/attendance_close.html", meeting=meeting, facts=facts)
+    return form.rendered(
+        "minutes/attendance_close.html", meeting=meeting, facts=facts, undecided=undecided(facts)
+    )
 
 
 @requires(WRITE_MINUTES)

@@ -14,18 +14,16 @@ from app.kernel.web import Answer, see_other
 from app.meetings.domain import MeetingState, Standing
 from app.meetings.services import own_notes
 from app.minutes import queries, services
-from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, PropositionFacts
-from app.minutes.domain.leading import Side, consequence, found, to_say
+from app.minutes.domain.leading import Consequence, Side, may_undo, to_say
 from app.minutes.domain.terms import Outcome
-from app.minutes.domain.wall import ASKS_FOR_DECISION, wall_of
+from app.minutes.domain.wall import undecided, wall_of
 from app.minutes.policies import WRITE_MINUTES
 from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes
 from app.minutes.routes.room import Room, target_of
 from app.minutes.routes.wall import news, seen, tag_of
+from app.minutes.services import leading
 
 if TYPE_CHECKING:
-    from sqlalchemy.orm import Session
-
     from app.meetings.models import Meeting
 
 _PAGE = "/<day:day>/motet/led"
@@ -68,11 +66,8 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "paragraph": paragraph,
         "planned": here.planned.get(paragraph.id),
         "begun": here.at is not None,
-        "undecided": [
-            one
-            for one in facts.paragraphs[: paragraph.place - 1]
-            if one.from_proposal and one.outcome is Outcome.NONE and one.kind in ASKS_FOR_DECISION
-        ],
+        "undecided": [one for one in undecided(facts) if one.place < paragraph.place],
+        "undoable": may_undo(facts, paragraph.place),
         "attesters": [one.name for one in facts.attesters]
         if paragraph.standing is Standing.ATTESTERS
         else [],
@@ -91,52 +86,24 @@ def lead_on(day: date) -> Answer:
     paragraph = facts.paragraph(request.form.get("paragraph", 0, type=int))
     if paragraph is None:
         return see_other("minutes.lead", day=day)
-    act, more = request.form.get("do", ""), ""
+    act, follows = request.form.get("do", ""), Consequence()
     try:
         with db.transaction() as session:
-            more = _found(session, meeting, facts, paragraph, act)
-            if target := target_of(facts, paragraph, act):
+            at = leading.AtParagraph(session, acting(), meeting, paragraph.id)
+            if act in set(Side):
+                follows = at.save_finding(Side(act), request.form.get("asked"))
+            elif act == "undo":
+                follows = at.undo()
+            elif act == "noted":
+                at.set_outcome(Outcome.NOTED)
+            elif target := target_of(facts, paragraph, act):
                 services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
     except DomainError as error:
         flash(sentence(error), "error")
-    if more == "minutes.outcome":
+    if not follows.by_hand:
+        return see_other("minutes.lead", day=day)
+    if follows.outcome is Outcome.REFERRED_BACK:
         flash("Skriv varför ärendet återremitteras.", "info")
-        return see_other(more, day=day, place=paragraph.place, **FROM_LEADING)
-    if more:
-        flash("Skriv in hur beslutet lyder.", "info")
-        return see_other(more, day=day)
-    return see_other("minutes.lead", day=day)
-
-
-def _found(
-    session: Session, meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, act: str
-) -> str:
-    """Write in what the chair found; returns a page where somebody has to write more, or nothing.
-
-    A question between several motions stands in the minutes, unless a vote tells it already.
-    """
-    about: dict[str, Any] = {
-        "actor": acting(),
-        "meeting": meeting,
-        "paragraph_id": paragraph.id,
-    }
-    if act == "noted":
-        services.set_outcome(session, outcome=Outcome.NOTED, **about)
-    said = to_say(facts, paragraph.place)
-    if act not in set(Side) or said is None:
-        return ""
-    side = said.settled or Side(act)
-    if said.question.found_no and not said.settled:
-        put = PropositionFacts(0, said.question.asked, found(said.question, side))
-        services.save_proposition(session, proposition=put, **about)
-    follows = consequence(paragraph, said.question, side)
-    if follows.by_hand:
-        return "minutes.room" if follows.outcome is Outcome.NONE else "minutes.outcome"
-    if follows.clauses is not None:
-        services.write_decision(session, clauses=follows.clauses, **about)
-    now = queries.minutes_whole(session, meeting.id)
-    if follows.outcome is not Outcome.NONE:
-        services.set_outcome(session, outcome=follows.outcome, **about)
-    elif said.question.found_no == "" or said.settled or to_say(now, paragraph.place) is None:
-        services.set_outcome(session, outcome=Outcome.DECIDED, **about)
-    return ""
+        return see_other("minutes.outcome", day=day, place=paragraph.place, **FROM_LEADING)
+    flash("Skriv in hur beslutet lyder.", "info")
+    return see_other("minutes.room", day=day)

@@ -34,7 +34,7 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.minutes.domain.motions import NEEDS_TEXT, may_move, put_before
+from app.minutes.domain.motions import NEEDS_TEXT, may_move, put_before, voted_before
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.sentences import clock_words, listed
 from app.minutes.domain.terms import BallotKind, Majority
@@ -217,7 +217,10 @@ def save_proposition(
     if held.same(ActKind.PROPOSITION, mine, version, texts):
         return row
     if held.stored(ActKind.PROPOSITION, proposition.id) is None:
+        earlier = voted_before(held.facts, held.place, asked)
         held.keep_turns(session)
+        for ballot_id in earlier:
+            session.get_one(Ballot, ballot_id).put_before = 0
     row.asked, row.found = asked, found
     held.saved(session, actor, ActKind.PROPOSITION, row, proposition.id)
     return row

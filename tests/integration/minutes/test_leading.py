@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from app.minutes import services
-from app.minutes.domain.facts import MotionFacts
-from app.minutes.domain.terms import MotionKind
+from app.minutes.domain.facts import BallotFacts, MotionFacts
+from app.minutes.domain.terms import MotionKind, Outcome
 from app.reading import services as reading
 from tests.factories import people as factory
 from tests.factories.minutes import seed_minutes_opened
@@ -91,3 +91,65 @@ def test_a_member_does_not_lead(new_client, sign_in, opened):
     sign_in(member, opened.user("anneli"))
 
     assert member.get(PAGE).status_code in {403, 404}
+
+
+def save(opened, service, **what):
+    about = {"actor": opened.actor, "meeting": opened.meeting}
+    service(opened.session, paragraph_id=opened.paragraph(62), **about, **what)
+
+
+def move(opened, kind, text=""):
+    save(
+        opened, services.save_motion, motion=MotionFacts(0, kind, (opened.attendee("karin"),), text)
+    )
+
+
+def vote(opened, yes, no, yes_means="bifall till förslaget", no_means="avslag på förslaget"):
+    ballot = BallotFacts(
+        0, secret=True, yes_means=yes_means, no_means=no_means, yes_count=yes, no_count=no
+    )
+    save(opened, services.save_ballot, ballot=ballot)
+
+
+def test_a_vote_after_the_finding_takes_its_place(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    press(chair, "yes")
+
+    vote(opened, 1, 3)
+
+    assert "Beslutat" not in chair.get(WALL).words
+    assert "§ 62" in chair.get("/sammantraden/2016-11-18/narvaro/avsluta").words
+    assert "Omröstningen gav att styrelsen avslår förslaget" in chair.get(PAGE).words
+    assert "Ångra" not in press(chair, "no").words
+    press(chair, "undo")
+    assert "Beslutat att avslå förslaget" in chair.get(WALL).words
+
+
+def test_a_question_that_was_voted_on_is_not_put_again_and_keeps_its_place(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.TABLING)
+    move(opened, MotionKind.REJECTION)
+    move(opened, MotionKind.ADDITION, "följa upp i maj")
+    vote(opened, 3, 1, "avgörande i dag", "bordläggning")
+
+    form = chair.get(PAGE).form(PAGE)
+    for _ in range(2):  # a double tap
+        chair.post(PAGE, data=form | {"do": "yes"})
+
+    assert "Styrelsen bifaller tillägget" in chair.get(PAGE).words
+    assert "Beslutat" in press(chair, "yes").words
+    voted, main, _added = opened.facts.at(6).deliberation.in_turn
+    assert (voted.no_means, main.asked) == ("bordläggning", "bifall respektive avslag")
+
+
+@pytest.mark.parametrize("kind", [None, MotionKind.REJECTION, MotionKind.TABLING])
+def test_a_wrong_tap_is_taken_back(chair, opened, kind):
+    press(chair, f"go:{opened.paragraph(62)}")
+    if kind:
+        move(opened, kind)
+    press(chair, "no" if kind else "yes")
+
+    assert "Säg" in press(chair, "undo").words
+    one = opened.facts.at(6)
+    assert (one.clauses, one.outcome) == (one.proposal, Outcome.NONE)
+    assert not one.deliberation.propositions

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.minutes.domain.facts import BallotFacts, Deliberation, MotionFacts, PropositionFacts
-from app.minutes.domain.leading import REJECTED, Consequence, Side, consequence, to_say
+from app.minutes.domain.leading import REJECTED, Consequence, Side, consequence, overturned, to_say
 from app.minutes.domain.terms import MotionKind, Outcome
 from tests.unit.minutes.people import KARIN, board, minutes, paragraph
 
@@ -16,8 +16,13 @@ def moved(kind, text=""):
     return MotionFacts(1, kind, (KARIN,), text)
 
 
-def at(*motions, clauses=("anta planen",), **values):
-    one = paragraph(1, clauses=clauses, deliberation=Deliberation(motions=motions, **values))
+def at(*motions, clauses=("anta planen",), proposal=(), **values):
+    one = paragraph(
+        1,
+        clauses=clauses,
+        proposal=proposal or clauses,
+        deliberation=Deliberation(motions=motions, **values),
+    )
     return minutes(board(), paragraphs=[one])
 
 
@@ -105,3 +110,37 @@ def test_the_chair_has_nothing_to_say_when_every_question_has_been_put():
     put = PropositionFacts(1, "bifall respektive avslag", "styrelsen bifaller förslaget")
 
     assert to_say(at(moved(K.REJECTION), propositions=(put,)), 1) is None
+
+
+@pytest.mark.parametrize(
+    ("written", "votes", "wanted"),
+    [
+        ("anta planen", (2, 3), True),
+        ("anta planen", (3, 2), False),
+        (REJECTED, (3, 2), True),
+        (REJECTED, (2, 3), False),
+        ("inte anta någon plan i år", (2, 3), False),
+    ],
+)
+def test_a_vote_overturns_what_says_otherwise_but_no_words_of_the_secretary(written, votes, wanted):
+    facts = at(clauses=(written,), proposal=("anta planen",), ballots=(counted(*votes),))
+
+    assert overturned(facts, 1) is wanted
+
+
+def test_an_addition_that_loses_the_vote_is_taken_out_again():
+    lost = counted(2, 3, "bifall till tillägget", "avslag på tillägget")
+    facts = at(moved(K.ADDITION, "b"), clauses=("a", "b"), proposal=("a",), ballots=(lost,))
+
+    assert overturned(facts, 1)
+    assert follows(facts, Side.NO).clauses == ("a",)
+
+
+def test_a_vote_to_table_or_to_amend_waits_to_be_written_in():
+    tabled = counted(2, 3, "avgörande i dag", "bordläggning")
+    change = moved(K.AMENDMENT, "c")
+    amended = counted(2, 3, no_means=to_say(at(change), 1).question.no_means)
+
+    assert overturned(at(moved(K.TABLING), ballots=(tabled,)), 1)
+    assert overturned(at(change, clauses=("a", "b"), ballots=(amended,)), 1)
+    assert not overturned(at(ballots=(counted(3, 2, "Älvby", "Norrsele"),)), 1)
