@@ -75,6 +75,6 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(applicant_tasks)
     awaited.subscribe(reminding.awaited)
     worker.now_and_then.subscribe(calls.tidy)
-    worker.now_and_then.subscribe(paper.queue_pdfs)
+    worker.now_and_then.subscribe(worker.seldom(paper.queue_pdfs))
     for door, label, endpoint, order, needed, covers in _PLACES:
         menu.add_place(app, door, label, endpoint, order=order, needed=needed, covers=covers)

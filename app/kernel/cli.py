@@ -25,6 +25,7 @@ from app.kernel import (
     db,
     health,
     health_reports,
+    lemmas,
     schema_state,
     ui,
     worker,
@@ -80,6 +81,7 @@ def run_worker(pause: float) -> None:
     schema_state.refuse_faulty(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
     threading.Thread(target=health_reports.keep_looking, args=(app,), daemon=True).start()
+    lemmas.prepare()  # or it is read while the database is locked
     worker.run(app, settings(), pause=pause)
 
 

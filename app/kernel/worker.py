@@ -10,10 +10,10 @@ import signal
 import threading
 import time
 from collections.abc import Callable, Iterable
-from functools import partial
+from functools import cache, partial
 from types import FrameType
 
-from flask import Flask
+from flask import Flask, current_app
 from sqlalchemy.orm import Session
 
 from app.config import Settings
@@ -23,7 +23,7 @@ from app.kernel.hooks import Hook
 from app.kernel.mail import Mailer, mailer_for
 from app.kernel.settings import settings as current_settings
 
-__all__ = ["deliver_one", "long_work", "mailer_for", "now_and_then", "run", "run_round"]
+__all__ = ["deliver_one", "long_work", "mailer_for", "now_and_then", "run", "run_round", "seldom"]
 
 log = logging.getLogger(__name__)
 
@@ -31,7 +31,7 @@ REMINDER = 600.0  # seconds between two lines about the same trouble
 GRACE = 5.0  # seconds that what is under way may take to end by itself when the worker stops
 
 now_and_then: Hook[[Session], None] = Hook("worker.now_and_then")
-"""Called about once a minute, each subscriber in a transaction of its own kept by the worker."""
+"""Called every round, each subscriber in a transaction of its own kept by the worker."""
 
 long_work: Hook[[], None] = Hook("worker.long_work")
 """Called every round outside any transaction: work that takes long and commits as it goes.
@@ -40,6 +40,19 @@ Each subscriber has a thread of its own, does at most one thing, claims it in a 
 own (``db.committing``) so that two workers never do the same, and leaves it to be claimed again if
 it is killed: when the worker is told to stop, it is given a few seconds and then cut off.
 """
+
+
+@cache  # the same subscriber each time
+def seldom(work: Callable[[Session], None], seconds: float = 60) -> Callable[[Session], None]:
+    """Return work for ``now_and_then`` that costs too much for every round."""
+
+    def sometimes(session: Session) -> None:
+        last = current_app.extensions.setdefault("worked_at", {})
+        if time.monotonic() - last.get(work, -seconds) >= seconds:
+            last[work] = time.monotonic()
+            work(session)
+
+    return sometimes
 
 
 def run_round(settings: Settings, mailer: Mailer) -> None:

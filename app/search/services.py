@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any
@@ -17,6 +18,7 @@ from app.search.domain import Kind, Told, Weight
 from app.search.models import SearchEntry, SearchFilling, SearchWord
 
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
+_PAUSE = 0.15  # seconds; who waits for SQLite looks ten times a second, and has no place in a queue
 _TOUCHED = "search.touched"
 
 
@@ -91,6 +93,8 @@ def fill(*, most: int | None = None) -> int:
                 taken = _fill(session, kind)
             if not taken:
                 break
+            if most is not None and taken == _AT_ONCE:
+                time.sleep(_PAUSE)
             number += taken
     return number
 

@@ -55,3 +55,15 @@ def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clo
 
 def test_one_looks_soon_again_while_something_stands_still():
     assert [health_reports.pause(rounds) for rounds in range(7)] == [15, 1, 2, 4, 8, 15, 15]
+
+
+def test_costly_work_is_left_out_of_the_rounds_between(db_session):
+    done = []
+
+    def work(session):
+        done.append(session)
+
+    for seconds in (60, 60, 0):
+        worker.seldom(work, seconds)(db_session)
+
+    assert len(done) == 2
