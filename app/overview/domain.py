@@ -27,13 +27,14 @@ class Happening:
     who: str
     sentence: str
     meeting_on: date | None
+    about: str = ""  # the name of an application or an initiative
 
 
 def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
     """Return the newest of what was done over and over again, at most ``limit`` rows."""
     unique: dict[tuple[str, str, str], Happening] = {}
     for row in rows:
-        meeting = address_of(row.meeting_on) if row.meeting_on else ""
+        meeting = address_of(row.meeting_on) if row.meeting_on else row.about
         unique.setdefault((row.who, row.sentence, meeting), row)
     return list(unique.values())[:limit]
 

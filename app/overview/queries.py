@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import and_, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, and_, exists, func, or_, select, true
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import User
 from app.applications.domain import WRITERS_ACTS
+from app.applications.models import Application
 from app.association.models import Association, Body, Seat
+from app.followup.models import Initiative
 from app.kernel import db
 from app.kernel.actor import BOARD, Actor, auditor, office
 from app.kernel.history import AuditEntry
@@ -20,6 +22,7 @@ from app.kernel.outbox import OutboxMessage
 from app.meetings.domain import NOT_OVER, UNSENT, MeetingEvent, MeetingState
 from app.meetings.models import Meeting
 from app.overview.domain import Happening
+from app.reports.models import ProgressReport
 
 _COMING = 3
 _READ = 200  # rows, before the same thing done over and over becomes one
@@ -40,6 +43,7 @@ _UNTOLD = (
     "accounts.logout",
     "accounts.change_password",
     "documents.stored",
+    "report.saved",
     *WRITERS_ACTS,  # a draft is its writers' own
 )
 
@@ -115,11 +119,13 @@ def bodies(session: Session, addresses: set[str]) -> dict[str, str]:
     return {day.address: name for day, name in rows}
 
 
+def _about(model: Any) -> ColumnElement[bool]:
+    return and_(AuditEntry.subject_type == model.__tablename__, AuditEntry.subject_id == model.id)
+
+
 def happenings(session: Session, actor: Actor, since: datetime) -> list[Happening]:
     """Return what others have done since a moment that this person may know of, newest first."""
-    about_meeting = and_(
-        AuditEntry.subject_type == Meeting.__tablename__, AuditEntry.subject_id == Meeting.id
-    )
+    sent = Application.submitted_at.is_not(None)
     told = (
         AuditEntry.action.not_in(_UNTOLD)
         if sees_everything(actor)
@@ -131,8 +137,17 @@ def happenings(session: Session, actor: Actor, since: datetime) -> list[Happenin
             AuditEntry.actor_name.label("who"),
             AuditEntry.sentence,
             Meeting.day.label("meeting_on"),
+            func.coalesce(
+                select(Application.name).where(_about(Application), sent).scalar_subquery(),
+                select(Initiative.name).where(_about(Initiative)).scalar_subquery(),
+                select(Initiative.name)
+                .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
+                .where(_about(ProgressReport))
+                .scalar_subquery(),
+                "",
+            ).label("about"),
         )
-        .outerjoin(Meeting, about_meeting)
+        .outerjoin(Meeting, _about(Meeting))
         .where(
             AuditEntry.at > since,
             AuditEntry.user_id != actor.user_id,  # what follows by itself stands in the log alone
