@@ -21,6 +21,7 @@ def init_app(app: Flask) -> None:
     decided_at.subscribe(reading.decided_at)
     decided_in.subscribe(reading.decided_in)
     decisions_published.subscribe(reading.granted_pages)
+    services.announced_grants.subscribe(reading.announced_grants)
     worker.now_and_then.subscribe(services.tell)
     worker.now_and_then.subscribe(services.tidy)
     for door, label, order in (

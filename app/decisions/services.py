@@ -18,11 +18,16 @@ from app.decisions.domain import ASKED_PER_PLACE, ASKING_LASTS, ASKING_WINDOW
 from app.decisions.models import Subscription
 from app.kernel import clock, outbox
 from app.kernel.errors import DomainError, NotFound
+from app.kernel.hooks import Hook
 from app.kernel.settings import settings
 from app.publication import queries as publication
+from app.publication.domain import DecisionLine
 from app.publication.services import board_address
 
 PATH = "/beslut/med-e-post/{key}"
+
+announced_grants: Hook[[Session], list[DecisionLine]] = Hook("decisions.announced_grants")
+"""Answers with the last year's grants that no published minutes tell of; the search asks."""
 
 
 def ask(session: Session, *, email: str, place: str) -> None:

@@ -19,6 +19,7 @@ from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
 from app.kernel import db, searching
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
+from app.kernel.lemmas import stem
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes.models import MinutesVersion, Paragraph
@@ -135,7 +136,7 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
     """
     number = registry.sought(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
-    words = searching.words(number)
+    words = map(stem, searching.words(number))
     holds_every_word = and_(*(searching.holds_anyhow(session, word, *texts) for word in words))
     of_day = and_(
         PublishedVersion.meeting_on == searching.day_in(number),

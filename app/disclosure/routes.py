@@ -47,6 +47,7 @@ from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
+from app.kernel.lemmas import stem
 from app.kernel.texts import searched
 from app.kernel.ui import long_date
 from app.kernel.web import Answer, download, see_done, see_other
@@ -135,7 +136,11 @@ def _found(wanted: str) -> Answer:
         wanted=wanted,
         hits=hits[: queries.MOST_HITS],
         more=len(hits) > queries.MOST_HITS,
-        marked=[way for word in searching.words(wanted) for way in searching.spellings(word)],
+        marked=[
+            way
+            for word in searching.words(wanted)
+            for way in dict.fromkeys((*searching.spellings(word), stem(word)))
+        ],
         highlighted=highlighted,
         title_of=title_of,
     )

@@ -96,6 +96,11 @@ def _forms(word: str) -> tuple[str, ...]:
     return tuple(dict.fromkeys((word, _ALSO.get(lemma, lemma), _root(word))))
 
 
+def stem(word: str) -> str:
+    """Return what the inflections of a word begin with; what is no plain word stays."""
+    return _root(word.lower()) if word.isalpha() and len(word) > _SHORTEST_ROOT + 2 else word
+
+
 def _root(word: str) -> str:
     """Return a word without its ending, as long as enough is left to tell it from others."""
     bare = _GENITIVE.sub("", word)

@@ -64,6 +64,7 @@ class Told(NamedTuple):
     note: str = ""
     text: str = ""
     place: tuple[Any, ...] = ()
+    draft: bool = False  # it may still be the proposal, and is not to be called a decision
 
 
 class Weight(IntEnum):

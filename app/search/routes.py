@@ -8,11 +8,13 @@ from typing import Any, NamedTuple
 from flask import Blueprint, render_template, request, url_for
 
 from app.applications.policies import MANAGE_CALLS
+from app.decisions.services import announced_grants
 from app.kernel import db
 from app.kernel.authz import PUBLIC, current_actor, requires
 from app.kernel.lemmas import Token
 from app.kernel.texts import searched
 from app.kernel.web import Answer
+from app.publication.domain import DecisionLine
 from app.search import queries
 from app.search.domain import GROUP_OF, GROUPS, Group, Kind, Piece, Told, marked, passage
 
@@ -50,6 +52,7 @@ def index() -> Answer:
         text=text,
         asked=bool(words),
         hits=[_hit(kind, told, words) for kind, told in found.hits],
+        announced=_announced(words) if words and not actor and page == 1 else [],
         total=total,
         everywhere=found.numbers.total(),
         choices=list(_choices(text, group, numbers)),
@@ -60,6 +63,16 @@ def index() -> Answer:
         page=page,
         whole=queries.whole(session),
     )
+
+
+def _announced(words: list[Token]) -> list[DecisionLine]:
+    """Return the grants that the public reads of before any minutes are published."""
+    return [
+        line
+        for answer in announced_grants(db.session())
+        for line in answer
+        if all(queries.spans(f"{line.when} {line.text} {line.note}", [word]) for word in words)
+    ]
 
 
 def _choices(
@@ -79,11 +92,11 @@ def _choices(
 
 def _hit(kind: Kind, told: Told, words: list[Token]) -> Hit:
     # What the case number or § is stands before the heading; a passage is shown on one line.
-    body = " ".join(told.text.split())
+    body = " · ".join(" ".join(line.split()) for line in told.text.splitlines() if line.strip())
     found = queries.spans(body, words)
     shown = body if found or not told.note else told.note
     return Hit(
-        GROUP_OF[kind].one,
+        "Utkast" if told.draft else GROUP_OF[kind].one,
         _ADDRESSES[kind](told),
         told.name,
         marked(told.heading, queries.spans(told.heading, words)),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import Any
 
 from flask import Blueprint, redirect, render_template, url_for
@@ -256,6 +256,12 @@ def _lines_of(
     awards = queries.awards(session, since=day, until=day)
     own = [one for one in awards if one.meeting_id == meeting_id]
     return lines(session, clock.today(), minutes, own)
+
+
+def announced_grants(session: Session) -> list[DecisionLine]:
+    """Return the last year's grants that no published minutes tell of."""
+    today = clock.today()
+    return lines(session, today, (), queries.awards(session, since=today - timedelta(days=366)))
 
 
 def granted_pages(session: Session, cited: Collection[DecisionCited]) -> dict[DecisionCited, str]:

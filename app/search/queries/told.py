@@ -25,6 +25,7 @@ from app.kernel.db import Base
 from app.kernel.money import kronor
 from app.kernel.occasion import told_apart
 from app.meetings.models import AgendaItem, Meeting, ProposalClause, Summons
+from app.minutes.domain.facts import WRITING_STATES
 from app.minutes.domain.terms import label
 from app.minutes.models import DecisionClause, MinutesVersion, Paragraph
 from app.per_capsulam.models import PerCapsulamDecision
@@ -83,17 +84,20 @@ def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
     charter = association.charter(session)
     clauses = _clauses(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
-        select(Paragraph, Meeting.day, Meeting.held_on, Body.id, Body.name, Case.number)
+        select(
+            Paragraph, Meeting.state, Meeting.day, Meeting.held_on, Body.id, Body.name, Case.number
+        )
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Meeting.body)
         .outerjoin(Case, Case.id == Paragraph.case_id)
         .where(Paragraph.id.in_(ids))
     )
-    for one, day, held_on, body_id, body, case_number in session.execute(rows):
+    for one, state, day, held_on, body_id, body, case_number in session.execute(rows):
         pattern = charter.pattern_of(body_id, held_on.year)
         name = label(pattern, one.number, held_on.year) if one.number else ""
         text = _texts(*clauses[one.id], one.background, one.notes, case_number)
-        yield Told(one.id, one.heading, held_on, name, _of_meeting(body, day), text, (day, name))
+        note, draft = _of_meeting(body, day), state in WRITING_STATES
+        yield Told(one.id, one.heading, held_on, name, note, text, (day, name), draft)
 
 
 def _items(session: Session, ids: Ids) -> Iterator[Told]:
@@ -163,7 +167,7 @@ def _per_capsulam(session: Session, ids: Ids) -> Iterator[Told]:
     for one, case_number in session.execute(rows):
         day = one.decided_on or clock.day_of(one.created_at)
         text = _texts(*one.clauses, one.background, case_number)
-        yield Told(one.id, one.heading, day, one.label, text=text)
+        yield Told(one.id, one.heading, day, one.label, text=text, draft=one.decided_on is None)
 
 
 def _cases(session: Session, ids: Ids) -> Iterator[Told]:

@@ -138,3 +138,8 @@ def test_an_old_link_to_a_notice_leads_on_when_it_has_come_down(
     clock.stop("2017-06-01T12:00")
 
     assert client.get(notice).location == f"/protokoll/{meeting.day.year}/{meeting.day}"
+
+
+def test_a_grant_that_is_announced_is_found_by_the_search(client, granted):
+    assert decision_address(granted) in client.get("/sok?q=vägen vidare").text
+    assert "Inget hittades" in client.get("/sok?q=vägen tillbaka").words
