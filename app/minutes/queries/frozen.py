@@ -477,6 +477,7 @@ class FrozenRow(NamedTuple):
     held_on: date
     number: int
     immediate: bool  # of one §
+    paragraph_id: int | None
     sha256: str
     file_sha256: str
     holds: bool
@@ -511,6 +512,7 @@ def frozen_versions(session: Session) -> list[FrozenRow]:
             Meeting.day.label("held_on"),
             MinutesVersion.number,
             MinutesVersion.paragraph_id.is_not(None).label("immediate"),
+            MinutesVersion.paragraph_id,
             MinutesVersion.sha256,
             FileVersion.sha256.label("file_sha256"),
             MinutesVersion.voided_at.is_(None).label("holds"),

@@ -439,26 +439,34 @@ def verify_minutes(session: Session) -> list[Verified]:
     """Look whether every frozen version and every signature is what it was (rule ATT)."""
     versions = minutes_queries.frozen_versions(session)
     signatures = minutes_queries.signatures(session)
-    frozen = {
-        row.subject_id: row.details.get("sha256")
-        for row in minutes_queries.logged(session, "minutes.frozen")
-    }
     signed = minutes_queries.logged(session, "minutes.attested")
     return [
         Verified(
             f"{len(versions)} låsta protokoll",
-            (*_wrong_versions(versions, frozen), *_without_version(versions)),
+            (*_wrong_versions(session, versions), *_without_version(versions)),
         ),
         Verified(f"{len(signatures)} underskrifter", tuple(_wrong_signatures(signatures, signed))),
     ]
 
 
-def _wrong_versions(versions: Sequence[FrozenRow], logged: dict[int, Any]) -> Iterator[Finding]:
+def _logged_checksums(session: Session, action: str) -> dict[int, list[Any]]:
+    found: dict[int, list[Any]] = {}
+    for row in minutes_queries.logged(session, action):
+        found.setdefault(row.subject_id, []).append(row.details.get("sha256"))
+    return found
+
+
+def _wrong_versions(session: Session, versions: Sequence[FrozenRow]) -> Iterator[Finding]:
+    by_version = _logged_checksums(session, "minutes.frozen")
+    by_paragraph = _logged_checksums(session, "minutes.frozen_at_once")
     for one in versions:
         place = f"minutes_version {one.id}"
         if one.file_sha256 != one.sha256:
             yield Finding(place, f"{_words(one)} pekar på en annan fil än den som låstes.")
-        if logged.get(one.id, one.sha256) != one.sha256:
+        logged = by_version.get(one.id)
+        if one.paragraph_id and one.holds:  # a voided one may have come by file, without its log
+            logged = by_paragraph.get(one.paragraph_id)
+        if logged and logged[-1] != one.sha256:
             yield Finding(place, f"{_words(one)} har en annan kontrollsumma än den som loggen har.")
         if not _same_bytes(one.sha256):
             yield Finding(place, f"{_words(one)}: filen är inte längre den som undertecknades.")

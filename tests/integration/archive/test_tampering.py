@@ -17,7 +17,7 @@ from app.kernel import audit
 from app.kernel.history import AuditEntry
 from app.minutes.models import Attestation, MinutesVersion
 from app.publication.models import Posting
-from tests.factories import cycle
+from tests.factories import at_once, cycle
 from tests.support import tampering
 
 
@@ -226,3 +226,14 @@ def test_every_row_that_stands_is_sealed_whatever_the_table(app, held, table):
 
     assert f"FEL {table} " in done.output
     assert "är ändrad sedan den förseglades" in done.output
+
+
+def test_other_bytes_under_an_immediately_attested_paragraph_are_named(app, db_session, world):
+    at_once.attested(db_session, world)
+    db_session.commit()
+    assert verify(app).exit_code == 0
+
+    other_bytes_under_the_signature(db_session)
+    db_session.commit()
+
+    assert "annan kontrollsumma än den som loggen har" in verify(app).output
