@@ -83,6 +83,9 @@ def report_context(
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
         } | {"ongoing": [ongoing(every, one) for one in GENDERS]}
         parts.append(_participants("Deltagare under hela tiden", sheet, flow, every))
+    if period.final and (left := sum(sheet.rows["ongoing"])):
+        said = f"{number(left)} deltagare var kvar när insatsen slutade."
+        parts[-1]["antal"] = f"{said} {parts[-1]['antal']}".strip()
     return {
         "forbund": letterhead(association),
         "dokumenttyp": period.name,

@@ -13,6 +13,7 @@ const wanted = [
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "./cells.js"],
   ["[data-agreement]", "./budget.js"],
   ["[data-amounts]", "./amounts.js"],
+  ["[data-counts]", "./counts.js"],
   ["[data-reorder]", "./reorder.js"],
   ["form[data-autosave]", "./autosave.js"],
   ["[data-room]", "./room.js"],

@@ -17,7 +17,7 @@ def fill_and_send(page: Page) -> None:
         "Prognos för": "100 000",
         "Vad (har|tar) ": "Den första gruppen har startat.",
     }.items():
-        for field in page.get_by_label(re.compile(f"^{start}")).all():
+        for field in page.get_by_label(re.compile(f"^{start}")).locator("visible=true").all():
             field.fill(value)
     for choice in page.get_by_label("Uppnått", exact=True).all():
         choice.check()

@@ -15,6 +15,12 @@ from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_login, create_person, create_seat, create_world
 from tests.factories.reports import create_initiative, send_report
 
+PASTE = """(field, text) => {
+  const clipboardData = new DataTransfer();
+  clipboardData.setData("text/plain", text);
+  field.dispatchEvent(new ClipboardEvent("paste", {clipboardData, bubbles: true}));
+}"""
+
 
 def two_are_late(session):
     """Three initiatives, of which the last has reported."""
@@ -53,7 +59,11 @@ def test_the_reminder_round(app, live_server, open_page, enter, axe, clock):
     expect(owner.get_by_text("2 har avslutats, men bara 0 har deltagit")).to_be_visible()
     expect(owner.get_by_text("Det fattas 2.")).to_be_visible()
     axe(owner)
-    owner.get_by_label("Studier, kvinnor").fill("2")
+    owner.get_by_label("Arbete, kvinnor").evaluate(
+        PASTE, "\tMän\tKvinnor\r\nStudier\t0\t2\r\nFlytt\t1\t0\r\n"
+    )
+    expect(owner.get_by_label("Studier, kvinnor")).to_have_value("2")
+    expect(owner.get_by_text("Ingen plats fanns för: Flytt 1 0")).to_be_visible()
     expect(owner.get_by_text("Summan stämmer.")).to_be_visible()
     fill_and_send(owner)
 

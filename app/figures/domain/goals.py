@@ -71,7 +71,7 @@ _NUMBER = r"(\d{1,3}(?:\s\d{3}){1,2}|\d{1,9})"
 _SHARE = re.compile(rf"{_NUMBER}\s*(?:st\.?\s)?(?:av|utav)\s*{_NUMBER}\b(.*)", re.IGNORECASE)
 _PER_CENT = re.compile(r"[(=,]?\s*(\d+)(?:[.,]\d+)?\s*(?:%|procent\b)\)?", re.IGNORECASE)
 _TARGET = re.compile(
-    rf"(minst|högst|max)?\s*{_NUMBER}\s*(%|procent|deltagare|personer|st)?\.?", re.IGNORECASE
+    rf"(minst|högst|max)?\s*{_NUMBER}\s*(?:(%|procent\b)\D*|deltagare|personer|st)?\.?"
 )
 
 
@@ -79,10 +79,26 @@ def _whole(digits: str) -> int:
     return int("".join(digits.split()))
 
 
+def _agrees(said: Sequence[str], part: int, whole: int) -> bool:
+    """Say whether per cent that is typed beside a share is that share, rounded or cut."""
+    return whole > 0 and list(map(int, said)) in ([percent(part, whole)], [100 * part // whole])
+
+
+def suggested(indicator: str) -> str:
+    """Return the measure that an indicator plainly names, for the owner to keep or change."""
+    words = indicator.lower().strip(" .")
+    if re.search(r"^andel\b.*arbete (eller|och) studier( vid avslut)?$", words) and not re.search(
+        "kvinn|män|närm|redo", words
+    ):
+        return "work"
+    return "participants" if words == "antal deltagare" else ""
+
+
 def typed(text: str) -> Result:
     """Read "28 av 92 svarande", "5" or words; per cent is counted, never typed (rule SHARE)."""
-    found = _SHARE.fullmatch(text)
-    if _PER_CENT.search(text):
+    found = _SHARE.fullmatch(_PER_CENT.sub("", text, count=1).strip(" ,()"))
+    said = _PER_CENT.findall(text)
+    if said and not (found and _agrees(said, _whole(found[1]), _whole(found[2]))):
         return Result(text, fault="goal.per_cent")
     if found is None:
         return Result(text, _whole(text) if re.fullmatch(_NUMBER, text) else None)
@@ -100,7 +116,7 @@ def reaches(target: str, result: Result) -> bool | None:
     found = _TARGET.fullmatch(target.strip().lower())
     if found is None or result.value is None or result.whole == 0:
         return None
-    if (found[3] in {"%", "procent"}) is (result.whole is None):
+    if bool(found[3]) is (result.whole is None):
         return None
     value = percent(result.value, result.whole) if result.whole else result.value
     limit = _whole(found[2])

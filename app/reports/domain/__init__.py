@@ -194,7 +194,7 @@ SENTENCES = {
     ),
     "goal.per_cent": (
         "Mål {number}: skriv antal utan procent, till exempel ”14 av 20 svarande”. Procenten "
-        "räknas fram."
+        "räknas fram. Andra procenttal kan stå i kommentaren."
     ),
     "goal.over_whole": "Mål {number}: i ”{result}” är delen större än helheten.",
     "goal.no_whole": "Mål {number}: skriv vilka som räknas, till exempel ”{result} svarande”.",

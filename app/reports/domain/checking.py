@@ -128,10 +128,19 @@ def money_remarks(sheet: Sheet) -> Iterator[str]:
 
 
 _NOT_YET = {"goal.no_result", "goal.no_verdict"}
+_TABLES = {
+    "flow": ("carried-", "new-", "ended-"),
+    "reasons": ("why-",),
+    "referrers": ("from-",),
+    "used": ("used-",),
+}
 
 
-def told(sheet: Sheet) -> dict[str, str]:
-    """Return the sums and sentences that stand in the form while it is written, by place."""
+def told(sheet: Sheet, unread: Mapping[str, str]) -> dict[str, str]:
+    """Return the sums and sentences that stand in the form while it is written, by place.
+
+    ``unread`` says by field why what was typed could not be read.
+    """
     found: dict[str, str] = {}
     for name, row in sheet.rows.items():
         found |= {f"{name}-{gender}": number(n) for gender, n in zip(GENDERS, row, strict=True)}
@@ -146,6 +155,13 @@ def told(sheet: Sheet) -> dict[str, str]:
         checks[key] = (one for one in _goal(sheet, key) if one.code not in _NOT_YET)
     found |= {f"{name}-wrong": "\n".join(map(sentence, wrong)) for name, wrong in checks.items()}
     found["used-wrong"] = "\n".join(money_remarks(sheet))
+    for table, rows in _TABLES.items():
+        said = [
+            f"{sheet.questions[name].label}: {why}"
+            for name, why in unread.items()
+            if name.startswith(rows)
+        ]
+        found[f"{table}-wrong"] = "\n".join(said) or found[f"{table}-wrong"]
     for name, row_name in (("reasons", "ended"), ("referrers", "new")):
         adds_up = any(sheet.rows[row_name]) and not found[f"{name}-wrong"]
         found[f"{name}-right"] = "Summan stämmer." if adds_up else ""

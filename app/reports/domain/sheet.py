@@ -28,6 +28,7 @@ from app.figures.domain.goals import (
     Result,
     Verdict,
     computed,
+    suggested,
     typed,
 )
 from app.kernel.money import kronor
@@ -91,6 +92,7 @@ class Sheet:
     granted: Sequence[GrantedLine] = ()
     earlier: Sequence[Sequence[Count]] = ()
     later: Sequence[Sequence[Count]] = ()
+    sent: Sequence[Count] = ()  # its own version before a correction
     answers: Mapping[str, Any] = field(default_factory=dict)
 
     @property
@@ -139,7 +141,9 @@ class Sheet:
     @cached_property
     def lines(self) -> dict[str, GrantedLine]:
         """Return the lines so far by field; one that money was used on stays when it is moved."""
-        granted = {key: 0 for key, ore in self.used_before.items() if ore}
+        granted = {
+            key: 0 for key, ore in (*self.used_before.items(), *used(self.sent).items()) if ore
+        }
         granted |= {(one.text, one.year): one.ore for one in self.granted}
         return {
             f"used-{_key(text)}-{year}": GrantedLine(text, year, ore)
@@ -198,6 +202,15 @@ class Sheet:
             yield f"{key}-result", Question("Resultat sedan starten", Sort.LINE)
             yield f"{key}-verdict", Question("Bedömning", Sort.VERDICT, choices=verdicts)
             yield f"{key}-comment", Question("Kommentar", Sort.TEXT)
+
+    @property
+    def suggestions(self) -> dict[str, str]:
+        """Return what the first report begins with: the measures that its goals name."""
+        return {
+            f"{key}-measure": measure
+            for key, goal in self.goals.items()
+            if self.individual and (measure := suggested(goal.get("indicator") or ""))
+        }
 
     def carried_over(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
         """Return what it begins with from the report before: measures, and years that were over."""

@@ -125,10 +125,13 @@ def sheet(session: Session, own: Schedule, number: int) -> Sheet:
         granted=followup.granted_lines(session, own.initiative),
         earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
         later=[counts[one.batch_id] for at, one in sent.items() if at > number],
+        sent=counts[sent[number].batch_id] if number in sent else (),
         answers=own.rows[number].answers if number in own.rows else {},
     )
-    if number in own.rows or not sent:
+    if number in own.rows:
         return found
+    if not sent:
+        return replace(found, answers=found.suggestions)
     last = max(sent)
     return replace(found, answers=found.carried_over(sent[last].answers, own.rows[last].ends_on))
 

@@ -16,6 +16,7 @@ from app.followup.domain import READ_INITIATIVE
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound, sentence
+from app.kernel.partly import wrong_in
 from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, checking, closed
@@ -119,8 +120,9 @@ def write(initiative_id: int, number: int) -> Answer:
                 version=form.version.data or 0,
                 answers=form.data,
             )
+    unread = {one["name"]: one["text"] for one in (*form.left, *wrong_in(form))}
     if row and wants_json():
-        told = checking.told(replace(sheet, answers=row.answers))
+        told = checking.told(replace(sheet, answers=row.answers), unread)
         return saved(form, version=row.version_id, told=told)
     if row and request.form.get("do") == "check":
         return see_other("reports.check", **here)
@@ -139,7 +141,7 @@ def write(initiative_id: int, number: int) -> Answer:
         period=sheet.period,
         row=own.rows.get(number),
         sheet=sheet,
-        told=checking.told(replace(sheet, answers=typed)),
+        told=checking.told(replace(sheet, answers=typed), unread),
         genders=GENDERS,
     )
 

@@ -124,6 +124,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 def test_autosave_keeps_what_is_right_and_tells_the_sums(first, owner, as_):
     write = f"{first}/skriv"
     empty = owner.get(write).form()
+    assert [value for name, value in empty.items() if name.endswith("-measure")] == ["work", ""]
     typed = {
         "new-women": "7",
         "new-men": "-3",
@@ -134,7 +135,7 @@ def test_autosave_keeps_what_is_right_and_tells_the_sums(first, owner, as_):
     answer = owner.post(write, data=empty | typed, headers=JSON).json
     assert {one["name"] for one in answer["wrong"]} == set(typed) - {"new-women"}
     assert answer["told"]["ongoing"] == "7"
-    assert "Det fattas 7" in answer["told"]["referrers-wrong"]
+    assert "Arbetsförmedlingen: Skriv antalet" in answer["told"]["referrers-wrong"]
     assert "121212" not in owner.get(write).text
     assert "Arbetsförmedlingen: Skriv antalet personer" in submit(owner, write, typed).words
     conflict = submit(as_(Role.DIRECTOR), write, {"new-women": "8", "version": "0"})

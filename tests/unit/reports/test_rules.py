@@ -74,6 +74,8 @@ def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
         ("600 av 1 200 besök", "600 av 1 200 besök (50 %)"),
         ("0 av 0 svar", "0 av 0 svar"),
         ("1 av 2 män, 3 av 4 kvinnor", "1 av 2 män, 3 av 4 kvinnor"),
+        ("28 av 92 avslutade (30,4 %)", "28 av 92 avslutade (30 %)"),
+        ("70 % (14 av 20 svar)", "14 av 20 svar (70 %)"),
         ("31 %", "goal.per_cent"),
         ("28 av 92 avslutade (31 procent)", "goal.per_cent"),
         ("28 av 92", "goal.no_whole"),
@@ -88,7 +90,7 @@ def test_rule_share_per_cent_is_counted_from_a_named_whole(text, read):
     ("target", "result", "met"),
     [
         ("40 %", "2 av 5 svar", True),
-        ("40 procent", "2 av 18 svar", False),
+        ("40 procent mår bättre", "2 av 18 svar", False),
         ("Högst 85", "85", True),
         ("högst 85", "86", False),
         ("40 %", "50", None),
@@ -129,6 +131,7 @@ def test_money_that_was_used_stays_when_its_line_is_moved():
     [name] = sheet({}, granted=granted).lines
     first = sheet({name: 300_00, "forecast": 299_00}, granted=granted)
     assert [one.code for one in faults(first)] == ["report.forecast"]
+    assert name in sheet({}, sent=first.counts).lines
     over, lower = money_remarks(sheet({name: 200_00}, earlier=[first.counts]))
     assert "200\xa0kr mer än beviljat" in over
     assert "lägre än förra rapportens 300" in lower

@@ -1,0 +1,48 @@
+/**
+ * Numbers copied from a spreadsheet, spread over a table of fields from the one that they are pasted
+ * in. A row that begins with the heading of one of the table's rows goes to that row.
+ * @module counts
+ */
+
+const WORDS = /^\p{L}/u;
+const folded = (/** @type {string} */ text) => text.trim().toLowerCase().replace(/\s+/g, " ");
+
+/** @param {HTMLTableElement} table */
+export function start(table) {
+  const rows = [...table.rows].filter((row) => row.querySelector("input"));
+  const fieldsOf = (/** @type {Element | undefined} */ row) => [...(row?.querySelectorAll("input") ?? [])];
+  const told = document.createElement("p");
+  told.className = "field-help";
+  told.setAttribute("role", "status");
+  table.after(told);
+
+  table.addEventListener("paste", (event) => {
+    const field = /** @type {HTMLInputElement} */ (event.target);
+    const text = (event.clipboardData?.getData("text/plain") ?? "").replace(/[\r\n]+$/, "");
+    const top = rows.indexOf(field.closest("tr"));
+    if (top < 0 || !/[\t\n]/.test(text)) return;
+    event.preventDefault();
+    const left = fieldsOf(rows[top]).indexOf(field);
+    const lines = text.split(/\r?\n/).map((line) => line.split("\t").map((cell) => cell.trim()));
+    const heading = lines[0].some((cell) => WORDS.test(cell)) && !/\d/.test(lines[0].join("")) ? lines.shift() : null;
+    const columns = [...table.rows[0].cells].slice(1).map((cell) => folded(cell.textContent));
+    const over = lines.flatMap((cells, down) => {
+      const named = WORDS.test(cells[0]);
+      const row = named ? rows.find((one) => folded(one.cells[0].firstChild.textContent) === folded(cells[0])) : rows[top + down];
+      const fields = fieldsOf(row);
+      if (!row) return [cells.join(" ").trim()];
+      return cells.filter((cell, at) => {
+        if (named && at === 0) return false;
+        // By heading where there is one: another table may have men first, or a sum as its third column.
+        const headed = heading && cells.length - Number(named) > 1;
+        const to = headed
+          ? row.cells[1 + columns.findIndex((one) => heading[at] && one.startsWith(folded(heading[at])))].querySelector("input")
+          : fields[named ? at - 1 : left + at];
+        if (to) to.value = cell;
+        return !to;
+      });
+    }).filter(Boolean);
+    told.textContent = over.length ? `Ingen plats fanns för: ${over.join(", ")}. Kontrollera tabellen.` : "Talen är inklistrade.";
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  });
+}
