@@ -50,7 +50,7 @@ def load(session: Session) -> None:
     answer_the_summons(session, cast, clock.today())
     plan_the_years(session, cast.director, clock.today())
     desk.pending()
-    report(session, cast.director, clock.today())
+    report(session, desk.applicant(), cast.director, clock.today())
     pay(session, cast, clock.today())
     player.mail_has_left()
 

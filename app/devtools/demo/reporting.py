@@ -55,7 +55,7 @@ def invented(sheet: Sheet, more: int = 0) -> dict[str, Any]:
     return found
 
 
-def report(session: Session, office: Actor, today: date) -> None:
+def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
     """Enter the reports whose day has passed."""
     due = [
         (own.initiative, [one for one in own.periods if one.due_on < today])
@@ -63,16 +63,18 @@ def report(session: Session, office: Actor, today: date) -> None:
     ]
     due = sorted((one for one in due if one[1]), key=lambda one: one[1][-1].due_on, reverse=True)
     for place, (initiative, periods) in enumerate(due):
+        by = owner if owner.person_id in queries.writers(session, initiative).owner_side else office
         for period in periods:
             sheet = queries.sheet(session, queries.schedule(session, initiative), period.number)
             which: dict[str, Any] = {
-                "actor": office,
                 "initiative": initiative,
                 "number": period.number,
             }
             with at(period.due_on - timedelta(days=2)):
-                row = services.save(session, version=0, answers=invented(sheet, 3 * place), **which)
-                services.send(session, version=row.version_id, **which)
+                row = services.save(
+                    session, actor=by, version=0, answers=invented(sheet, 3 * place), **which
+                )
+                services.send(session, actor=by, version=row.version_id, **which)
             if place or period is not periods[-1]:
                 with at(period.due_on):
-                    services.accept(session, version=row.version_id, **which)
+                    services.accept(session, actor=office, version=row.version_id, **which)

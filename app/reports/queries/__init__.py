@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
@@ -11,17 +12,22 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications import queries as applications
 from app.applications.domain import Direction, Part
-from app.applications.models import Collaborator
+from app.applications.domain.agreeing import GrantedLine
+from app.applications.models import Agreement, AgreementReport, Collaborator
 from app.figures import queries as figures
 from app.followup import queries as followup
 from app.followup.domain import InitiativeAccess, InitiativeState
-from app.followup.models import Initiative
+from app.followup.models import Initiative, InitiativeExtension
 from app.kernel.errors import NotFound
+from app.kernel.hooks import Hook
 from app.registry.models import Record, RecordFile
 from app.reports import domain
 from app.reports.domain import Period, ReportState
 from app.reports.domain.sheet import Sheet, used
 from app.reports.models import ProgressReport, ReportVersion
+
+moved: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("reports.moved")
+"""Answers with öre that the office has moved to a granted line (text, year), or from it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -100,6 +106,30 @@ def every_schedule(session: Session) -> list[Schedule]:
     return schedules(session, sorted(found, key=lambda one: (one.name.casefold(), one.id)))
 
 
+def behind(session: Session, today: date) -> list[Schedule]:
+    """Return the initiatives that may have a late report, without loading all the others."""
+    settled = select(ProgressReport.id).where(
+        ProgressReport.initiative_id == Initiative.id,
+        ProgressReport.due_on >= AgreementReport.due_on,
+        ProgressReport.state != ReportState.DRAFT,
+    )
+    passed = (
+        select(Initiative.id)
+        .outerjoin(InitiativeExtension)
+        .join(
+            AgreementReport,
+            AgreementReport.agreement_id.in_(
+                [Initiative.agreement_id, InitiativeExtension.agreement_id]
+            ),
+        )
+        .where(AgreementReport.due_on < today, ~settled.exists())
+    )
+    found = session.scalars(
+        select(Initiative).where(Initiative.id.in_(passed.correlate(None)))
+    ).all()
+    return schedules(session, found) if found else []
+
+
 def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
     """Return the reports whose last day has passed and that are not sent, or are sent back."""
     return [one for one in schedule(session, found).periods if one.late(today)]
@@ -113,6 +143,14 @@ def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str,
     return used(figures.counts(session, batches)[batches[-1]]) if batches else None
 
 
+def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
+    """Return what the owner may use on each line."""
+    ore = Counter({(one.text, one.year): one.ore for one in followup.granted_lines(session, found)})
+    for answer in moved(session, found):
+        ore.update(answer)
+    return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
+
+
 def sheet(session: Session, own: Schedule, number: int) -> Sheet:
     """Return a report as it is being written."""
     sent = own.sent
@@ -122,7 +160,7 @@ def sheet(session: Session, own: Schedule, number: int) -> Sheet:
         individual=own.individual,
         choices=figures.choices(session),
         agreed_goals=own.initiative.goals,
-        granted=followup.granted_lines(session, own.initiative),
+        granted=_lines(session, own.initiative),
         earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
         later=[counts[one.batch_id] for at, one in sent.items() if at > number],
         sent=counts[sent[number].batch_id] if number in sent else (),

@@ -31,9 +31,21 @@ _RESULTS, _REPORTS = 40, 50  # in the places of the page's own goals and report 
 
 
 def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return what the office has to read, or an owner to send."""
+    """Return what the office has to read or remind of, or an owner to send."""
     if actor.may(HANDLE_REPORTS):
-        return [
+        late = [
+            one.due_on
+            for own in queries.behind(session, today)
+            for one in own.periods
+            if one.unsent and one.late(today)
+        ]
+        text = (
+            "Påminn om en sen rapport"
+            if len(late) == 1
+            else f"Påminn om {len(late)} sena rapporter"
+        )
+        remind = [Task(text, url_for("results.index"), min(late), others=True)] if late else []
+        return remind + [
             Task(
                 f"Granska {row.period.name.lower()}en om {name}",
                 url_for("reports.report", initiative_id=row.initiative_id, number=row.number),

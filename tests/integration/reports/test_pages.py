@@ -78,6 +78,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
         if name in sheet.questions
     }
     assert "Skicka in lägesrapporten om Vägen vidare" in owner.get(f"/insatser/{found.id}").words
+    assert "Skicka in lägesrapporten" in owner.get("/", follow_redirects=True).words
     assert owner.get(first).location == write
     submit(owner, write)
     refused = submit(owner, send)
@@ -208,7 +209,14 @@ def test_the_office_does_without_a_report(first, as_):
     clerk, second = as_(Role.DIRECTOR), f"{first[:-1]}2"
     waive = {"do": "waive", "reason": "Kom på papper."}
     assert "bygger på varandra" in clerk.post(second, data=waive).words
+    assert "Påminn om en sen rapport" in clerk.get("/", follow_redirects=True).words
+    reminder = clerk.get("/rapporter").form()
     assert "Behövs inte" in submit(clerk, first, waive).words
+    assert "sen rapport" not in clerk.get("/", follow_redirects=True).words
+    assert (
+        "Ingen påminnelse"
+        in clerk.post("/rapporter/paminn", data=reminder, follow_redirects=True).words
+    )
     assert "1 januari 2017 – 31 december 2017" in clerk.get(f"{second}/skriv").words
     submit(clerk, second, waive)
     assert "redan tagit över" in submit(clerk, first).words

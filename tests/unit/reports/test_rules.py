@@ -162,3 +162,9 @@ def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
     assert (all_but_one.whole["ended"], all_but_one.whole["to_work"]) == (13, None)
     assert not all_but_one.reasons
     assert "arbete" not in all_but_one.summary()
+
+
+def test_rule_small_the_sentences_say_no_more_than_the_table():
+    assert results({1: sheet(women(2)).counts}, USUAL, least=5).summary() == ""
+    one_man = results({1: sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5)
+    assert one_man.summary() == "Rapporterna omfattar 21 deltagare."
