@@ -147,7 +147,9 @@ def _totp_page(form: AppCodeForm) -> Answer:
     email = queries.user(session, actor.user_id).email
     address = key_address(secret, issuer=sender_name(), email=email)
     picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
-    return form.rendered("accounts/totp_confirm.html", picture=picture, secret=in_groups(secret))
+    return form.rendered(
+        "accounts/totp_confirm.html", picture=picture, address=address, secret=in_groups(secret)
+    )
 
 
 def _added(told: str, codes: list[str]) -> Answer:
