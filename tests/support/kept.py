@@ -119,7 +119,7 @@ def kept(make: Callable[P, R]) -> Callable[P, R]:
             if (copy := _keep(session, key, answer)) is None:
                 return answer
         # The first test gets what the others get, so that their order cannot matter.
-        return _answer(session, copy, given)
+        return _answer(session, copy, given)  # type: ignore[no-any-return]
 
     return made
 

@@ -33,6 +33,7 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
+from app.minutes.domain.leading import unwritten_amendment
 from app.minutes.domain.motions import (
     ON_THE_PROPOSAL,
     may_move,
@@ -292,6 +293,12 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
         return
     yield from _motions(facts.table, one)
     yield from _never_put(facts, one)
+    voted = any(ballot.yes_means == ON_THE_PROPOSAL for ballot in one.deliberation.ballots)
+    if not voted and unwritten_amendment(facts, one.place):
+        sentence = "ett ändringsyrkande vann, men beslutet är fortfarande förslaget."
+        yield _problem(
+            one, "ballot_against", f"{sentence} Skriv vad som beslutades.", Weight.WARNING
+        )
     several = len(one.deliberation.ballots) > 1
     for number, ballot in enumerate(one.deliberation.ballots, start=1):
         which = f"omröstning {number}" if several else "omröstningen"

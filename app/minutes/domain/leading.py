@@ -109,9 +109,22 @@ def last_answer(facts: MinutesFacts, place: int) -> Answer | None:
 
 
 def overturned(facts: MinutesFacts, place: int) -> bool:
-    """Say whether the last vote went against what stands as the decision."""
+    """Say whether an amendment or the last vote went against what stands as the decision."""
+    if unwritten_amendment(facts, place):
+        return True
     last = last_answer(facts, place)
     return last is not None and last.voted and _unwritten(facts.at(place), last)
+
+
+def unwritten_amendment(facts: MinutesFacts, place: int) -> MotionFacts | None:
+    """Return the amendment that won last, while the decision still holds the whole proposal."""
+    paragraph = facts.at(place)
+    sides = {one.question.motion: one.side for one in _answers(facts, place) if one}
+    moved = paragraph.deliberation.standing_motions
+    added = {one.text for one in moved if one.kind is MotionKind.ADDITION}
+    won = [one for one in moved if one.kind is MotionKind.AMENDMENT and sides.get(one) is Side.NO]
+    written = tuple(text for text in matters(paragraph.clauses) if text not in added)
+    return won[-1] if won and written == tuple(matters(paragraph.proposal)) else None
 
 
 def may_undo(facts: MinutesFacts, place: int) -> bool:

@@ -34,7 +34,7 @@ from app.minutes.forms.attendance import (
     RosterForm,
 )
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import meeting_with_minutes
+from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes, origin
 from app.minutes.routes.outcomes import substitute_words
 
 if TYPE_CHECKING:
@@ -242,7 +242,8 @@ def duties(day: date) -> Answer:
             services.set_times(session, actor=acting(), meeting=meeting, **form.times())
             services.refuse_ahead(session, meeting=meeting)
         if not form.summary_errors:
-            return see_done("Uppdrag och tider är sparade.", "minutes.attendance", day=day)
+            back = "minutes.lead" if origin() == FROM_LEADING else "minutes.attendance"
+            return see_done("Uppdrag och tider är sparade.", back, day=day)
     return form.rendered("minutes/attendance_duties.html", meeting=meeting, facts=facts)
 
 

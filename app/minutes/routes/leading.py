@@ -14,7 +14,7 @@ from app.kernel.web import Answer, see_other
 from app.meetings.domain import MeetingState, Standing
 from app.meetings.services import own_notes
 from app.minutes import queries, services
-from app.minutes.domain.leading import Consequence, Side, may_undo, to_say
+from app.minutes.domain.leading import Consequence, Side, may_undo, to_say, unwritten_amendment
 from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import undecided, wall_of
 from app.minutes.policies import WRITE_MINUTES
@@ -67,6 +67,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "planned": here.planned.get(paragraph.id),
         "begun": here.at is not None,
         "undecided": [one for one in undecided(facts) if one.place < paragraph.place],
+        "amended": unwritten_amendment(facts, paragraph.place),
         "undoable": may_undo(facts, paragraph.place),
         "attesters": [one.name for one in facts.attesters]
         if paragraph.standing is Standing.ATTESTERS
@@ -94,8 +95,8 @@ def lead_on(day: date) -> Answer:
                 follows = at.save_finding(Side(act), request.form.get("asked"))
             elif act == "undo":
                 follows = at.undo()
-            elif act == "noted":
-                at.set_outcome(Outcome.NOTED)
+            elif act in {Outcome.NOTED, Outcome.DECIDED}:
+                at.set_outcome(Outcome(act))
             elif target := target_of(facts, paragraph, act):
                 services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
     except DomainError as error:

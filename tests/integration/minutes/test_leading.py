@@ -12,6 +12,7 @@ from tests.factories import people as factory
 from tests.factories.minutes import seed_minutes_opened
 
 PAGE = "/sammantraden/2016-11-18/motet/led"
+EDITOR = "/sammantraden/2016-11-18/protokoll/skriv/6"
 WALL = "/sammantraden/2016-11-18/motet/vagg"
 
 
@@ -153,3 +154,23 @@ def test_a_wrong_tap_is_taken_back(chair, opened, kind):
     one = opened.facts.at(6)
     assert (one.clauses, one.outcome) == (one.proposal, Outcome.NONE)
     assert not one.deliberation.propositions
+
+
+def test_an_amendment_that_won_is_pointed_out_until_the_decision_is_written_anew(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.AMENDMENT, "beloppet ändras till 400 000 kr")
+
+    done = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"})
+
+    assert done.location == PAGE.removesuffix("/led")
+    assert "Beslutet ska skrivas om" in chair.get(PAGE).words
+    assert "ett ändringsyrkande vann" in chair.get(EDITOR).words
+    save(opened, services.write_decision, clauses=["bevilja 400 000 kr"])
+    assert "Så lyder beslutet" in chair.get(PAGE).words
+    assert "Beslutat att bevilja 400 000 kr" in press(chair, "decided").words
+
+
+def test_the_chair_comes_back_from_choosing_attesters(chair):
+    duties = "/sammantraden/2016-11-18/narvaro/uppdrag?fran=led"
+
+    assert chair.post(duties, data=chair.get(duties).form()).location == PAGE
