@@ -61,7 +61,7 @@ from app.registry.models import Case, Record
 
 _TEXT: Json = {"type": "string"}
 _WORDS: Json = {"$ref": "#/$defs/words"}
-_ORE: Json = {"type": "integer"}
+_ORE: Json = {"type": "integer", "minimum": 0}
 _OWN: Json = {"type": ["array", "integer", "string", "null"], "items": _WORDS}
 _WHOLE = {Sort.WHOLE, Sort.EURO}
 _MANY = {Sort.CHOICES, Sort.MUNICIPALITIES}

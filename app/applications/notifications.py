@@ -39,8 +39,8 @@ def recipients(session: Session, application: Application) -> list[Recipient]:
     ]
     if application.topic is Topic.OWNER:  # the new owner hears from us when it is granted
         named = application.awaits_agreement
-    else:
-        named = application.on_paper
+    else:  # the contacts that a change has inherited may have left since
+        named = application.on_paper and not (application.topic and found)
     return found + contacts(session, application) if named else found
 
 

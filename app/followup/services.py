@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -68,7 +68,6 @@ def _begin(
         or application.ends_on is None
     ):
         raise DomainError("initiative.incomplete")
-    goals = applications.answers(session, application.id).get("goals", {}).get("goals") or []
     made = Initiative(
         application_id=application.id,
         case_id=application.case_id,
@@ -80,7 +79,7 @@ def _begin(
         starts_on=application.starts_on,
         ends_on=application.ends_on,
         granted_ore=application.granted_ore or 0,
-        goals=list(goals),
+        goals=_goals(session, application),
         state=InitiativeState.AGREED,
     )
     session.add(made)
@@ -91,6 +90,10 @@ def _begin(
         subject=made,
         sentence=f"lade upp insatsen: överenskommelsen undertecknades {signed.signed_on}",
     )
+
+
+def _goals(session: Session, application: Application) -> list[Any]:
+    return list(applications.answers(session, application.id).get("goals", {}).get("goals") or ())
 
 
 def _extend(
@@ -120,7 +123,7 @@ def _extend(
             added_at=clock.now(),
         )
     )
-    found.ends_on = ends_on
+    found.ends_on, found.goals = ends_on, _goals(session, application)
     found.granted_ore += granted
     history.note(
         session,

@@ -99,6 +99,10 @@ SENTENCES = {
         "Det går att avstå från det som är beviljat fram till att överenskommelsen är "
         "undertecknad. Därefter söks en ändring från insatsens sida."
     ),
+    "change.given_back": (
+        "Beslutet har återfört pengar till förbundets ram. Kontakta kansliet om ni inte längre "
+        "vill ha ändringen."
+    ),
     "change.declined": "Sökanden har avstått från det som beviljades.",
 }
 
@@ -446,9 +450,13 @@ def _time(grant: Grant) -> str:
 
 def declined(granted: Mapping[int, int]) -> ShownTable:
     """Return what a decision gave each year, beside what it gives once it has been declined."""
-    rows = [(f"Beviljat för {year}", kronor(ore), kronor(0)) for year, ore in granted.items()]
-    whole = ("Beviljat sammanlagt", kronor(sum(granted.values())), kronor(0))
-    return ShownTable(_COLUMNS, (("Beslutet", "Ska genomföras", "Genomförs inte"), *rows, whole))
+    sums = {f"för {year}": ore for year, ore in granted.items()}
+    rows = (
+        (f"{'Återfört' if ore < 0 else 'Beviljat'} {what}", kronor(abs(ore)), kronor(0))
+        for what, ore in (sums | {"sammanlagt": sum(sums.values())}).items()
+        if ore
+    )
+    return ShownTable(_COLUMNS, (("Beslutet", "Ska genomföras", "Genomförs inte"), *rows))
 
 
 _NO_MARKS = str.maketrans("|[]*_\t\n", "/()×-  ")

@@ -342,7 +342,8 @@ def granted_after(
     """Return what holds when a ruling has granted a change, whole or in part."""
     texts = {line.position: line.text for line in lines}
     # A proposal from before a completion may have lines that are no longer asked for.
-    moved = {(texts[at], year): ore for (year, at), ore in ruling.amounts.items() if at in texts}
+    amounts = in_full(lines) if ruling.kind is DecisionKind.GRANT else ruling.amounts
+    moved = {(texts[at], year): ore for (year, at), ore in amounts.items() if at in texts}
     return replace(
         change.before.plus(moved),
         owner=matter.organisation,

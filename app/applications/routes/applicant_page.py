@@ -35,6 +35,7 @@ from app.applications.queries.applications import open_calls
 from app.applications.queries.changing import comparison
 from app.applications.routes.loading import ONE, opened, pages, part_address
 from app.applications.services.agreeing import leads_to
+from app.applications.services.changing import may_decline
 from app.applications.services.submitting import lacks_of, promised
 from app.association import queries as association
 from app.kernel import clock, db, ui
@@ -161,7 +162,9 @@ def applicant_page(session: Session, application: Application, access: Access, a
         put_off=deciding.effect(session, application.id)
         if application.state in UNDECIDED and seen.last_decision
         else None,
-        may_decline=leads and application.awaits_agreement,
+        may_decline=leads
+        and application.awaits_agreement
+        and may_decline(session, actor, application),
         told=_told(application, seen, act),
         refused=_refused(session, application),
         sections=_sections(application, draft) if draft else (),

@@ -29,6 +29,7 @@ from app.applications.models import Application, ApplicationSection
 from app.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import applicant
 from app.applications.queries.applicant import attached_files
+from app.applications.queries.changing import in_force
 from app.applications.routes.applying import remarks_on
 from app.applications.routes.loading import (
     ONE,
@@ -244,7 +245,12 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
         form.point_out(parts.of(page.key))
     around = parts.around(page.key)
     if page.key == AMOUNTS and (change := parts.application.form.change):
-        around |= {"change": change, "years": _years(change, parts.application, form)}
+        now = in_force(db.session(), parts.application)
+        around |= {
+            "change": change,
+            "paid": now.paid if now else {},
+            "years": _years(change, parts.application, form),
+        }
     if not isinstance(form, BudgetForm):
         return form.rendered("applications/section.html", page=page, **around)
     budget = form.counted()

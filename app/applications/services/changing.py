@@ -20,7 +20,7 @@ from app.documents import services as documents
 from app.documents.domain import in_a_name
 from app.documents.kinds import ANSOKAN
 from app.kernel import clock
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
 from app.registry.domain import Direction
 
@@ -80,17 +80,25 @@ def invite_new_owner(
         )
 
 
+def may_decline(session: Session, actor: Actor, application: Application) -> bool:
+    """Say whether somebody may undo a decision: room that it freed may be another's by now."""
+    years = deciding.granted_by_year(session, [application.id])
+    return office(actor, None) or all(ore > 0 for ore in years.values())
+
+
 def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
     """Say no to what was granted, before it is signed for; the frame has it back (rule FRAME).
 
     It is the applicant's own act and needs no §. It is registered, and both sides are told.
 
     Raises:
-        DomainError: ``change.cannot_decline``; on ``reason`` (rule F4).
+        DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
     """
     application = application_for_update(session, application_id)
     if not application.awaits_agreement:
         raise DomainError("change.cannot_decline")
+    if not may_decline(session, actor, application):
+        raise DomainError("change.given_back")
     place, code = notifications.letter_place(application), "grant.personal_number"
     refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
     if deciding.agreement(session, application.id) is not None:
