@@ -125,7 +125,7 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "SMALL",
-        "Sammanställningar utanför kansliet döljer grupper under fem, och tal som röjer dem.",
+        "Styrelsens lägesbild och öppna sidor döljer grupper under fem, och tal som röjer dem.",
         "dataskyddsförordningen",
         (E, S),
         "figures.domain",

@@ -24,7 +24,7 @@ from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.notation import keys_for
 from app.kernel.spreadsheets import Ore, Row
-from app.reports.domain.checking import money_remarks
+from app.reports.domain.checking import remarks
 from app.reports.domain.results import COLUMNS, Line
 from app.reports.domain.sheet import Sheet
 from app.reports.queries import Schedule
@@ -41,8 +41,16 @@ _FLOW = {
     "ended": "Avslutade",
     "ongoing": "Pågående vid slutet",
 }
-_FIELDS = ("deltagare", "kvinnor", "man", "annat", "avslutade", "arbete", "pagaende")
-PARTICIPANTS = dict(zip(_FIELDS, COLUMNS.values(), strict=True))
+_FIELDS = {
+    "deltagare": "participants",
+    "kvinnor": "women",
+    "man": "men",
+    "annat": "others",
+    "avslutade": "ended",
+    "arbete": "to_work",
+    "pagaende": "ongoing",
+}
+PARTICIPANTS = {field: COLUMNS[name] for field, name in _FIELDS.items()}
 _NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
 _LONGEST_NAME = 80
 
@@ -83,9 +91,7 @@ def report_context(
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
         } | {"ongoing": [ongoing(every, one) for one in GENDERS]}
         parts.append(_participants("Deltagare under hela tiden", sheet, flow, every))
-    if period.final and (left := sum(sheet.rows["ongoing"])):
-        said = f"{number(left)} deltagare var kvar när insatsen slutade."
-        parts[-1]["antal"] = f"{said} {parts[-1]['antal']}".strip()
+    whole = f" och för hela insatsen, {initiative.starts_on} – {initiative.ends_on}"
     return {
         "forbund": letterhead(association),
         "dokumenttyp": period.name,
@@ -94,7 +100,8 @@ def report_context(
         "dnr": initiative.case.number,
         "rubrik": f"{period.title}: {initiative.name}",
         "huvudman": initiative.owner,
-        "period": period.span,
+        "period": period.span + (whole if period.final and period.number > 1 else ""),
+        "att_notera": remarks(sheet, today),
         "lamnad_av": by,
         "rattelse": f"Version {serial}. {sheet.text('reason')}" if serial > 1 else "",
         "deltagare": [one for one in parts if one["flode"] or one["antal"]],
@@ -154,7 +161,7 @@ def _money(sheet: Sheet) -> Context:
         return {"rad": label, **{name: kronor(ore) for name, ore in amounts.items()}}
 
     granted, used = sum(one.ore for one in sheet.lines.values()), total(sheet.counts, Measure.USED)
-    said = list(money_remarks(sheet))
+    said = []
     if question := sheet.questions.get("forecast"):
         said.append(f"{question.label}: {kronor(sheet.count('forecast'))}.")
     if sheet.period.final and used < granted:
@@ -173,7 +180,7 @@ def _money(sheet: Sheet) -> Context:
 
 
 def _line(label: str, line: Line) -> Context:
-    return {"rad": label, **dict(zip(_FIELDS, map(number, line.values()), strict=True))}
+    return {"rad": label, **{field: number(line[name]) for field, name in _FIELDS.items()}}
 
 
 def _amounts(*ore: int | None) -> Context:
@@ -181,16 +188,43 @@ def _amounts(*ore: int | None) -> Context:
     return dict(zip(("beviljat", "anvant", "prognos"), written, strict=True))
 
 
+def _sums(found: Situation) -> tuple[int, int | None, int | None]:
+    """Return granted, used and forecast; a forecast that lacks an initiative is none."""
+    used = [one.used for one in found.standings if one.used is not None]
+    forecasts = [one.forecast for one in found.standings]
+    return (
+        sum(one.granted for one in found.standings),
+        sum(used) if used else None,
+        None if None in forecasts else sum(filter(None, forecasts)),
+    )
+
+
+def _deviations(found: Situation) -> Iterator[str]:
+    """Yield what the board may want to ask about."""
+    for one in found.standings:
+        name = one.initiative.name
+        for goal in one.goals:
+            if goal.verdict is Verdict.MISSED:
+                yield f"{name} har inte nått målet ”{goal.text.rstrip('.')}”."
+        if (over := (one.used or 0) - one.granted) > 0:
+            yield f"{name} har använt {kronor(over)} mer än beviljat."
+        elif (over := (one.forecast or 0) - one.granted) > 0:
+            yield f"{name} räknar med att använda {kronor(over)} mer än beviljat."
+
+
 def situation_context(
     found: Situation, association: Letterhead, *, body: str, today: date
 ) -> Context:
     """Return the data in the vocabulary of LAGET."""
     results, standings = found.results, found.standings
-    forecasts = [one.forecast for one in standings]
     attended = sum(one.attended for one in standings)
     notes = [
         _NOT_PERSONS if len(results.lines) > 1 else "",
-        results.hidden_note,
+        *(
+            f"{one.initiative.name} har dessutom {number(volume)} som bara räknas som antal."
+            for one in standings
+            if (volume := results.lines.get(one.initiative.id, {}).get("volume"))
+        ),
         f"Strukturövergripande insatser hade {number(attended)} deltagare i sina aktiviteter."
         if attended >= max(results.least, 1)
         else "",
@@ -214,11 +248,8 @@ def situation_context(
             }
             for one in standings
         ],
-        "summa": _amounts(
-            sum(one.granted for one in standings),
-            sum(one.used or 0 for one in standings),
-            None if None in forecasts else sum(filter(None, forecasts)),
-        ),
+        "summa": _amounts(*_sums(found)),
+        "avvikelser": list(_deviations(found)),
         "deltagare": [
             _line(one.initiative.name, results.lines[one.initiative.id])
             for one in standings
@@ -226,6 +257,7 @@ def situation_context(
         ],
         "alla": _line("Summa", results.whole),
         "noter": list(filter(None, notes)),
+        "dolt": results.hidden_note,
         "diagram": [
             {
                 "rubrik": heading,
@@ -244,9 +276,10 @@ def situation_context(
 
 
 def situation_table(found: Situation) -> Iterator[Row]:
-    """Yield the head and a row for each initiative."""
+    """Yield the head, a row for each initiative, and the sums."""
     yield (
         "Insats",
+        "Ärende",
         "Huvudman",
         "Rapporterat",
         *COLUMNS.values(),
@@ -259,12 +292,15 @@ def situation_table(found: Situation) -> Iterator[Row]:
         line = found.results.lines.get(one.initiative.id)
         yield (
             one.initiative.name,
+            one.initiative.case.number,
             one.initiative.owner,
             one.reporting,
             *(_cell(line[name]) if line else None for name in COLUMNS),
             summary(one.goals),
             *(None if ore is None else Ore(ore) for ore in (one.granted, one.used, one.forecast)),
         )
+    money = (None if ore is None else Ore(ore) for ore in _sums(found))
+    yield ("Summa", None, None, None, *map(_cell, found.results.whole.values()), None, *money)
 
 
 def _cell(value: int | None) -> int | str:

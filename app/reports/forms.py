@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from wtforms import RadioField, SelectField
+from wtforms import HiddenField, RadioField, SelectField
 from wtforms.validators import Optional
 
 from app.kernel.forms import Form, LongText, Money, Text, ValidationError, Version, Whole
-from app.reports.domain.sheet import Question, Sheet, Sort
+from app.reports.domain.sheet import Question, Sheet, Sort, marks
 
 _MOST = 100_000
 
@@ -30,6 +30,17 @@ class ReportForm(Form):
 
     autosaved = True
     version = Version()
+    shown = HiddenField()  # see shown_as
+
+    @property
+    def seen(self) -> set[str] | None:
+        """Return the marks of what the page showed; None for an older copy that is put back."""
+        version, *found = "".join(self.shown.raw_data or ()).split(",")
+        return (
+            set(found)
+            if version.isdecimal() and int(version[:9]) <= (self.version.data or 0)
+            else None
+        )
 
     @property
     def summary_errors(self) -> list[tuple[str | None, str]]:
@@ -73,11 +84,16 @@ def _field(question: Question) -> Any:
     return {Sort.COUNT: _Count, Sort.MONEY: _Amount, Sort.LINE: Text}[question.sort](question.label)
 
 
+def shown_as(version: int, seen: set[str]) -> str:
+    """Return what a page carries about the answers that it shows."""
+    return ",".join([str(version), *sorted(seen)])
+
+
 def report_form(sheet: Sheet, version: int) -> ReportForm:
     """Return the form of a report, filled with what is stored."""
     fields = {name: _field(question) for name, question in sheet.questions.items()}
     form: ReportForm = type("Report", (ReportForm,), fields)(
-        data={**sheet.answers, "version": version}
+        data={**sheet.answers, "version": version, "shown": shown_as(version, marks(sheet.answers))}
     )
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.applications.domain.differences import day_words
+from app.kernel import clock
 from app.kernel.finding import without_numbers
 from app.kernel.settings import settings
 from app.reminders.services import Letter, queue_letter
@@ -40,13 +41,19 @@ def _letter(
     )
 
 
-def reminder(
-    session: Session, initiative: Initiative, period: Period, due_on: date, today: date
-) -> Letter:
+def _last_day(period: Period, today: date) -> str:
+    day = day_words(period.due_on)
+    return (
+        f"Sista dagen var den {day}, så skicka den så snart ni kan."
+        if period.late(today)
+        else f"Sista dagen är den {day}."
+    )
+
+
+def reminder(session: Session, initiative: Initiative, period: Period, today: date) -> Letter:
     """Return the reminder of a report."""
-    verb = "skulle ha skickats in" if today > due_on else "ska skickas in"
-    again = "" if period.unsent else " på nytt"
-    text = f"{verb}{again} senast den {day_words(due_on)}. Det ni skriver sparas efter hand."
+    state = "är inte inskickad" if period.unsent else "är återsänd och behöver skickas in igen"
+    text = f"{state}. {_last_day(period, today)} Det ni skriver sparas efter hand."
     return _letter(session, initiative, period, "Påminnelse: skicka in {}", text)
 
 
@@ -58,5 +65,6 @@ def accepted(session: Session, initiative: Initiative, row: ProgressReport) -> N
 
 def returned(session: Session, initiative: Initiative, row: ProgressReport) -> None:
     """Tell the owner what has to change."""
-    text = f"behöver ändras och skickas in igen. Kansliet skriver:\n\n{row.remark}"
+    when = _last_day(row.period, clock.today())
+    text = f"behöver ändras och skickas in igen. {when} Kansliet skriver:\n\n{row.remark}"
     queue_letter(session, _letter(session, initiative, row.period, "Ändra {}", text), initiative)

@@ -33,6 +33,6 @@ BY_ENDPOINT: dict[str, Maker] = {
     "reports.report": _reports(lambda _one: True),
     "reports.write": _reports(lambda one: one.owed),
     "reports.check": _reports(lambda one: one.owed),
-    "reports.word": _reports(lambda one: not one.unsent, serial=1),
+    "reports.word": _reports(lambda one: one.state in {"sent", "accepted"}, serial=1),
     "figures.edit": lambda _session: [{"key": "work"}, {"key": "ny-remittent"}],
 }

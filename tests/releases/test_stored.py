@@ -25,6 +25,7 @@ from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
 from app.kernel import audit, backup, backup_database, clock, db
 from app.minutes import exchange as of_minutes
+from app.reports.queries import every_schedule
 from tests.browser import samples
 from tests.conftest import settings_for
 from tests.support import people, postgres, releases
@@ -80,6 +81,10 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
     assert {table: found.get(table) for table in manifest.rows} == manifest.rows
     with app.app_context(), db.new_session(read_only=True) as session:
         report = audit.verify(session)
+        # Nobody is late with a report that the release could not take.
+        owed = [one for own in every_schedule(session) for one in own.periods]
+    assert owed
+    assert not [one for one in owed if one.late(date(2026, 1, 1))]
     assert not report.findings
     assert report.head is not None
     assert report.head.sha256 == manifest.seal

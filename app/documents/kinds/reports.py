@@ -36,6 +36,7 @@ INSATSRAPPORT = DocumentKind(
         "period": need("Tiden som rapporten gäller."),
         "lamnad_av": need("Den som skickade in rapporten."),
         "rattelse": may("Vilken version det är och vad som är ändrat."),
+        "att_notera": lines("Det som kan vara riktigt men bör ses över."),
         "deltagare": Rows(
             "Deltagarna under perioden, i en slutrapport också under hela tiden.",
             {
@@ -58,7 +59,7 @@ INSATSRAPPORT = DocumentKind(
         ),
         "pengar": Rows("En beviljad kostnad ett år per rad.", _LINE),
         "summa": Group("Alla rader sammanlagt.", _LINE),
-        "om_pengar": lines("Prognos, avvikelser och det som inte är använt."),
+        "om_pengar": lines("Prognos och det som inte är använt."),
         "texter": Rows(
             "Huvudmannens egna ord.", {"rubrik": need("Frågan."), "text": prose("Svaret.")}
         ),
@@ -85,6 +86,8 @@ LAGET = DocumentKind(
         "summa": Group("Alla insatsers pengar.", _YEAR),
         "deltagare": Rows("Deltagarna per insats.", _PARTICIPANTS),
         "alla": Group("Alla insatsers deltagare.", _PARTICIPANTS),
+        "avvikelser": lines("Missade mål och överdrag."),
+        "dolt": may("Varför vissa tal är dolda."),
         "noter": lines("Hur talen ska läsas."),
         "diagram": Rows(
             "Varför deltagare slutade och vem som remitterade.",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from app.figures.domain import WORK_OR_STUDIES, Choice, Common, Count, Measure, keys_of, total
@@ -25,9 +25,9 @@ VERDICT_WORDS = {
     Verdict.OPEN: "För tidigt att säga",
 }
 COMPUTED = {
-    "work": "Andel av de avslutade som gått till arbete eller studier",
-    "lasting": "Andel av de avslutade som gått till arbete, studier eller annan varaktig insats",
-    "participants": "Antal deltagare sedan starten",
+    "work": "Arbete eller studier, andel av de avslutade",
+    "lasting": "Varaktig insats, arbete eller studier, andel av de avslutade",
+    "participants": "Antal deltagare sedan starten, även de som bara räknas som antal",
 }
 _CLASSES = {"work": WORK_OR_STUDIES, "lasting": WORK_OR_STUDIES | {Common.OTHER_LASTING}}
 
@@ -68,7 +68,7 @@ def computed(measure: str, counts: Collection[Count], choices: Iterable[Choice])
 
 
 _NUMBER = r"(\d{1,3}(?:\s\d{3}){1,2}|\d{1,9})"
-_SHARE = re.compile(rf"{_NUMBER}\s*(?:st\.?\s)?(?:av|utav)\s*{_NUMBER}\b(.*)", re.IGNORECASE)
+_SHARE = re.compile(rf"{_NUMBER}\s*(?:st\.?\s)?(?:av|utav|/)\s*{_NUMBER}\b(.*)", re.IGNORECASE)
 _PER_CENT = re.compile(r"[(=,]?\s*(\d+)(?:[.,]\d+)?\s*(?:%|procent\b)\)?", re.IGNORECASE)
 _TARGET = re.compile(
     rf"(minst|högst|max)?\s*{_NUMBER}\s*(?:(%|procent\b)\D*|deltagare|personer|st)?\.?"
@@ -121,6 +121,23 @@ def reaches(target: str, result: Result) -> bool | None:
     value = percent(result.value, result.whole) if result.whole else result.value
     limit = _whole(found[2])
     return value <= limit if found[1] in {"högst", "max"} else value >= limit
+
+
+def recounted(goal: Outcome, counts: Collection[Count], choices: Iterable[Choice]) -> Outcome:
+    """Return a computed goal as the figures are now: an earlier report may have been corrected."""
+    now = computed(goal.measure, counts, choices)
+    if not goal.measure or (now.value, now.whole) == (goal.value, goal.whole):
+        return goal
+    met, verdict = reaches(goal.target, now), goal.verdict
+    crossed = met is not None and met is not reaches(
+        goal.target, Result("", goal.value, goal.whole)
+    )
+    if crossed and verdict is not Verdict.OPEN:
+        verdict = Verdict.REACHED if met else Verdict.MISSED
+    comment = f"Omräknat efter en rättelse. Rapporten angav {goal.result}.\n{goal.comment}".strip()
+    return replace(
+        goal, result=now.words, value=now.value, whole=now.whole, verdict=verdict, comment=comment
+    )
 
 
 def summary(goals: Sequence[Outcome]) -> str:

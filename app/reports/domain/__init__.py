@@ -26,6 +26,7 @@ class ReportState(StrEnum):
     ACCEPTED = "accepted"
     CORRECTING = "correcting"
     WAIVED = "waived"
+    BEFORE = "before"  # all that were due before the installation could take reports
 
 
 class ReportEvent(StrEnum):
@@ -55,6 +56,7 @@ REPORT_MACHINE: Machine[ReportState, ReportEvent, None] = Machine(
         Transition(ReportState.CORRECTING, ReportEvent.KEEP_ACCEPTED, ReportState.ACCEPTED),
         Transition(ReportState.DRAFT, ReportEvent.WAIVE, ReportState.WAIVED),
         Transition(ReportState.WAIVED, ReportEvent.ASK_AGAIN, ReportState.DRAFT),
+        Transition(ReportState.BEFORE, ReportEvent.ASK_AGAIN, ReportState.DRAFT),
     ],
 )
 _TAGS = {
@@ -65,6 +67,7 @@ _TAGS = {
     ReportState.ACCEPTED: ("done", "Godkänd"),
     ReportState.CORRECTING: ("draft", "Rättas"),
     ReportState.WAIVED: ("skipped", "Behövs inte"),
+    ReportState.BEFORE: ("skipped", "Utanför Klubba"),
 }
 
 
@@ -87,11 +90,15 @@ class Period:
     @property
     def title(self) -> str:
         """Return what tells it from the initiative's other reports."""
+        if self.state is ReportState.BEFORE:
+            return "Tidigare rapporter"
         return self.name if self.final else f"{self.name} {self.number}"
 
     @property
     def span(self) -> str:
         """Return the time that it is about."""
+        if self.final and self.starts_on == self.ends_on:  # ended within time that is reported
+            return "tiden efter förra rapporten"
         return f"{self.starts_on} – {self.ends_on}"
 
     @property

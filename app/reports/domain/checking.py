@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from datetime import date
 from itertools import accumulate
 from typing import Any
 
@@ -127,6 +128,16 @@ def money_remarks(sheet: Sheet) -> Iterator[str]:
             )
 
 
+def remarks(sheet: Sheet, today: date) -> list[str]:
+    """Return what whoever sends or accepts the report should see first."""
+    left = sum(sheet.rows["ongoing"]) if sheet.period.final else 0
+    found = [
+        "Rapporten är skriven innan perioden var slut." if today < sheet.period.ends_on else "",
+        f"{number(left)} deltagare står som pågående när insatsen slutar." if left else "",
+    ]
+    return [*filter(None, found), *money_remarks(sheet)]
+
+
 _NOT_YET = {"goal.no_result", "goal.no_verdict"}
 _TABLES = {
     "flow": ("carried-", "new-", "ended-"),
@@ -175,4 +186,5 @@ def changes(sheet: Sheet, before: Mapping[str, Any]) -> list[tuple[str, str, str
         (goals.get(name.rpartition("-")[0], "") + one.label, then or "–", now or "–")
         for name, one in sheet.questions.items()
         if (then := one.show(before.get(name))) != (now := one.show(sheet.answers.get(name)))
+        and (before.get(name) or sheet.answers.get(name))  # empty is nought
     ]

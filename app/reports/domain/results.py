@@ -27,11 +27,12 @@ COLUMNS = {
     "ended": "Avslutade",
     "to_work": "Till arbete eller studier",
     "ongoing": "Pågående",
+    "volume": "Dessutom bara som antal",
 }
 # Also what is not printed: "12 av 13" tells of one person.
 _SUMS = (
     ("participants", ("women", "men", "others")),
-    ("participants", ("ended", "ongoing", "volume")),
+    ("participants", ("ended", "ongoing")),
     ("ended", ("to_work", "elsewhere")),
 )
 _Key = tuple[int | str, str]
@@ -71,26 +72,27 @@ class Results:
         if None not in [*values, *(one.value for one in (*self.reasons, *self.referrers))]:
             return ""
         return (
-            f"Grupper med färre än {self.least} personer är dolda, liksom tal som de går att räkna "
-            "fram ur."
+            f"Där det står ”dolt” är gruppen mindre än {self.least} personer, eller så skulle "
+            "talet röja en sådan grupp."
         )
 
     def summary(self, before: int | None = None) -> str:
         """Return the table in words, from the same numbers; ``before`` is last year's total."""
         everybody, women = self.whole["participants"], self.whole["women"]
         ended, to_work = self.whole["ended"], self.whole["to_work"]
+        volume = self.whole["volume"]
         if not everybody:
-            return ""
+            return f"{number(volume)} deltagare räknas bara som antal." if volume else ""
         compared = (
-            f", mot {number(before)} hela året innan ({change(everybody, before)})"
-            if before
-            else ""
+            f", mot {number(before)} året innan ({change(everybody, before)})" if before else ""
         )
         said = [f"Rapporterna omfattar {number(everybody)} deltagare{compared}."]
         if women:
             said.append(f"{share(women, everybody, 'deltagare')} är kvinnor.")
         if ended and to_work is not None:
             said.append(f"{share(to_work, ended, 'avslutade')} gick till arbete eller studier.")
+        if volume:
+            said.append(f"Ytterligare {number(volume)} räknas bara som antal.")
         return " ".join(said)
 
 
@@ -102,10 +104,10 @@ def _line(before: Sequence[Count], during: Sequence[Count], work: set[str]) -> d
     volume, ended = total(during, Measure.VOLUME), total(during, Measure.ENDED)
     to_work = total(during, Measure.ENDED, among=work)
     return {
-        "participants": women + men + not_stated + volume,
+        "participants": women + men + not_stated,
         "women": women,
         "men": men,
-        "others": not_stated + volume,
+        "others": not_stated,
         "volume": volume,
         "ended": ended,
         "to_work": to_work,

@@ -8,9 +8,10 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.applications.domain.differences import day_words
 from app.figures import queries as figures
 from app.figures.domain import Count, Measure, total
-from app.figures.domain.goals import Outcome
+from app.figures.domain.goals import Outcome, recounted
 from app.followup import queries as followup
 from app.followup.models import Initiative
 from app.reports.domain import Period, ReportState
@@ -45,9 +46,8 @@ class Situation:
 
 def years_of(own: Schedule) -> range:
     """Return the calendar years that an initiative reports about."""
-    if not own.periods:
-        return range(0)
-    return range(own.periods[0].starts_on.year, own.periods[-1].ends_on.year + 1)
+    asked = [one for one in own.periods if one.state is not ReportState.BEFORE]
+    return range(asked[0].starts_on.year, asked[-1].ends_on.year + 1) if asked else range(0)
 
 
 def situation(
@@ -72,21 +72,33 @@ def situation(
         reports = [
             [c for c in counts[one.batch_id] if c.ends_on.year == year] for one in own.sent.values()
         ]
-        over = bool(sent) and (sent[-1].final or sent[-1].ends_on == date(year, 12, 31))
+        said = goals[own.sent[sent[-1].number].batch_id] if sent else ()
+        until = [
+            c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
+        ]
         return Standing(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
             reporting=" ".join(_reporting(own, year, today)),
-            goals=goals[own.sent[sent[-1].number].batch_id] if sent else (),
+            goals=[recounted(one, until, choices) for one in said],
             attended=sum(total(one, Measure.ATTENDED) for one in reports),
             granted=followup.granted_by_year(session, own.initiative).get(year, 0),
             used=_latest(reports, Measure.USED),
-            forecast=_latest(reports, Measure.USED if over else Measure.FORECAST),
+            forecast=_latest(
+                reports, Measure.USED if sent and _closes_year(sent[-1]) else Measure.FORECAST
+            ),
         )
 
     found = of_year(year)
     standings = [standing(own) for own in near if year in years_of(own)]
-    return Situation(year, standings, found, found.summary(of_year(year - 1).whole["participants"]))
+    # A part of a year is not compared with a whole one.
+    whole = all(_closes_year(one.latest) for one in standings if one.latest)
+    before = of_year(year - 1).whole["participants"] if whole else None
+    return Situation(year, standings, found, found.summary(before))
+
+
+def _closes_year(period: Period) -> bool:
+    return period.final or period.ends_on == date(period.ends_on.year, 12, 31)
 
 
 def _sent_about(own: Schedule, year: int) -> list[Period]:
@@ -101,9 +113,9 @@ def _latest(reports: Sequence[Sequence[Count]], measure: Measure) -> int | None:
 def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
     """Yield how far the year's figures can be trusted."""
     sent = _sent_about(own, year)
-    yield f"Till och med {sent[-1].ends_on}." if sent else "Ingen rapport."
-    if any(one.starts_on.year < year for one in sent):
-        yield f"Räknat från {sent[0].starts_on}."
+    yield f"Till och med {day_words(sent[-1].ends_on)}." if sent else "Ingen rapport."
+    if sent and sent[0].starts_on != max(date(year, 1, 1), own.initiative.starts_on):
+        yield f"Räknat från {day_words(sent[0].starts_on)}."
     if any(one.state is not ReportState.ACCEPTED for one in sent):
         yield "Inte godkänt ännu."
     if late := sum(
@@ -116,7 +128,9 @@ def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
 class SoFar:
     """One initiative since its start."""
 
+    since: date
     until: date
+    final: bool
     results: Results
     attended: int
     goals: Sequence[Outcome]
@@ -132,9 +146,13 @@ def so_far(
     counts = figures.counts(session, batches)
     every = [one for batch in counts.values() for one in batch]
     attended = total(every, Measure.ATTENDED)
+    last, choices = own.period(max(versions)), figures.choices(session)
+    said = figures.goals(session, batches[-1:])[batches[-1]]
     return SoFar(
-        until=own.period(max(versions)).ends_on,
-        results=results({own.initiative.id: every}, figures.choices(session), least=least),
+        since=own.period(min(versions)).starts_on,
+        until=last.ends_on,
+        final=last.final,
+        results=results({own.initiative.id: every}, choices, least=least),
         attended=attended if attended >= least else 0,
-        goals=figures.goals(session, batches[-1:])[batches[-1]],
+        goals=[recounted(one, every, choices) for one in said],
     )

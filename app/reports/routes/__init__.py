@@ -20,7 +20,8 @@ from app.kernel.partly import wrong_in
 from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, checking, closed
-from app.reports.forms import ActForm, report_form
+from app.reports.domain.sheet import marks
+from app.reports.forms import ActForm, report_form, shown_as
 from app.reports.models import ReportVersion
 from app.reports.queries import Schedule
 
@@ -119,11 +120,18 @@ def write(initiative_id: int, number: int) -> Answer:
                 number=number,
                 version=form.version.data or 0,
                 answers=form.data,
+                seen=form.seen,
             )
     unread = {one["name"]: one["text"] for one in (*form.left, *wrong_in(form))}
     if row and wants_json():
         told = checking.told(replace(sheet, answers=row.answers), unread)
-        return saved(form, version=row.version_id, told=told)
+        seen = marks({name: form[name].data for name in sheet.questions})
+        # A page that lacks another's answers keeps its old version, and is asked before it
+        # writes over them.
+        whole = seen == marks(row.answers)
+        version = row.version_id if whole else form.version.data or 0
+        told["others-wrong"] = "" if whole else "Någon annan har också skrivit. Ladda om sidan."
+        return saved(form, version=version, told=told, hidden={"shown": shown_as(version, seen)})
     if row and request.form.get("do") == "check":
         return see_other("reports.check", **here)
     if row:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from datetime import date
 from typing import TYPE_CHECKING
 
@@ -18,7 +19,7 @@ from app.kernel.actor import Actor
 from app.kernel.finding import without_numbers
 from app.kernel.hooks import Task
 from app.reports import documents, queries
-from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT
+from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState
 from app.reports.domain.results import COLUMNS
 from app.reports.queries import Schedule
 from app.reports.queries.results import SoFar, so_far
@@ -61,8 +62,17 @@ def _writes(session: Session, actor: Actor, found: Initiative) -> bool:
 
 
 def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: date) -> list[Task]:
-    own = (one for one in every if _writes(session, actor, one.initiative))
-    return [
+    own = [one for one in every if _writes(session, actor, one.initiative)]
+    corrections = [
+        Task(
+            f"Gör klart rättelsen av {period.title.lower()} om {one.initiative.name}",
+            url_for("reports.report", initiative_id=one.initiative.id, number=period.number),
+        )
+        for one in own
+        for period in one.periods
+        if period.state is ReportState.CORRECTING
+    ]
+    return corrections + [
         Task(f"Skicka in {one.thing} om {one.title}", one.place, one.due_on, mine=True)
         for one in awaited_of(session, own, today)
     ]
@@ -78,9 +88,11 @@ def reports_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
 
 
 def results_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel | None:
-    """Return the results since the start: whole for the office and for those who gave them."""
+    """Return the results since the start: whole for those who may read the reports."""
     own = queries.schedule(session, found)
-    if _writes(session, actor, found):
+    if _writes(session, actor, found) or not queries.is_marked(
+        session, found, list(own.sent.values())
+    ):
         return _results(so_far(session, own, own.sent, least=0))
     return _results(
         so_far(session, own, own.sent, least=association.charter(session).smallest_group)
@@ -108,7 +120,11 @@ def _results(found: SoFar | None) -> InitiativePanel | None:
         {name: without_numbers(row[name]) for name in shown}
         for row in map(documents.goal_row, found.goals)
     ]
-    counted = {COLUMNS[name]: number(n) for name, n in found.results.whole.items() if n != 0}
+    if found.results.least:
+        # Why people ended tells of health, also in a large group and from one report to the next.
+        found = replace(found, results=replace(found.results, reasons=(), referrers=()))
+    labels = COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if found.final else {})
+    counted = {labels[name]: number(n) for name, n in found.results.whole.items() if n != 0}
     return InitiativePanel(
         _RESULTS, "reports/_results.html", {"so_far": found, "goals": goals, "counted": counted}
     )

@@ -22,7 +22,7 @@ from app.reminders.services.arriving import arrived
 from app.reports import documents, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
 from app.reports.domain.checking import faults
-from app.reports.domain.sheet import Question, Sheet, Sort
+from app.reports.domain.sheet import Question, Sheet, Sort, touched
 from app.reports.models import ProgressReport, ReportVersion
 from app.reports.queries import Schedule
 
@@ -93,8 +93,11 @@ def save(
     number: int,
     version: int,
     answers: Mapping[str, Any],
+    seen: set[str] | None = None,
 ) -> ProgressReport:
     """Save a draft, whether it adds up or not.
+
+    With ``seen``, the marks of what the page showed, two people can write in different fields.
 
     Raises:
         DomainError: ``report.personal_number``, or why it is closed.
@@ -105,15 +108,22 @@ def save(
     for name, value in given.items():
         if isinstance(value, str):
             _refuse_numbers(value, name)
-    if number in own.rows and given != sheet.answers:
+    mine = both = {name for name in sheet.questions if given.get(name) != sheet.answers.get(name)}
+    if seen is not None:
+        mine = mine & touched(given, seen)
+        both = mine & touched(sheet.answers, seen)
+    if number in own.rows and both:
         differing = [
             (name, one.label, one.show(given.get(name)), one.show(sheet.answers.get(name)))
             for name, one in sheet.questions.items()
-            if given.get(name) != sheet.answers.get(name) and not one.choices
+            if name in both and not one.choices
         ]
         ensure_current(session, own.rows[number], version=version, fields=differing)
     row = _row(session, own, number)
-    row.answers = given
+    merged = {
+        name: (given if name in mine else sheet.answers).get(name) for name in sheet.questions
+    }
+    row.answers = {name: value for name, value in merged.items() if value is not None}
     session.flush()
     # One row in the log for a stretch of writing, not one for each field.
     latest = [(one.action, one.user_id) for one in history.events(session, row, limit=1)]
@@ -160,7 +170,7 @@ def send(
         actor=actor,
         filename=documents.filename(f"{title} {initiative.name}"),
         case_id=initiative.case_id,
-        content=f"{title}, {sheet.period.span}",
+        content=f"{title} om {initiative.name}, {sheet.period.span}",
         after=before.file_version if before else None,
         direction=Direction.IN,
         counterpart=initiative.owner,

@@ -14,7 +14,7 @@ from app.reports import notifications, queries
 from app.reports.queries import Schedule
 
 _AHEAD = 30  # days before its last day that a report is something to do
-_TO_MEND = timedelta(days=14)
+_TO_MEND = timedelta(days=7)  # from sending back to reminding
 
 
 def awaited(session: Session, today: date) -> list[Awaited]:
@@ -31,17 +31,23 @@ def awaited_of(session: Session, schedules: Iterable[Schedule], today: date) -> 
         if period is None:
             continue
         returned_on = None if period.unsent else own.rows[period.number].returned_on
-        due_on = max(period.due_on, returned_on + _TO_MEND) if returned_on else period.due_on
+        due_on = period.due_on
+        # The days of those that wait behind it count too, or one missing report would silence all.
+        marks = [one.due_on for one in own.periods if one.owed]
+        days = [(day - due_on).days + step for day in marks for step in (-before, 0, after)]
+        if returned_on:
+            days.append((returned_on + _TO_MEND - due_on).days)
+        thing = "slutrapporten" if period.final else period.title.lower()
         near = period.starts_on <= today and (due_on - today).days <= max(before, _AHEAD)
         if returned_on or near or period.ends_on < today:
             yield Awaited(
                 subject=own.initiative,
                 title=own.initiative.name,
-                thing=f"{period.name.lower()}en",
+                thing=f"{thing} (återsänd)" if returned_on else thing,
                 who=own.initiative.owner,
                 since=returned_on or period.starts_on,
                 due_on=due_on,
-                days=(-before, 0, after),
+                days=days,
                 place=notifications.place(own.initiative, period.number),
-                letter=partial(notifications.reminder, session, own.initiative, period, due_on),
+                letter=partial(notifications.reminder, session, own.initiative, period),
             )

@@ -77,8 +77,8 @@ def test_a_report_is_written_returned_accepted_and_corrected(
         for name, value in invented(sheet).items()
         if name in sheet.questions
     }
-    assert "Skicka in lägesrapporten om Vägen vidare" in owner.get(f"/insatser/{found.id}").words
-    assert "Skicka in lägesrapporten" in owner.get("/", follow_redirects=True).words
+    assert "Skicka in lägesrapport 1 om Vägen vidare" in owner.get(f"/insatser/{found.id}").words
+    assert "Skicka in lägesrapport 1" in owner.get("/", follow_redirects=True).words
     assert owner.get(first).location == write
     submit(owner, write)
     refused = submit(owner, send)
@@ -108,6 +108,7 @@ def test_a_report_is_written_returned_accepted_and_corrected(
 
     submit(owner, first, to=correct)
     submit(owner, write, {"new-men": "99"})
+    assert "Gör klart rättelsen" in owner.get(f"/insatser/{found.id}").words
     assert "Rätta rapporten" in submit(owner, first, to=correct).words
     assert submit(owner, first, to=correct).value("new-men") == "14"
     submit(owner, write, {"new-men": "15", "from-af": "10", "reason": "Ännu en."})
@@ -153,13 +154,10 @@ def test_who_reads_what(db_session, office, found, first, owner, as_, client):
     } == {404}
     assert owner.get(f"{first}9").status_code == 404
     assert "15 av 20" in board.get(first).words
-    for page in (
-        client.get(public),
-        board.get("/rapporter/laget"),
-        board.get(f"/insatser/{found.id}"),
-    ):
-        assert "dolt" in page.words
-        assert "15 av 20" not in page.words
+    assert "dolt" in board.get("/rapporter/laget").words
+    assert "dolt" not in board.get(f"/insatser/{found.id}").words
+    told = client.get(public).words
+    assert [words in told for words in ("12 av 23", "15 av 20", "Sjukdom")] == [True, False, False]
     assert (
         "dolt" not in clerk.get("/rapporter/laget").words + owner.get(f"/insatser/{found.id}").words
     )
@@ -177,6 +175,7 @@ def test_who_reads_what(db_session, office, found, first, owner, as_, client):
     record.confidentiality_provision, record.confidentiality_authority = "OSL 21:1", "Förbundet"
     record.confidentiality_marked_on = date(2017, 8, 16)
     db_session.scalars(select(Collaborator)).one().part = Part.COMMENT
+    assert "15 av 20" not in board.get(f"/insatser/{found.id}").words
     assert "sekretessmarkering" in board.get(first).words
     assert board.get(f"{first}/version-1.docx").status_code == 404
     assert "31 deltagare" not in client.get(public).words
@@ -217,7 +216,7 @@ def test_the_office_does_without_a_report(first, as_):
         "Ingen påminnelse"
         in clerk.post("/rapporter/paminn", data=reminder, follow_redirects=True).words
     )
-    assert "1 januari 2017 – 31 december 2017" in clerk.get(f"{second}/skriv").words
+    assert "2017-01-01 – 2017-12-31" in clerk.get(f"{second}/skriv").words
     submit(clerk, second, waive)
     assert "redan tagit över" in submit(clerk, first).words
     assert "väntas igen" in submit(clerk, second).words
@@ -236,9 +235,10 @@ def test_rule_late_reminders_go_before_on_and_after_the_day(
 
     assert list(days_with_letters("2017-08", range(1, 26))) == [1, 15, 22]
     assert f"/insatser/{found.id}/rapporter/1" in outbox()[-1].body
+    assert list(days_with_letters("2018-01", (2, 3))) == [2]  # the next one is near
     for _ in range(2):
         send_report(db_session, office, found)
-    assert list(days_with_letters("2018-01", (2, 15, 22))) == []
+    assert list(days_with_letters("2018-01", (15, 22))) == []
 
 
 def test_the_association_has_breakdowns_of_its_own(db_session, office, found, first, as_):
@@ -261,3 +261,48 @@ def test_the_association_has_breakdowns_of_its_own(db_session, office, found, fi
         False,
     ]
     assert "Sjukdom" in clerk.get("/rapporter/laget").words
+
+
+def test_two_write_in_different_fields_and_are_asked_about_the_same(first, owner):
+    write = f"{first}/skriv"
+    computer = owner.get(write).form() | {"ahead": "Ny grupp."}
+    submit(owner, write, {"obstacles": "Lokalen."})
+    answer = owner.post(write, data=computer, headers=JSON).json
+    computer |= {"version": answer["version"], **answer["hidden"], "ahead": "Två grupper."}
+    page = owner.post(write, data=computer, follow_redirects=True)
+    assert (page.value("obstacles"), page.value("ahead")) == ("Lokalen.", "Två grupper.")
+    conflict = owner.post(write, data=computer | {"obstacles": "Bussen."})
+    assert conflict.status_code == 409
+    assert (
+        owner.post(write, data=conflict.form(), follow_redirects=True).value("obstacles")
+        == "Bussen."
+    )
+
+
+def test_a_correction_reaches_later_goals_and_the_public_sees_no_small_group(
+    db_session, office, found, first, owner, as_, client
+):
+    for _ in range(2):
+        send_report(db_session, office, found, accept=True)
+    submit(owner, first, to=f"{first}/ratta")
+    moved = {
+        "why-work-women": "0",
+        "why-work-men": "",
+        "why-other-women": "4",
+        "why-other-men": "3",
+    }
+    more = {"new-not_stated": "1", "from-own_wish": "1", "ended-not_stated": "0", "volume": "40"}
+    submit(owner, f"{first}/skriv", moved | more | {"reason": "Fel rad."})
+    assert "når inte målvärdet 40 procent" in submit(owner, f"{first}/skicka").words
+    comments = [name for name in owner.get(f"{first}/skriv").form() if name.endswith("-comment")]
+    submit(owner, f"{first}/skriv", {comments[0]: "Fler är på väg."})
+    assert "Avslutade, annat" not in submit(owner, f"{first}/skicka").words
+    told = owner.get(f"/insatser/{found.id}").words
+    assert told.count("17 av 46 avslutade (37 %)") == 2
+    assert "36 av 63 deltagare (57 %) är kvinnor" in told
+    assert "Ytterligare 40 räknas bara som antal" in told
+    clerk = as_(Role.DIRECTOR)
+    assert "har inte nått målet ”Deltagare går vidare" in clerk.get("/rapporter/laget").words
+    submit(clerk, first, to=first)
+    shown = client.get(f"/beviljade-insatser/{found.id}").words.replace(" ", "")
+    assert "Kvinnor36MändoltAnnatellerokäntdolt" in shown

@@ -135,7 +135,7 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, ent
         "4 av 5",
     ]
     assert " ".join(found.summary.split()) == (  # printed as −29 %, 58,5 % and 31 %
-        "Rapporterna omfattar 222 deltagare, mot 288 hela året innan (−23 %). "
+        "Rapporterna omfattar 222 deltagare, mot 288 året innan (−23 %). "
         "130 av 222 deltagare (59 %) är kvinnor. "
         "28 av 92 avslutade (30 %) gick till arbete eller studier."
     )

@@ -58,7 +58,9 @@ def test_what_is_sent_stays_when_the_end_is_moved():
     assert spans(until(date(2025, 12, 31), every))[3:] == [
         ("Slutrapport", "2025-07-01 – 2025-12-31")
     ]
-    assert spans(until(date(2024, 11, 1), two))[2:] == [("Slutrapport", "2024-12-31 – 2024-12-31")]
+    assert spans(until(date(2024, 11, 1), two))[2:] == [
+        ("Slutrapport", "tiden efter förra rapporten")
+    ]
 
 
 def test_the_time_of_a_waived_report_goes_to_the_next():
@@ -74,3 +76,10 @@ def test_reports_are_written_in_order_and_late_from_the_day_after():
     assert closed(second, every, LAST) == "report.in_order"
     assert closed(sent(every)[0], every, LAST) == "report.closed"
     assert [first.tag(date(2024, 8, day))[1] for day in (15, 16)] == ["Väntas", "Sen"]
+
+
+def test_time_from_before_the_upgrade_is_not_asked_for_again():
+    assert spans(until(LAST, sent(until(LAST)[:1], ReportState.BEFORE)))[:2] == [
+        ("Tidigare rapporter", "2024-03-01 – 2024-06-30"),
+        ("Lägesrapport 2", "2024-07-01 – 2024-12-31"),
+    ]

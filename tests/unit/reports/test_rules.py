@@ -9,7 +9,7 @@ import pytest
 
 from app.applications.domain.agreeing import GrantedLine
 from app.figures.domain import Choice, Listing, with_usual
-from app.figures.domain.goals import reaches, summary, typed
+from app.figures.domain.goals import reaches, recounted, summary, typed
 from app.figures.domain.showing import without_small
 from app.reports.domain import SENTENCES, Period
 from app.reports.domain.checking import faults, money_remarks
@@ -76,6 +76,7 @@ def test_a_breakdown_that_has_ended_is_asked_for_only_where_it_is_answered():
         ("1 av 2 män, 3 av 4 kvinnor", "1 av 2 män, 3 av 4 kvinnor"),
         ("28 av 92 avslutade (30,4 %)", "28 av 92 avslutade (30 %)"),
         ("70 % (14 av 20 svar)", "14 av 20 svar (70 %)"),
+        ("3/20 svar", "3 av 20 svar (15 %)"),
         ("31 %", "goal.per_cent"),
         ("28 av 92 avslutade (31 procent)", "goal.per_cent"),
         ("28 av 92", "goal.no_whole"),
@@ -122,6 +123,10 @@ def test_rule_goal_each_has_a_result_a_miss_a_comment_and_none_stays_open():
         == []
     )
     assert "goal.no_verdict" in codes(period=replace(SPRING, final=True), verdict="open")
+    again = recounted(
+        of(measure="work", verdict="missed").outcome(key), sheet(women(20, 3, 15)).counts, USUAL
+    )
+    assert (again.value, again.verdict) == (3, "missed")
     assert of(measure="participants").result(key).words == "20 deltagare"
     assert summary([of(verdict="open").outcome(key)]) == "0 av 1 uppnådda, 1 återstår att bedöma"
 
