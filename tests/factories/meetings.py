@@ -30,6 +30,7 @@ def create_guest(session: Session) -> Person:
     return create_person(session, "Gun Gäst")
 
 
+@kept
 def create_meeting(session: Session, world: World, **values: Any) -> Meeting:
     """Plan a meeting of the board on 2017-02-24 with the fixed items."""
     defaults: dict[str, Any] = {
@@ -54,6 +55,7 @@ def create_seed_meeting(session: Session, world: World) -> Meeting:
     )
 
 
+@kept
 def send_summons(session: Session, world: World, meeting: Meeting, **values: Any) -> Summons:
     """Send the summons, also when it is late."""
     newest = queries.last_summons(session, meeting.id)
