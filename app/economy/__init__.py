@@ -4,14 +4,17 @@ from __future__ import annotations
 
 from flask import Flask
 
+from app.applications.services.agreeing import agreement_signed
 from app.economy import domain, notifications, policies, queries
 from app.economy.routes import accounts, panels, paying, requesting
+from app.economy.services import adjusting
 from app.followup.queries import committed
 from app.followup.services import initiative_panels
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
-from app.registry.services import case_panels
+from app.registry.services import case_panels, decision_recorded
 from app.reminders.services import awaited
+from app.reports.queries import moved
 
 
 def init_app(app: Flask) -> None:
@@ -20,6 +23,9 @@ def init_app(app: Flask) -> None:
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
     committed.subscribe(queries.committed)
+    moved.subscribe(queries.moved)
+    decision_recorded.subscribe(adjusting.follow_decision)
+    agreement_signed.subscribe(adjusting.follow_agreement)
     awaited.subscribe(notifications.awaited)
     tasks.subscribe(panels.tasks)
     initiative_panels.subscribe(panels.initiative_panel)

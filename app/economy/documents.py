@@ -20,6 +20,7 @@ from app.kernel.spreadsheets import Cell, Ore, as_xlsx
 
 if TYPE_CHECKING:
     from app.applications.models import Application
+    from app.followup.models import Initiative
 
 ASSURANCE = (
     "Uppgifterna är riktiga, beloppet hör till insatsen och samma kostnader ersätts inte av "
@@ -44,7 +45,7 @@ def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
 def _figures(lines: Sequence[Line], amounts: Mapping[Key, int]) -> dict[str, str]:
     now = sum(amounts.get(one.key, 0) for one in lines)
     return {
-        "beviljat": kronor(sum(one.granted - one.released for one in lines)),
+        "beviljat": kronor(sum(one.holds for one in lines)),
         "tidigare": kronor(sum(one.taken for one in lines)),
         "nu": kronor(now),
         "kvar": kronor(sum(one.free for one in lines) - now),
@@ -119,8 +120,8 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
         row.reference or f"{found.case.number} rekv {row.number}",
         found.name,
         found.case.number,
-        row.number,
-        "; ".join(shares) if years[1:] else years[0],
+        str(row.number),
+        "; ".join(shares) if years[1:] else str(years[0]),
         _cited(payment.grants),
         *_persons(row),
         row.approved_on,
@@ -131,12 +132,16 @@ def _listed(session: Session, payment: Payment, row: PaymentRequest) -> list[Cel
 def list_as_xlsx(session: Session, listed: PaymentList) -> bytes:
     """Return a row for each transfer; fetched again, it has no amount for what is done with."""
     rows = [_listed(session, one, one.request) for one in listed.payments if one.request]
+    total = sum(cell.ore for row in rows for cell in row if isinstance(cell, Ore))
+    # In words, so that neither a sum of the column nor an import takes it for one more transfer.
+    payer = association.get_association(session).name
+    rows += [[], [f"Summa att betala: {kronor(total)}"], [f"Betalare: {payer}"]]
     return as_xlsx(f"Utbetalningslista {listed.number}", _LIST_HEAD, rows, made_on=listed.made_on)
 
 
 _BOOK_HEAD = (
-    "Betald", "Insats", "Diarienummer", "Post", "Kostnad", "Avser år", "Belopp, kr", "Beslut",
-    "Granskad av", "Attesterad av", "Registrerad av", "Lista", "Anteckning",
+    "Betald", "Insats", "Diarienummer", "Huvudman", "Post", "Kostnad", "Avser år", "Belopp, kr",
+    "Beslut", "Granskad av", "Attesterad av", "Registrerad av", "Lista", "Anteckning",
 )  # fmt: skip
 
 
@@ -147,6 +152,7 @@ def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
             one.paid_on,
             one.initiative.name,
             one.initiative.case.number,
+            one.request.payee if one.request else one.initiative.owner,
             one.name,
             part.text,
             part.year,
@@ -162,3 +168,27 @@ def payments_as_xlsx(title: str, payments: Iterable[Payment]) -> bytes:
         for part in one.parts
     ]
     return as_xlsx(title, _BOOK_HEAD, rows, made_on=clock.today())
+
+
+_YEAR_COLUMNS = {
+    "Beviljat, kr": "granted",
+    "Utbetalt, kr": "paid",
+    "På väg, kr": "approved",
+    "Återfört, kr": "released",
+    "Kvar, kr": "free",
+}
+
+
+def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[Line]]]) -> bytes:
+    """Return a year's money, a row for each initiative."""
+    rows: list[list[Cell]] = [
+        [
+            found.name,
+            found.owner,
+            found.case.number,
+            *(Ore(sum(getattr(one, name) for one in lines)) for name in _YEAR_COLUMNS.values()),
+        ]
+        for found, lines in every
+    ]
+    head = ("Insats", "Huvudman", "Diarienummer", *_YEAR_COLUMNS)
+    return as_xlsx(title, head, rows, made_on=clock.today())

@@ -48,7 +48,7 @@ class CheckForm(StepForm):
     """The first person's word."""
 
     confirmed = BooleanField(
-        "Jag har stämt av det nya kontot med huvudmannen",
+        "Jag har stämt av kontot med mottagaren",
         description="Ring ett nummer som förbundet har sedan tidigare.",
     )
 

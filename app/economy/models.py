@@ -220,7 +220,7 @@ class LineChange(_OnLine, Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     initiative_id: Mapped[int] = mapped_column(ForeignKey("initiative.id"), index=True)
     target: Mapped[str | None]  # the cost that got it, in the same year; None: the frame
-    payment_id: Mapped[int | None] = mapped_column(ForeignKey("payment.id"))  # that brought it back
+    payment_id: Mapped[int | None] = mapped_column(ForeignKey("payment.id"))  # that goes with it
     note: Mapped[str]
     made_on: Mapped[date]
     made_by: Mapped[str]

@@ -10,21 +10,27 @@ from datetime import date
 from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
+from app.accounts.models import User
 from app.applications import queries as applications
+from app.applications.domain import ApplicationState
 from app.applications.domain.differences import day_words
-from app.applications.models import Application
+from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.queries import changing, deciding
 from app.association import queries as association
 from app.association.queries import SeatRow
+from app.documents.models import FileVersion
 from app.economy.domain import (
     GIROS,
     NEXT_STEP,
     OPEN,
     PRESIDIUM,
     REQUEST_MACHINE,
+    WITH_OWNER,
     Hands,
+    PaymentKind,
     RequestState,
 )
+from app.economy.domain import account as rules
 from app.economy.domain.account import (
     Account,
     Due,
@@ -44,12 +50,15 @@ from app.economy.models import (
     RepaymentClaim,
     Settlement,
 )
+from app.figures import queries as figures
 from app.followup import queries as followup
-from app.followup.models import Initiative
+from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.history import AuditEntry
+from app.registry.models import Record, RecordFile
 from app.reports import queries as reports
+from app.reports.domain import sheet
 from app.reports.models import ProgressReport, ReportVersion
 
 
@@ -118,8 +127,78 @@ def _grants(
 
 def committed(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
     """Return what each line of the agreement must keep, whatever is changed."""
-    lines = account(session, found).lines
-    return {one.key: ore for one in lines if (ore := one.taken + one.released - one.moved) > 0}
+    return dict(rules.committed(account(session, found)).items())
+
+
+def moved(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what the office has moved to each line, or from it."""
+    lines = account(session, found).lines if line_changes(session, found) else ()
+    return {one.key: one.moved for one in lines if one.moved}
+
+
+def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
+    """Return the initiatives that a § has taken from, while its agreement is not signed."""
+    cuts = (
+        select(Application.extends_id)
+        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
+        .join(GrantLine)
+        .where(Application.state == ApplicationState.DECIDED, GrantLine.ore < 0)
+    )
+    ids = session.scalars(cuts.where(Application.case_id == case_id) if case_id else cuts)
+    found = (followup.initiative_of(session, one) for one in sorted(set(filter(None, ids))))
+    return list(filter(None, found))
+
+
+def lowering(session: Session, found: Initiative) -> dict[Application, set[int]]:
+    """Return the changes under way that would take from a line, each with the years."""
+    return {
+        one: {
+            year
+            for line in deciding.lines_of(session, one.id)
+            for year, ore in line.years.items()
+            if ore < 0
+        }
+        for one in changing.under_way(session, followup.application_ids(found))
+    }
+
+
+def reported(session: Session, found: Initiative) -> dict[Key, int]:
+    """Return what the report sent last says was used, in the years that it covers to their end."""
+    own = reports.schedule(session, found)
+    if not own.sent:
+        return {}
+    row, batch = own.rows[max(own.sent)], own.sent[max(own.sent)].batch_id
+    return {
+        Key(text, year): ore
+        for (text, year), ore in sheet.used(figures.counts(session, [batch])[batch]).items()
+        if row.final or date(year, 12, 31) <= row.ends_on
+    }
+
+
+def of_year(session: Session, year: int) -> list[tuple[Initiative, list[Line]]]:
+    """Return every initiative that has money of one year, with that year's lines."""
+    granted = select(ApplicationDecision.application_id).join(GrantLine).filter_by(year=year)
+    extended = Initiative.extensions.any(InitiativeExtension.application_id.in_(granted))
+    found = session.scalars(
+        select(Initiative)
+        .where(Initiative.application_id.in_(granted) | extended)
+        .order_by(Initiative.name, Initiative.id)
+    ).all()
+    return [(one, lines) for one in found if (lines := account(session, one).of(year))]
+
+
+def is_marked(session: Session, row: PaymentRequest) -> bool:
+    """Say whether the case, or a record with some version of the request, is secret (rule O3)."""
+    marked = (
+        select(Record.id)
+        .join(RecordFile)
+        .join(FileVersion)
+        .where(
+            FileVersion.document_id == (row.file_version.document_id if row.file_version else 0),
+            Record.confidentiality_provision != "",
+        )
+    )
+    return bool(row.initiative.case.confidentiality_provision or session.scalar(marked.limit(1)))
 
 
 def due_now(session: Session, found: Initiative, money: Account) -> Due:
@@ -191,7 +270,7 @@ def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
     found, money = row.initiative, account(session, row.initiative)
     if row.state is RequestState.APPROVED:
         return unpayable(money.before(row.amounts), row.amounts)
-    if row.payee != found.owner:
+    if row.state in WITH_OWNER and row.payee != found.owner:
         return [DomainError("payment.other_owner", owner=found.owner)]
     return unpayable(money, row.amounts)
 
@@ -211,12 +290,15 @@ def presidium(session: Session) -> list[SeatRow]:
 def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
     """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
     side, step = followup.access(session, row.initiative).owner_side, NEXT_STEP[row.state]
+    logins = select(User.person_id).where(User.closed_at.is_(None), User.password_hash.is_not(None))
+    present = set(session.scalars(logins))
 
     def able(seats: list[SeatRow]) -> list[SeatRow]:
         return [
             seat
             for person, seat in {one.person_id: one for one in seats}.items()
-            if not REQUEST_MACHINE.reasons(
+            if person in present
+            and not REQUEST_MACHINE.reasons(
                 row.state, step, Hands(person, side, row.written_by_id, row.checked_by_id)
             )
         ]
@@ -270,15 +352,16 @@ def payments(session: Session, found: Initiative) -> Sequence[Payment]:
 
 
 def paid_in(session: Session, year: int) -> Sequence[Payment]:
-    """Return what was paid or came back during a year."""
+    """Return what was paid or came back during a year, struck entries too."""
     during = Payment.paid_on.between(date(year, 1, 1), date(year, 12, 31))
-    return _payments(session, during, Payment.struck_on.is_(None))
+    return _payments(session, during)
 
 
 def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
     """Return the payments that rest on a decision in a case."""
     own = select(PaymentPart.payment_id).join(Application).where(Application.case_id == case_id)
-    return _payments(session, Payment.id.in_(own), Payment.struck_on.is_(None))
+    found = _payments(session, Payment.id.in_(own), Payment.struck_on.is_(None))
+    return [one for one in found if one.ore]
 
 
 def payment_list(session: Session, number: int) -> PaymentList:
@@ -311,8 +394,9 @@ def strikable(
     session: Session, found: Initiative
 ) -> dict[tuple[str, int], Payment | LineChange | RepaymentClaim]:
     """Return the office's own entries that count, by what their addresses call them."""
+    entered = {PaymentKind.EARLIER, PaymentKind.REPAID}
     every: dict[tuple[str, int], Payment | LineChange | RepaymentClaim] = {
-        **{("betalning", one.id): one for one in payments(session, found) if not one.request_id},
+        **{("betalning", one.id): one for one in payments(session, found) if one.kind in entered},
         **{("andring", one.id): one for one in line_changes(session, found)},
         **{("aterkrav", one.id): one for one in claims(session, found)},
     }
@@ -345,6 +429,8 @@ def unsettled(session: Session) -> dict[Initiative, int]:
 
 
 def years(session: Session) -> list[int]:
-    """Return this year and those when something was paid, the latest first."""
-    days = session.scalars(select(Payment.paid_on).where(Payment.struck_on.is_(None)).distinct())
-    return sorted({day.year for day in (clock.today(), *days) if day}, reverse=True)
+    """Return this year and those with something granted or paid, the latest first."""
+    days = (clock.today(), *session.scalars(select(Payment.paid_on).distinct()))
+    decided = ApplicationDecision.record_id.is_not(None)
+    granted = select(GrantLine.year).join(ApplicationDecision).where(decided).distinct()
+    return sorted({*session.scalars(granted), *(day.year for day in days if day)}, reverse=True)

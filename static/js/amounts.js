@@ -1,5 +1,5 @@
 /**
- * The amounts of a change: their sum, and how far it is from what is granted, while one types.
+ * The sum of some amounts while one types, and how far it is from `data-amounts` if that has a value.
  * @module amounts
  */
 import { kronor, ore } from "./budget.js";
@@ -11,7 +11,8 @@ export function start(place) {
     const sum = [...place.querySelectorAll("input")].reduce((all, one) => all + (ore(one.value) ?? NaN), 0);
     const more = sum - Number(place.dataset.amounts);
     const note = more ? `${kronor(Math.abs(more))} ${more > 0 ? "mer" : "mindre"}` : "oförändrat";
-    output.value = Number.isNaN(sum) ? "räknas ut när du sparar" : `${kronor(sum)} (${note})`;
+    const told = place.dataset.amounts ? `${kronor(sum)} (${note})` : kronor(sum);
+    output.value = Number.isNaN(sum) ? "räknas ut när du sparar" : told;
   };
   place.addEventListener("input", count);
   count();

@@ -48,7 +48,8 @@ def test_an_owner_goes_from_report_to_payment(
         axe(page)
 
     begin(owner, "Rekvirera upp till")
-    page.get_by_label("Personal 2017").fill("45.000:-")
+    page.get_by_label("Personal 2017").fill("45 000")
+    expect(page.get_by_text("Summa: 65 000 kr")).to_be_visible()
     page.get_by_label("Vad beloppet avser").fill("Löner april–augusti och årets hyra.")
     page.get_by_label("Underlag").set_input_files(
         {"name": "Huvudbok.pdf", "mimeType": "application/pdf", "buffer": PDF}
@@ -73,9 +74,7 @@ def test_an_owner_goes_from_report_to_payment(
         assert load_workbook(file).worksheets[0]["D2"].value == 65_000
     page.get_by_label("Betalningsdag", exact=True).fill("21/8 2017")
     press(page, "Anteckna listan som betald", "Inget återstår att betala")
-    begin(owner, "Rekvirera upp till")
-    follow(page, "Avbryt")
-    expect(page.get_by_text("65 000 kr har betalats ut")).to_be_visible()
+    begin(owner, "Rekvirera upp till 35 000 kr")
 
     begin(clerk, "Granska lägesrapporten")
     press(page, "^Godkänn", "godkänd")

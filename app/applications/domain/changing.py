@@ -89,7 +89,8 @@ SENTENCES = {
     "change.begun": "Insatsen har börjat och kan inte ställas in. Ansök om avslut i förtid.",
     "change.paid": (
         "För {text} {year} är {paid} redan utbetalt eller taget i anspråk. Beloppet kan inte bli "
-        "lägre förrän pengarna är återbetalda."
+        "lägre förrän pengarna är återbetalda, eller kansliet har strukit det som det har flyttat "
+        "eller återfört från raden."
     ),
     "change.whole": (
         "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen "

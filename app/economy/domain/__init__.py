@@ -47,6 +47,7 @@ class PaymentKind(StrEnum):
     REQUESTED = "requested"
     EARLIER = "earlier"  # paid without a request here, as before the association had Klubba
     REPAID = "repaid"
+    REBOOKED = "rebooked"  # an advance that follows a move to another line; adds up to nothing
 
 
 _S, _E = RequestState, RequestEvent
@@ -105,7 +106,11 @@ STATE_TAGS = {
     _S.WITHDRAWN: ("skipped", "Återtagen"),
 }
 STEP_WORDS = {_E.CHECK: "Granska", _E.APPROVE: "Attestera"}
-KIND_WORDS = {PaymentKind.EARLIER: "Tidigare utbetalning", PaymentKind.REPAID: "Återbetalning"}
+KIND_WORDS = {
+    PaymentKind.EARLIER: "Tidigare utbetalning",
+    PaymentKind.REPAID: "Återbetalning",
+    PaymentKind.REBOOKED: "Ombokning",
+}
 GIROS = {"Bankgiro": check_bankgiro, "Plusgiro": check_plusgiro}
 
 
@@ -148,7 +153,7 @@ SENTENCES = {
         "Utbetalningen väntar på {report} som skulle ha skickats in senast den {day}."
     ),
     "payment.other_owner": (
-        "Insatsen har bytt huvudman till {owner}. Rekvisitionen behöver ändras och skickas in igen."
+        "Insatsen har bytt huvudman till {owner}. Ändra rekvisitionen innan den skickas in."
     ),
     "payment.nothing": "Skriv ett belopp på minst en rad.",
     "payment.negative": "{line}: skriv beloppet utan minustecken.",
@@ -189,6 +194,7 @@ SENTENCES = {
         "Rekvisition {number} för {name} ryms inte längre. Öppna och stoppa den, eller anteckna "
         "där att den ändå har betalats."
     ),
+    "payment.move_amount": "Skriv ett belopp över noll och högst {most}.",
     "payment.move_same": "Välj två olika kostnader.",
     "payment.move_year": "Att flytta pengar mellan år beslutas av styrelsen. Ansök om en ändring.",
     "payment.move_limit": (

@@ -13,6 +13,7 @@ from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
 AHEAD = timedelta(days=30)  # a planned payment is asked for in time to be paid on its day
+_LONG_AGO = timedelta(days=150)
 
 
 class Key(NamedTuple):
@@ -49,6 +50,11 @@ class Line:
         return self.agreed + self.moved - self.cut
 
     @property
+    def holds(self) -> int:
+        """Return what the line has today, when something may have gone back to the frame."""
+        return self.granted - self.released
+
+    @property
     def taken(self) -> int:
         """Return what is paid or on its way."""
         return self.approved + self.paid
@@ -56,7 +62,7 @@ class Line:
     @property
     def free(self) -> int:
         """Return what is neither taken nor given back; less than nothing when overdrawn."""
-        return self.granted - self.released - self.taken
+        return self.holds - self.taken
 
     @property
     def _balance(self) -> int:
@@ -267,9 +273,14 @@ def due(account: Account, plan: Iterable[tuple[date, int]], today: date) -> Due:
     return Due(ore, first) if ore > 0 else Due()
 
 
+def unrecorded(account: Account, planned: Due, today: date) -> bool:
+    """Say whether the money was probably paid outside Klubba: planned long ago, nothing entered."""
+    return not account.parts and today - (planned.day or today) > _LONG_AGO
+
+
 def spread(account: Account, ore: int) -> dict[Key, int]:
     """Share an amount out, the oldest year first, by what each line has left; in whole kronor."""
-    found = {}
+    found: dict[Key, int] = {}
     for year, share in _in_turn(ore, [(year, account.left_in(year)) for year in account.years]):
         lines = account.of(year)
         whole = sum(one.left for one in lines)
@@ -297,14 +308,39 @@ def check_move(account: Account, source: Key, target: Key, ore: int, percent: in
         raise DomainError("payment.move_same", field="target")
     if source.year != target.year:
         raise DomainError("payment.move_year", field="target")
-    for fault in beyond_grant(account, {source: ore}):
-        raise DomainError(fault.code, field="amount", **fault.details)
+    line = account.line(source)
+    most = line.free + line.paid
+    if not 0 < ore <= most:
+        raise DomainError("payment.move_amount", field="amount", most=kronor(max(most, 0)))
     change, year = {source: -ore, target: ore}, source.year
     moved = sum(max(one.moved + change.get(one.key, 0), 0) for one in account.of(year))
     limit = move_limit(account, year, percent)
     if moved > max(limit, moved_in(account, year)):
         told = {"limit": kronor(limit), "moved": kronor(moved), "percent": percent}
         raise DomainError("payment.move_limit", field="amount", year=year, **told)
+
+
+def rebooked(account: Account, source: Key, target: Key, ore: int) -> list[Part]:
+    """Return the paid money that follows a move: what was not used, or what the line lacks."""
+    line = account.line(source)
+    back = repaid(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
+    return [*back, *(Part(target, one.application_id, -one.ore) for one in back)]
+
+
+def committed(account: Account) -> dict[Key, int]:
+    """Return what each agreed line must keep; a year without payments is the board's to change."""
+    begun = {one.key.year for one in account.lines if one.taken}
+    return {
+        one.key: ore
+        for one in account.lines
+        if one.key.year in begun and (ore := one.taken + one.released - one.moved) > 0
+    }
+
+
+def overruled(account: Account) -> set[int]:
+    """Return the years without payments where the office's entries no longer fit the grant."""
+    begun = {one.key.year for one in account.lines if one.taken}
+    return {one.key.year for one in account.lines if one.free < 0} - begun
 
 
 def check_struck(before: Account, after: Account, percent: int) -> None:

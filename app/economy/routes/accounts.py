@@ -17,7 +17,7 @@ from app.economy.policies import HANDLE_MONEY, READ_MONEY
 from app.economy.routes import panels, places
 from app.economy.services import adjusting
 from app.followup import queries as followup
-from app.kernel import clock, db
+from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.money import kronor
@@ -39,15 +39,25 @@ def show(initiative_id: int) -> Answer:
     session, actor = db.session(), acting()
     found = followup.initiative_for(session, actor, initiative_id, READ_MONEY)
     grants = [one.application for one in followup.grants(session, found)]
+    cutting = [
+        one
+        for one, years in queries.lowering(session, found).items()
+        if years and one.awaits_agreement
+    ]
+    summary = panels.summary(session, found, actor)
+    due = queries.due_now(session, found, summary["money"])
     return render_template(
         "economy/account.html",
         initiative=found,
-        **panels.summary(session, found, actor),
+        **summary,
+        unrecorded=rules.unrecorded(summary["money"], due, clock.today()),
         payments=queries.payments(session, found),
         changes=queries.line_changes(session, found),
         plan=followup.planned_payments(session, found),
         grants=grants,
-        places=places(grants),
+        cutting=cutting,
+        places=places([*grants, *cutting]),
+        events=[one for one in history.events(session, found) if one.action.startswith("economy.")],
         handles=actor.may(HANDLE_MONEY),
         unsettled=found in queries.unsettled(session),
     )
@@ -86,7 +96,7 @@ def move(initiative_id: int) -> Answer:
     lines = {one.key.field: one for year in years for one in money.of(year)}
     form = forms.MoveForm()
     form.source.choices = form.target.choices = {"": "Välj kostnad"} | {
-        name: f"{one.key} ({kronor(one.free)} kvar)" for name, one in lines.items()
+        name: f"{one.key} ({kronor(one.holds)})" for name, one in lines.items()
     }
     if form.validate_on_submit():
         ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}

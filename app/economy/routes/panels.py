@@ -18,11 +18,13 @@ from app.economy.domain import (
     WITH_OWNER,
     RequestState,
 )
+from app.economy.domain.account import unrecorded
 from app.economy.models import PaymentRequest
 from app.economy.policies import APPROVE_REQUEST, HANDLE_MONEY, SEE_PAYMENTS
 from app.economy.routes import address, writes
 from app.followup import queries as followup
 from app.followup.domain import InitiativePanel, owner
+from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.money import kronor
@@ -57,6 +59,10 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
     for found in queries.unsettled(session):
         href = url_for("money.settle", initiative_id=found.id)
         yield found.id, Task(f"Slutreglera {found.name}", href)
+    for found in queries.lowered(session):
+        if (ore := queries.account(session, found).owed) and not queries.claims(session, found):
+            href = url_for("money.claim", initiative_id=found.id)
+            yield found.id, Task(f"Begär tillbaka {kronor(ore)} för {found.name}", href)
     for claim in queries.claims(session):
         text = f"Bevaka återbetalningen av {kronor(claim.outstanding)} för {claim.initiative.name}"
         href = url_for("money.show", initiative_id=claim.initiative_id)
@@ -87,9 +93,12 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
         yield Task(text, url_for("money.show", initiative_id=found.id), claim.due_on, mine=True)
     row = queries.open_request(session, found)
     if row is None:
-        if ore := queries.due_now(session, found, queries.account(session, found)).ore:
+        money = queries.account(session, found)
+        due = queries.due_now(session, found, money)
+        unsure = unrecorded(money, due, clock.today())
+        if due.ore and not unsure and not any(queries.lowering(session, found).values()):
             href = url_for("requisitions.write", initiative_id=found.id)
-            yield Task(f"Rekvirera upp till {kronor(ore)} för {found.name}", href, mine=True)
+            yield Task(f"Rekvirera upp till {kronor(due.ore)} för {found.name}", href, mine=True)
     elif row.state in WITH_OWNER:
         verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
         yield Task(f"{verb} rekvisition {row.number} för {found.name}", address(row), mine=True)
@@ -101,6 +110,7 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
     writer = writes(session, actor, found)
     return {
         "money": money,
+        "waiting": sum(one.ore for one in rows if one.state in WITH_ASSOCIATION),
         "claims": queries.claims(session, found),
         "may_request": writer and money.left and not any(one.state in OPEN for one in rows),
         "requests": [

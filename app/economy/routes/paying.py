@@ -24,7 +24,7 @@ pages = Blueprint("payments", __name__, url_prefix="/utbetalningar")
 def _year() -> int:
     year = request.args.get("ar", clock.today().year, type=int)
     if year not in queries.years(db.session()):
-        raise NotFound("Inget har betalats det året.")
+        raise NotFound("Inget är beviljat eller betalt det året.")
     return year
 
 
@@ -58,7 +58,7 @@ def index() -> Answer:
         payments=paid,
         places=places(grant for one in paid for grant in one.grants),
         year=year,
-        years=queries.years(session),
+        years=[one for one in queries.years(session) if one <= clock.today().year],
         handles=acting().may(HANDLE_MONEY),
     )
 
@@ -70,6 +70,25 @@ def workbook() -> Answer:
     year = _year()
     content = documents.payments_as_xlsx(f"Betalningar {year}", queries.paid_in(db.session(), year))
     return download(content, filename=f"Betalningar {year}.xlsx", media_type=XLSX)
+
+
+@pages.get("/insatser")
+@requires(SEE_PAYMENTS)
+def by_initiative() -> Answer:
+    """Show what has become of one year's grants."""
+    session, year = db.session(), _year()
+    every, years = queries.of_year(session, year), queries.years(session)
+    return render_template("economy/year.html", every=every, year=year, years=years)
+
+
+@pages.get("/insatser.xlsx")
+@requires(SEE_PAYMENTS)
+def year_workbook() -> Answer:
+    """Give the same for Excel."""
+    year = _year()
+    title = f"Beviljat och utbetalt {year}"
+    content = documents.year_as_xlsx(title, queries.of_year(db.session(), year))
+    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
 
 
 @pages.post("/listor")

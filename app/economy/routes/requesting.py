@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import timedelta
 from typing import Any
 
 from flask import Blueprint, abort, flash, request, url_for
@@ -30,19 +29,18 @@ from app.economy.policies import (
     WRITE_REQUEST,
 )
 from app.economy.routes import approves, places, writes
+from app.economy.routes.cautions import cautions
 from app.economy.services import paying, requesting
 from app.followup import queries as followup
 from app.kernel import clock, db, history
 from app.kernel.actor import Permission
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.money import kronor
 from app.kernel.web import Answer, download, see_done, see_other
 
 pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
 
 _E = RequestEvent
-_LONG_AGO = timedelta(days=120)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +93,15 @@ def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest
     return row
 
 
+def _is_closed(row: PaymentRequest) -> bool:
+    """Say whether its texts are secret to one who neither writes nor is to approve it (rule O3)."""
+    session, actor = db.session(), acting()
+    judges = row.state in NEXT_STEP and approves(session, actor)
+    return not (judges or writes(session, actor, row.initiative)) and queries.is_marked(
+        session, row
+    )
+
+
 @pages.route("/rekvirera", methods=["GET", "POST"])
 @requires(WRITE_REQUEST)
 def write(initiative_id: int) -> Answer:
@@ -110,6 +117,7 @@ def write(initiative_id: int) -> Answer:
     money = queries.account(session, found)
     due = queries.due_now(session, found, money)
     form = _request_form(row, money, due.ore, queries.payee(session, found), found.owner)
+    form.file.flags.optional = not actor.may(HANDLE_MONEY)
     if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
         saved = form.makes(
             requesting.save,
@@ -226,12 +234,13 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(row.payment and row.payment.listed),
         hindrances=_told(found.id, faults + waits),
-        cautions=list(_cautions(row, money, new_giro=new_giro)) if judged else [],
+        cautions=cautions(session, actor, row, money) if judged else [],
         why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
         in_turn=queries.in_turn(session, row) if row.state in NEXT_STEP else [],
         grants=grants,
         places=places(grants),
         reads_files=actor.may(READ_EVIDENCE, followup.access(session, found)),
+        closed=_is_closed(row),
         events=history.events(session, row),
     )
 
@@ -247,32 +256,6 @@ def _told(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]
         }
         for one in faults
     ]
-
-
-def _cautions(row: PaymentRequest, money: Account, *, new_giro: bool) -> Iterator[str]:
-    """Yield what those who check and approve should know, and may let pass."""
-    session, found = db.session(), row.initiative
-    due = queries.due_now(session, found, money)
-    if new_giro:
-        yield f"{row.giro} är ett nytt konto: det står inte i ansökan och har inte använts förut."
-    if not row.files:
-        yield "Inget underlag är bifogat."
-    if row.ore > due.ore:
-        yield f"Beloppet är {kronor(row.ore - due.ore)} mer än utbetalningsplanen anger hittills."
-    if not money.parts and due.day and clock.today() - due.day > _LONG_AGO:
-        yield (
-            f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
-            "bokföringen att pengarna inte redan har betalats."
-        )
-    for claim in queries.claims(session, found):
-        yield f"Huvudmannen har {kronor(claim.outstanding)} kvar att betala tillbaka."
-    own = {one.file_version.sha256 for one in row.files}
-    for other in queries.requests(session, found):
-        same = own & {one.file_version.sha256 for one in other.files}
-        alike = (other.amounts, other.purpose) == (row.amounts, row.purpose)
-        if other.payment and not other.payment.struck_on and (same or alike):
-            what = "underlag" if same else "belopp och text"
-            yield f"Rekvisition {other.number} hade samma {what}."
 
 
 def _progress(row: PaymentRequest) -> list[dict[str, str]]:
@@ -299,7 +282,10 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
 @requires(READ_MONEY)
 def word(initiative_id: int, number: int) -> Answer:
     """Give the request in Word."""
-    name, content = requesting.in_word(db.session(), _load(initiative_id, number, READ_MONEY))
+    row = _load(initiative_id, number, READ_MONEY)
+    if _is_closed(row):
+        abort(403)
+    name, content = requesting.in_word(db.session(), row)
     return download(content, filename=name, media_type=DOCX)
 
 
@@ -308,6 +294,8 @@ def word(initiative_id: int, number: int) -> Answer:
 def evidence(initiative_id: int, number: int, file_id: int) -> Answer:
     """Give one of the request's files."""
     row = _load(initiative_id, number, READ_EVIDENCE)
+    if _is_closed(row):
+        abort(403)
     file = next((one.file_version for one in row.files if one.id == file_id), None)
     if file is None:
         raise NotFound

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.applications.domain.agreeing import SignedAgreement
 from app.association import queries as association
 from app.economy import notifications, queries
 from app.economy.domain import PaymentKind, account_number, refuse_personal_numbers
@@ -16,10 +17,12 @@ from app.economy.domain import account as rules
 from app.economy.domain.account import Account, Key
 from app.economy.models import LineChange, Payment, RepaymentClaim, Settlement
 from app.economy.services import add_payment, raise_first, register_letter
+from app.followup import queries as followup
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
+from app.registry.domain import DecisionRecorded
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -94,7 +97,11 @@ def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) 
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
     money = _open(session, entry)
     rules.check_move(money, source, target, ore, association.charter(session).move_percent)
-    _change(session, entry, {source: ore}, target=target.text)
+    payment_id = None
+    if parts := rules.rebooked(money, source, target, ore):
+        kind, more = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
+        payment_id = add_payment(session, entry.actor, entry.found, kind, parts, **more).id
+    _change(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
     what = f"{kronor(ore)} från {source} till {target}"
     _log(session, entry, "moved", f"flyttade {what}")
     _tell(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
@@ -214,6 +221,8 @@ def strike(session: Session, entry: Entry, *, row: Payment | LineChange | Repaym
     """Strike an entry of ``queries.strikable``; it stays to be read and counts no more."""
     before, found = _open(session, entry), entry.found
     row.struck_on = clock.today()
+    if isinstance(row, LineChange) and row.target and row.payment_id:
+        session.get_one(Payment, row.payment_id).struck_on = row.struck_on
     for change in queries.line_changes(session, found):
         if isinstance(row, Payment) and change.payment_id == row.id:
             change.struck_on = change.struck_on or row.struck_on
@@ -223,3 +232,28 @@ def strike(session: Session, entry: Entry, *, row: Payment | LineChange | Repaym
     what = f"{row.name.lower()} på {kronor(abs(row.ore))}"
     _log(session, entry, "struck", f"strök posten {what}")
     _tell(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
+
+
+def follow_decision(session: Session, actor: Actor | None, decision: DecisionRecorded) -> None:
+    """Let a § that lowers a grant take the place of the office's entries that no longer fit."""
+    for found in queries.lowered(session, decision.case_id):
+        _give_way(session, actor, found)
+
+
+def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) -> None:
+    """Do the same at the signature: a § may get its amounts after it was attested."""
+    for found in filter(None, [followup.initiative_of(session, signed.application_id)]):
+        _give_way(session, actor, found)
+
+
+def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
+    if not queries.line_changes(session, found):
+        return
+    queries.lock(session, found)
+    years = rules.overruled(queries.account(session, found))
+    for one in queries.line_changes(session, found):
+        if one.year in years and not one.struck_on:
+            one.struck_on = clock.today()
+            did = f"lät styrelsens beslut ersätta {one.name.lower()} på {kronor(one.ore)}"
+            _note(session, actor, found, "struck", did)
+    _tell_frame(session, found)

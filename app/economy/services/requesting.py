@@ -118,9 +118,9 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     lock_request(session, row, version)
     found = row.initiative
     own = actor.person_id in followup.access(session, found).owner_side
+    raise_first(queries.faults(session, row))
     did = "skickade in" if own else "registrerade"
     advance(session, actor, row, RequestEvent.SEND, f"{did} rekvisitionen på {kronor(row.ore)}")
-    raise_first(queries.faults(session, row))
     if not own and not row.files:
         raise DomainError("payment.no_original")
     row.sent_on = clock.today()

@@ -93,3 +93,15 @@ def test_a_listed_payment_that_the_final_report_does_not_bear_is_held(desk):
     desk.step(desk.clerk, "pay", day=TODAY)
     assert "10 000 kr mer har betalats ut" in desk.enter("slutreglera?utan-krav=1")
     assert (desk.frame, queries.claims(desk.session)) == (50_000, [])
+
+
+def test_rule_move_an_unused_advance_follows_to_the_cost_that_needed_it(desk):
+    desk.enter("tidigare", staff="80 000", rent="20 000", day=TODAY)
+    finished(desk, 86_000, 12_000)
+    desk.enter("slutreglera", giro=GIRO)
+    moved = desk.enter("omfordela", amount="6 000", source=RENT.field, target=STAFF.field)
+    assert "Återkravet är på 8 000 kr, men enligt slutrapporten ska 2 000 kr" in moved
+    assert [one.paid // KR for one in desk.money.lines] == [86_000, 14_000]
+    assert queries.moved(desk.session, desk.found) == {STAFF: 6_000 * KR, RENT: -6_000 * KR}
+    strike(desk, "andring")
+    assert [one.paid // KR for one in desk.money.lines] == [80_000, 20_000]

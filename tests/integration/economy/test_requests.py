@@ -15,7 +15,10 @@ from app.association.models import Seat
 from app.economy import queries
 from app.economy.models import PaymentRequest
 from app.economy.services import adjusting, paying, requesting
+from app.kernel import clock
 from app.kernel.actor import Role
+from app.registry import services as registry
+from app.registry.domain import Confidentiality
 from app.reminders.services import send_due
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.meetings import PDF
@@ -32,7 +35,7 @@ def invoice():
 
 def sheet(response) -> list[dict]:
     head, *rows = load_workbook(io.BytesIO(response.data), data_only=True).worksheets[0].values
-    return [dict(zip(head, row, strict=True)) for row in rows]
+    return [dict(zip(head, row, strict=True)) for row in rows if row[2]]
 
 
 def word(response) -> str:
@@ -119,8 +122,7 @@ def test_rule_pay_it_waits_while_a_report_is_overdue(desk):
 
 
 def test_rule_pay_an_office_of_one_has_the_chair(desk, outbox):
-    clerk = Seat.person_id == desk.world.administrator.person_id
-    desk.session.execute(update(Seat).where(clerk).values(valid_to=date(2017, 3, 31)))
+    desk.users.pop(desk.clerk).closed_at = clock.now()
     desk.write(desk.director)
     assert desk.step(desk.director, "send").status_code == 422
     desk.write(desk.director, file=invoice())
@@ -227,3 +229,30 @@ def test_rule_pay_the_database_refuses_the_same_person_and_later_changes(desk):
     refused("UPDATE payment_request SET giro = 'Bankgiro 5051-4900'")
     refused("UPDATE payment_part SET ore = 1")
     refused("UPDATE payment SET list_id = NULL")
+
+
+def test_the_approver_hears_of_a_final_report_and_of_her_own_organisation(desk):
+    desk.found.owner = queries.presidium(desk.session)[0].member_organisation
+    desk.on("2018-02-01")
+    desk.write(giro="670-6600", signatory="Bo Ek")
+    desk.step(desk.owner, "send")
+    for _ in range(2):
+        send_report(desk.session, desk.actors[desk.owner], desk.found, {STAFF: 30_000 * KR})
+    told = desk.chair.get(desk.row.place).words
+    assert "har 30 000 kr använts, men sammanlagt 80 000 kr" in told
+    assert "om du är jävig" in told
+
+
+def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):
+    desk.approved(file=invoice())
+    place, actor = desk.row.place, desk.actors[desk.director]
+    assert "Löner och hyra" in desk.chair.get(place).words
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", clock.today())
+    registry.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
+    assert "Löner och hyra" not in desk.chair.get(place).words
+    for file in ("rekvisition.docx", f"underlag/{desk.row.files[0].id}"):
+        answers = [one.get(f"{place}/{file}").status_code for one in (desk.chair, desk.owner)]
+        assert answers == [403, 200]
+    assert "100 000 kr" in desk.chair.get("/utbetalningar/insatser").words
+    (year,) = sheet(desk.chair.get("/utbetalningar/insatser.xlsx"))
+    assert (year["På väg, kr"], year["Kvar, kr"]) == (50_000, 50_000)

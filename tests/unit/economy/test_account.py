@@ -68,8 +68,8 @@ def test_the_frame_does_not_get_again_what_the_board_has_cut():
     [
         (account(), RENT, 101, "move_limit"),
         (account(moved=60), RENT, 41, "move_limit"),
-        (account(paid=790), RENT, 11, "over_line"),
-        (account(), RENT, -1, "negative"),
+        (account(approved=790), RENT, 11, "move_amount"),
+        (account(), RENT, -1, "move_amount"),
         (account(), NEXT, 1, "move_year"),
         (account(), STAFF, 1, "move_same"),
     ],
