@@ -231,6 +231,7 @@ APPLICATION = Format(
     later={
         "agreement.restates": 2,
         "application.declined_on": 2,
+        "application_decision.ends_on": 2,
         "completion_request.answer_text": 2,
         "questions": 2,
         "application.own_form": 2,

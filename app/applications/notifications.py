@@ -164,7 +164,7 @@ def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known
             text=text,
             link=link,
             life=(
-                "Har du glömt lösenordet kan kansliet skicka en ny inbjudan."
+                "Har du glömt lösenordet väljer du Glömt lösenordet på sidan där du loggar in."
                 if known
                 else f"Länken gäller en gång, till och med den {last_day}."
             ),

@@ -8,13 +8,12 @@ from app.applications.services.agreeing import agreement_signed
 from app.economy import domain, notifications, policies, queries
 from app.economy.routes import accounts, panels, paying, requesting
 from app.economy.services import adjusting
-from app.followup.queries import committed
+from app.followup.queries import committed, moved
 from app.followup.services import initiative_panels
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.registry.services import case_panels, decision_recorded
 from app.reminders.services import awaited
-from app.reports.queries import moved
 
 
 def init_app(app: Flask) -> None:

@@ -85,6 +85,8 @@ def account(session: Session, found: Initiative) -> Account:
         else:
             sums[change.key]["moved"] -= change.ore
             sums[Key(change.target, change.year)]["moved"] += change.ore
+    for line_key, ore in followup.signed_moves(found):
+        sums[Key(*line_key)]["moved"] -= ore
     parts = []
     for part, paid_on in session.execute(
         select(PaymentPart, Payment.paid_on)
@@ -395,9 +397,13 @@ def strikable(
 ) -> dict[tuple[str, int], Payment | LineChange | RepaymentClaim]:
     """Return the office's own entries that count, by what their addresses call them."""
     entered = {PaymentKind.EARLIER, PaymentKind.REPAID}
+    signed_for = followup.moves_signed_until(found)
+    changes = [
+        one for one in line_changes(session, found) if not one.target or one.made_on > signed_for
+    ]
     every: dict[tuple[str, int], Payment | LineChange | RepaymentClaim] = {
         **{("betalning", one.id): one for one in payments(session, found) if one.kind in entered},
-        **{("andring", one.id): one for one in line_changes(session, found)},
+        **{("andring", one.id): one for one in changes},
         **{("aterkrav", one.id): one for one in claims(session, found)},
     }
     return {name: one for name, one in every.items() if not one.struck_on}

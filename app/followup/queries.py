@@ -22,9 +22,11 @@ from app.applications.models import (
     Collaborator,
 )
 from app.applications.queries import deciding
+from app.applications.queries.applications import TOPIC
 from app.applications.queries.changing import InForce
 from app.followup.domain import OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
+from app.kernel import clock
 from app.kernel.actor import Actor, Permission
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Hook
@@ -32,6 +34,12 @@ from app.registry.models import Case
 
 committed: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.committed")
 """Answers with öre by granted line (text, year) that no change can take away: it has been paid."""
+
+moved: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.moved")
+"""Answers with öre that the office has moved to or from a line, and that no agreement has yet."""
+
+reported: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.reported")
+"""Answers with öre that the owner's last report says are used, by line."""
 
 
 def initiative(session: Session, initiative_id: int) -> Initiative:
@@ -86,7 +94,7 @@ def _sides() -> Subquery:
     taken_over = (
         select(InitiativeExtension.initiative_id, func.max(Application.id).label("since"))
         .join(Application, Application.id == InitiativeExtension.application_id)
-        .where(deciding.TOPIC.in_([Topic.OWNER.value]))
+        .where(TOPIC.in_([Topic.OWNER.value]))
         .group_by(InitiativeExtension.initiative_id)
         .subquery()
     )
@@ -95,7 +103,7 @@ def _sides() -> Subquery:
         select(parts)
         .join(Application, Application.id == parts.c.application_id)
         .outerjoin(taken_over, taken_over.c.initiative_id == parts.c.initiative_id)
-        .where((Application.id == since) | ((Application.id > since) & deciding.TOPIC.is_(None)))
+        .where((Application.id == since) | ((Application.id > since) & TOPIC.is_(None)))
         .subquery()
     )
 
@@ -131,7 +139,7 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
     )
 
 
-def open_initiatives(session: Session) -> dict[int, int]:
+def open_initiatives(session: Session) -> dict[int, Initiative]:
     """Return the initiative of each application, but none with a confidential case (rule O2)."""
     parts = _parts()
     rows = session.execute(
@@ -139,9 +147,12 @@ def open_initiatives(session: Session) -> dict[int, int]:
         .join(Application, Application.id == parts.c.application_id)
         .join(Case, Case.id == Application.case_id)
     ).all()
+    known = {one.id: one for one in session.scalars(select(Initiative))}
     marked = {row.initiative_id for row in rows if row.confidentiality_provision}
     return {
-        row.application_id: row.initiative_id for row in rows if row.initiative_id not in marked
+        row.application_id: known[row.initiative_id]
+        for row in rows
+        if row.initiative_id not in marked
     }
 
 
@@ -214,8 +225,12 @@ def in_force(session: Session, application_id: int) -> InForce | None:
     signed = _counting(session, found)
     lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
     number = owners_application(found).organisation_number
+    paid, moves, used = (
+        {line: ore for answer in hook(session, found) for line, ore in answer.items() if ore}
+        for hook in (committed, moved, reported)
+    )
     return InForce(
-        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines),
+        grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
         terms=Terms(
             budget=Budget(costs=tuple(c for one in signed for c in budget_of(one.budget).costs)),
             reports=tuple(Report(one.due_on, one.final) for one in report_days(session, found)),
@@ -223,12 +238,26 @@ def in_force(session: Session, application_id: int) -> InForce | None:
             terms="\n\n".join(dict.fromkeys(p for one in signed for p in one.terms.split("\n\n"))),
             our_signatory=signed[-1].our_signatory,
         ),
-        paid={line: ore for answer in committed(session, found) for line, ore in answer.items()},
+        paid=paid,
+        moved=moves,
+        used=used,
         applications=[found.application, *(one.application for one in found.extensions)],
         people=owner_side(session, found),
-        begun=found.state is not InitiativeState.AGREED,
+        begun=found.state is not InitiativeState.AGREED or bool(used),
         over=found.state in OVER,
     )
+
+
+def signed_moves(found: Initiative) -> list[tuple[tuple[str, int], int]]:
+    """Return the office's moves that later agreements have in their budgets: (line, öre)."""
+    changes = filter(None, (one.application.form.change for one in found.extensions))
+    return [move for change in changes for move in change.moved]
+
+
+def moves_signed_until(found: Initiative) -> date:
+    """Return the last day whose moves have become part of an agreement."""
+    begun = (one.application.created_at for one in found.extensions if one.application.topic)
+    return max(map(clock.day_of, begun), default=date.min)
 
 
 def unused(session: Session) -> list[tuple[int, int]]:

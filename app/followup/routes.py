@@ -133,11 +133,17 @@ def public_initiative(initiative_id: int) -> Answer:
     )
 
 
-def public_addresses(session: Session) -> dict[int, str]:
+def public_addresses(session: Session) -> dict[int, PanelLink]:
     """Return the public page of each initiative that has one, by the ids of its applications."""
     return {
-        application_id: url_for("initiatives.show", initiative_id=initiative_id)
-        for application_id, initiative_id in queries.open_initiatives(session).items()
+        application_id: PanelLink(
+            one.name,
+            url_for("initiatives.show", initiative_id=one.id),
+            note=STATE_WORDS[one.state]
+            if one.state is InitiativeState.CANCELLED
+            else f"{kronor(one.granted_ore)} till och med {one.ends_on}",
+        )
+        for application_id, one in queries.open_initiatives(session).items()
     }
 
 

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from flask import Flask
 
+from app.followup.queries import reported
 from app.followup.services import initiative_panels, public_panels
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.reminders.services import awaited
-from app.reports import domain, routes
+from app.reports import domain, queries, routes
 from app.reports.routes import panels, results
 from app.reports.services import reminding
 
@@ -19,6 +20,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
     awaited.subscribe(reminding.awaited)
+    reported.subscribe(queries.used_so_far)
     tasks.subscribe(panels.tasks)
     initiative_panels.subscribe(panels.results_panel)
     initiative_panels.subscribe(panels.reports_panel)

@@ -23,7 +23,7 @@ from app.applications.domain.budget import Budget, budget_of, category_words
 from app.applications.domain.calls import FrameYear, YearWith
 from app.applications.domain.changing import CHANGE, Topic, applied_words, as_text
 from app.applications.domain.form import ShownTable
-from app.applications.domain.granting import GRANTING, Ruling, clauses, day
+from app.applications.domain.granting import GRANTING, Ruling, clauses, day, join
 from app.applications.domain.preparing import GROUND_WORDS, OPINION_WORDS, Ground
 from app.applications.models import Application, ApplicationDecision, GroupMeeting, RecordedDecision
 from app.applications.queries import deciding, preparing
@@ -449,7 +449,7 @@ def letter_context(
             "adress": _address_lines(organisation.get("postal_address") or ""),
         },
         "insats": application.name,
-        "inledning": _OPENINGS[row.kind],
+        "inledning": _OPENINGS[DecisionKind.GRANT_IN_PART if row.ends_on else row.kind],
         "beslutet": where,
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
         "beslut": list(paragraph.clauses),  # the words that were attested
@@ -486,14 +486,10 @@ def agreement_context(
     """Return the data of the agreement, in OVERENSKOMMELSE's words; amounts are öre by year."""
     answers = queries.answers(session, application.id)
     organisation = answers.get("organisation", {})
-    earlier = application.extends.name if application.extends else ""
     heading = f"Överenskommelse om insatsen {application.name}"
     head = _head(session, application, "Överenskommelse", heading)
     table = comparison(session, application)
     nothing_new = {"belopp": "Inga medel" if table else "Inga nya medel"}
-    follows = (
-        f"Överenskommelsen om insatsen {earlier}, som den {'ersätter' if table else 'ändrar'}."
-    )
     cancels = application.topic is Topic.CANCEL
     return {
         **head,
@@ -508,7 +504,7 @@ def agreement_context(
         "beslutet": f"{application.paragraph_label} den {day(_decided(application))}",
         "beviljat": kronor(sum(granted.values())),
         "beviljat_per_ar": _by_year(granted) or [nothing_new],
-        "forlanger": follows if earlier else "",
+        "forlanger": _follows(session, application),
         "andring": _compared(table),
         "mal": []
         if cancels
@@ -530,6 +526,16 @@ def agreement_context(
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
         ],
     }
+
+
+def _follows(session: Session, application: Application) -> str:
+    """Return which agreement a later one changes or replaces, and the §§ behind it."""
+    earlier = deciding.chain(session, application)[:0:-1]
+    if not earlier:
+        return ""
+    cited = join(f"{one.paragraph_label} den {day(_decided(one))}" for one in earlier)
+    does = "ersätter" if application.topic else "ändrar"
+    return f"Överenskommelsen om insatsen {earlier[-1].name} enligt {cited}, som den {does}."
 
 
 def _decided(application: Application) -> date:

@@ -27,6 +27,7 @@ from app.applications.domain.tailoring import (
     every_section,
 )
 from app.kernel.errors import DomainError
+from app.kernel.texts import BULLET
 
 SENTENCES = {
     "call_form.no_question": "Skriv frågan, eller ta bort raden.",
@@ -57,7 +58,7 @@ ASK_WORDS = {Ask.REQUIRED: "Krävs", Ask.OPTIONAL: "Valfri", Ask.OFF: "Frågas i
 SORT_WORDS = {
     Sort.LINE: "Kort text",
     Sort.TEXT: "Lång text",
-    Sort.WHOLE: "Tal",
+    Sort.WHOLE: "Heltal",
     Sort.DAY: "Datum",
     Sort.YES_NO: "Ja eller nej",
     Sort.CHOICE: "Ett val",
@@ -132,7 +133,7 @@ def answers_about_parts(form: Form) -> dict[str, object]:
 def with_parts(form: Form, answers: Answers) -> Form:
     """Return the form as the page about its parts says."""
     free = about_parts(form).fields[0].choices or {}
-    lines = (line.strip() for line in (answers.get("categories") or "").splitlines())
+    lines = (_unlisted(line.strip()) for line in (answers.get("categories") or "").splitlines())
     categories = tuple(dict.fromkeys(line for line in lines if line))
     terms = answers.get("terms") or ""
     return replace(
@@ -244,7 +245,7 @@ def _question(row: Answers) -> OwnQuestion:
     if not label:
         raise DomainError("call_form.no_question", field=_OWN)
     sort = Sort(row.get("sort") or Sort.LINE)
-    lines = (line.strip() for line in (row.get("choices") or "").splitlines())
+    lines = (_unlisted(line.strip()) for line in (row.get("choices") or "").splitlines())
     choices = tuple(dict.fromkeys(line for line in lines if line))
     if sort not in {Sort.CHOICE, Sort.CHOICES}:
         choices = ()
@@ -260,3 +261,9 @@ def _refuse_twice(labels: Sequence[str]) -> None:
         if label.casefold() in seen:
             raise DomainError("call_form.twice", field=_OWN, question=label)
         seen.add(label.casefold())
+
+
+def _unlisted(line: str) -> str:
+    """Return a line of a pasted list without its bullet."""
+    bullet = BULLET.match(line)
+    return line[bullet.end() :] if bullet else line

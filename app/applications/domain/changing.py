@@ -6,7 +6,7 @@ all decisions about an initiative add up to what holds (rule CHANGE).
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
@@ -88,9 +88,8 @@ SENTENCES = {
     ),
     "change.begun": "Insatsen har börjat och kan inte ställas in. Ansök om avslut i förtid.",
     "change.paid": (
-        "För {text} {year} är {paid} redan utbetalt eller taget i anspråk. Beloppet kan inte bli "
-        "lägre förrän pengarna är återbetalda, eller kansliet har strukit det som det har flyttat "
-        "eller återfört från raden."
+        "För {text} {year} är {paid} redan utbetalt eller taget i anspråk. Låt minst så mycket stå "
+        "kvar, eller be kansliet begära tillbaka pengarna eller stryka sin post på raden."
     ),
     "change.whole": (
         "Den här ändringen beviljas eller avslås i sin helhet. Begär en komplettering om beloppen "
@@ -113,6 +112,11 @@ def about_words(topic: str | None) -> str:
     if topic is None:
         return "medfinansiering"
     return "förlängning" if topic == Topic.TIME else "ändring"
+
+
+def title_of(name: str, topic: str | None) -> str:
+    """Return an initiative's name, and after it what a change is about."""
+    return f"{name}: {TOPIC_WORDS[Topic(topic)].lower()}" if topic else name
 
 
 def applied_words(ore: int) -> str:
@@ -185,6 +189,7 @@ class Change:
     topic: Topic
     before: Grant
     begun: bool = False  # then the first day stays
+    moved: tuple[tuple[Line, int], ...] = ()  # by the office, and counted into ``before``
 
     @property
     def kind(self) -> Kind:
@@ -219,8 +224,17 @@ def stored(change: Change) -> dict[str, Any]:
         "owner_number": before.owner_number,
         "starts_on": before.starts_on.isoformat(),
         "ends_on": before.ends_on.isoformat(),
-        "lines": [{"text": text, "year": year, "ore": ore} for (text, year), ore in before.lines],
+        "lines": _stored_lines(before.lines),
+        "moved": _stored_lines(change.moved),
     }
+
+
+def _stored_lines(lines: Iterable[tuple[Line, int]]) -> list[dict[str, Any]]:
+    return [{"text": text, "year": year, "ore": ore} for (text, year), ore in lines]
+
+
+def _read_lines(kept: Iterable[Mapping[str, Any]]) -> tuple[tuple[Line, int], ...]:
+    return tuple(((one["text"], int(one["year"])), int(one["ore"])) for one in kept)
 
 
 def read(kept: Mapping[str, Any]) -> Change:
@@ -230,9 +244,9 @@ def read(kept: Mapping[str, Any]) -> Change:
         kept["owner_number"],
         date.fromisoformat(kept["starts_on"]),
         date.fromisoformat(kept["ends_on"]),
-        tuple(((one["text"], int(one["year"])), int(one["ore"])) for one in kept["lines"]),
+        _read_lines(kept["lines"]),
     )
-    return Change(Topic(kept["topic"]), before, kept["begun"])
+    return Change(Topic(kept["topic"]), before, kept["begun"], _read_lines(kept.get("moved", ())))
 
 
 def amount_name(year: int, row: int) -> str:
@@ -329,6 +343,21 @@ def lacks(change: Change, content: Content, paid: Mapping[Line, int]) -> Iterato
     page, field = (AMOUNTS, AMOUNTS) if change.has_amounts else (CHANGE, "reason")
     for details in below_paid(change.before.amounts, after.amounts, paid):
         yield error(page, field, "change.paid", SENTENCES["change.paid"].format(**details))
+
+
+def remarks(change: Change, content: Content, used: Mapping[Line, int]) -> Iterator[Lack]:
+    """Return what may be sent but should be thought of; ``used`` is what reports say."""
+    after = asked_for(change, content)
+    for (cost, year), ore in difference(change.before, after).items():
+        if ore < 0 and after.amounts.get((cost, year), 0) < (spent := used.get((cost, year), 0)):
+            text = f"{cost} {year} sänks under de {kronor(spent)} som är rapporterade som använda."
+            yield warning(AMOUNTS if change.has_amounts else CHANGE, "", "change.used", text)
+    if change.topic is Topic.OWNER:
+        text = (
+            "När bytet är undertecknat kommer den nuvarande huvudmannen inte åt insatsen och kan "
+            "inte rekvirera. Rapporter och rekvisitioner bör vara klara dessförinnan."
+        )
+        yield warning(CHANGE, "", "change.handing_over", text)
 
 
 def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None) -> Iterator[Lack]:
@@ -434,6 +463,12 @@ def side_by_side(change: Change, after: Grant) -> ShownTable:
             for line in difference(before, after)
         ),
     ]
+    if len({*before.texts, *after.texts}) > 1:
+        sums = by_year(old), by_year(new)
+        rows += [
+            (f"Summa {year}", *(kronor(one.get(year, 0)) for one in sums))
+            for year in by_year(difference(before, after))
+        ]
     more = after.total - before.total
     note = f"{kronor(abs(more))} {'mer' if more > 0 else 'mindre'}" if more else "oförändrat"
     return ShownTable(

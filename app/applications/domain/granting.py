@@ -61,6 +61,12 @@ SENTENCES = {
     "grant.no_reasons": "Skriv skälen till avslaget. De står i beslutet och i beslutsmeddelandet.",
     "grant.no_refer_to": "Skriv till vem och för vad ärendet återremitteras.",
     "grant.no_table_to": "Ange vilket sammanträde ärendet bordläggs till.",
+    "grant.end_outside": "Ange en dag från {first} till {last}: mellan det gällande och det sökta.",
+    "grant.end_not_attested": "Den justerade paragrafen säger {day}. Ange den dagen.",
+    "grant.after_end": (
+        "Pengar läggs på {year}, efter det slutdatumet. Bevilja inget för det året, eller begär en "
+        "komplettering med andra belopp."
+    ),
     "grant.no_purpose": (
         "Ansökan saknar ett ändamål enligt 7 § lagen om finansiell samordning. "
         "Be sökanden komplettera innan pengar beviljas."
@@ -102,6 +108,7 @@ class Ruling:
     reasons: str = ""
     refer_to: str = ""
     table_to: date | None = None
+    ends_on: date | None = None  # of a change, when it is another than was asked
 
     @property
     def total(self) -> int:
@@ -252,6 +259,7 @@ def tidied(ruling: Ruling, lines: tuple[AppliedLine, ...]) -> Ruling:
         else "",
         refer_to=ruling.refer_to.strip() if kind is DecisionKind.REFER_BACK else "",
         table_to=ruling.table_to if kind is DecisionKind.TABLE else None,
+        ends_on=ruling.ends_on if kind in GRANTING else None,
     )
 
 
@@ -300,6 +308,9 @@ _STARTERS = frozenset(
         "Lägesrapport",
         "Slutrapport",
         "Minst",
+        "Ny",
+        "Nya",
+        "Nytt",
         "Högst",
         "Alla",
         "Behovet",
@@ -335,6 +346,11 @@ class Matter:
         """Return who applies: for a change of owner, the one who leaves."""
         return self.change.before.owner if self.change else self.organisation
 
+    @property
+    def new_end(self) -> date | None:
+        """Return the last day that a change asks for, when it is another than holds."""
+        return self.ends_on if self.change and self.change.before.ends_on != self.ends_on else None
+
 
 def granted_after(
     change: Change, matter: Matter, ruling: Ruling, lines: Sequence[AppliedLine]
@@ -349,15 +365,46 @@ def granted_after(
         owner=matter.organisation,
         owner_number=matter.organisation_number,
         starts_on=matter.starts_on or change.before.starts_on,
-        ends_on=matter.ends_on or change.before.ends_on,
+        ends_on=ruling.ends_on or matter.ends_on or change.before.ends_on,
     )
+
+
+def with_end(ruling: Ruling, matter: Matter, *, attested: Sequence[str] = ()) -> Ruling:
+    """Return the ruling with an end of its own only when that is another than was asked.
+
+    ``attested`` is the §, when it is there already: then the day has to be the one that it names.
+
+    Raises:
+        DomainError: on ``ends_on``.
+    """
+    if matter.change is None or matter.new_end is None or ruling.kind not in GRANTING:
+        return replace(ruling, ends_on=None)
+    before, chosen = matter.change.before, ruling.ends_on or matter.new_end
+    first = max(min(before.ends_on, matter.new_end), matter.starts_on or date.min)
+    last = max(before.ends_on, matter.new_end)
+    if not first <= chosen <= last:
+        raise DomainError("grant.end_outside", field="ends_on", first=first, last=last)
+    named = {one for text in attested for one in _END.findall(_plain(text))[:1]}
+    if named and not named & {day(chosen), chosen.isoformat()}:
+        raise DomainError("grant.end_not_attested", field="ends_on", day=min(named))
+    late = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
+    if late and not attested:
+        raise DomainError("grant.after_end", field="ends_on", year=late[0])
+    return replace(ruling, ends_on=None if chosen == matter.new_end else chosen)
+
+
+# The first day after the verb, unless it is the one that the initiative is extended from.
+_END = re.compile(
+    r"(?:förläng|avsluta).*?(?<!från den )(?<!från )\b(\d{1,2} [a-z]+ \d{4}|\d{4}-\d\d-\d\d)"
+)
 
 
 def clauses(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine] = ()) -> tuple[str, ...]:
     """Return the att-satser that say what the ruling says, ready for agenda and minutes."""
     if matter.change and ruling.kind in GRANTING:
         after = granted_after(matter.change, matter, ruling, lines)
-        rest = ["i övrigt avslå ansökan"] if ruling.kind is DecisionKind.GRANT_IN_PART else []
+        in_part = ruling.kind is DecisionKind.GRANT_IN_PART or ruling.ends_on
+        rest = ["i övrigt avslå ansökan"] if in_part else []
         return (*_change(matter.change, after, matter.name), *rest, *_conditions(ruling))
     writers = {
         DecisionKind.GRANT: _grant,
@@ -383,7 +430,7 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
     more = after.total - before.total
     if more > 0:
         yield f"bevilja {after.owner} ytterligare högst {kronor(more)} för {what}"
-    if moved := difference(before, after):
+    if (moved := difference(before, after)) and after.lines:
         yield f"ändra beloppen för {what}: " + join(
             f"{text} {year} från {kronor(before.amounts.get((text, year), 0))} till "
             f"{kronor(after.amounts.get((text, year), 0))}"

@@ -9,6 +9,7 @@ from enum import StrEnum
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from app.applications.domain.changing import title_of
 from app.applications.domain.states import (
     DECLINED_WORD,
     DIRECTION_WORDS,
@@ -120,6 +121,12 @@ class Listed(NamedTuple):
     completion_open: bool = False
     declined_on: date | None = None
     last_decision: DecisionKind | None = None
+    topic: str | None = None
+
+    @property
+    def title(self) -> str:
+        """Return its name, with what a change is about."""
+        return title_of(self.name, self.topic)
 
     @property
     def word(self) -> str:

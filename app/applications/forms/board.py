@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from datetime import date
 from typing import Any, cast
 
 from flask_wtf.file import FileField
@@ -70,9 +71,13 @@ class RulingForm(NumbersForm):
         "utvecklingsgruppen för att beskriva målgruppen.",
     )
     table_to = Day("Bordläggs till sammanträdet")
+    ends_on = Day(
+        "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
+    )
     version = Version()
 
     lines: Sequence[AppliedLine] = ()
+    new_end: date | None = None  # that a change asks for
 
     @property
     def cells(self) -> list[Cell]:
@@ -101,6 +106,7 @@ class RulingForm(NumbersForm):
             "reasons": self.reasons.data or "",
             "refer_to": self.refer_to.data or "",
             "table_to": self.table_to.data,
+            "ends_on": self.ends_on.data if self.ends_on.data != self.new_end else None,
         }
 
     @property
@@ -121,7 +127,9 @@ class RulingForm(NumbersForm):
         return fine and not faults
 
 
-def ruling_form(lines: Sequence[AppliedLine], ruling: Ruling | None, version: int) -> RulingForm:
+def ruling_form(
+    lines: Sequence[AppliedLine], ruling: Ruling | None, version: int, new_end: date | None = None
+) -> RulingForm:
     """Return the form with one field for each line and year, filled from a ruling."""
     fields = {
         cell_name(year, line.position): Money(f"{line.text} {year}")
@@ -129,7 +137,9 @@ def ruling_form(lines: Sequence[AppliedLine], ruling: Ruling | None, version: in
         for year in line.years
         if can_be_parted(lines)
     }
-    made = type("RulingFormOfLines", (RulingForm,), {**fields, "lines": tuple(lines)})
+    made = type(
+        "RulingFormOfLines", (RulingForm,), {**fields, "lines": tuple(lines), "new_end": new_end}
+    )
     shown = ruling or Ruling(DecisionKind.GRANT, in_full(lines))
     amounts = shown.amounts or in_full(lines)
     form: RulingForm = made(
@@ -139,6 +149,7 @@ def ruling_form(lines: Sequence[AppliedLine], ruling: Ruling | None, version: in
             "reasons": shown.reasons,
             "refer_to": shown.refer_to,
             "table_to": shown.table_to,
+            "ends_on": shown.ends_on or new_end,
             "version": version,
             **{cell_name(*cell): amounts.get(cell, 0) for cell in in_full(lines)},
         }

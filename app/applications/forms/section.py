@@ -50,6 +50,17 @@ class Euro(Whole):
         return reading.euro(text)
 
 
+class WholeAmount(Money):
+    """An amount that takes the place of another: "+200 000" would be misread."""
+
+    def read(self, text: str) -> int:
+        """Read the amount, or say what to write."""
+        if text.lstrip().startswith("+"):
+            sentence = "Skriv hela det nya beloppet, inte ökningen."
+            raise reading.UnreadableError(sentence)
+        return super().read(text)
+
+
 class OneOf(SelectField):
     """One choice from a list; empty until something is chosen."""
 
@@ -278,7 +289,7 @@ _MAKERS: Mapping[Sort, Callable[[Field], Any]] = {
     Sort.WHOLE: lambda f: Whole(f.label, description=f.help),
     Sort.EURO: lambda f: Euro(f.label, description=f.help),
     Sort.YES_NO: lambda f: Radios(f.label, YES_NO_WORDS, description=f.help),
-    Sort.MONEY: lambda f: Money(f.label, description=f.help),
+    Sort.MONEY: lambda f: WholeAmount(f.label, description=f.help),
     Sort.CHOICE: _choice,
     Sort.CHOICES: lambda f: SomeOf(f.label, f.choices or {}, description=f.help),
 }

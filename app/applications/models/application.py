@@ -18,7 +18,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
 from app.applications.domain import ApplicationState, Direction, Kind, Outcome, Part
-from app.applications.domain.changing import TOPIC_WORDS, Topic, about_words
+from app.applications.domain.changing import TOPIC_WORDS, Topic, about_words, title_of
 from app.applications.domain.form import LATEST_FORM
 from app.applications.domain.states import GRANTED, KIND_WORDS
 from app.applications.domain.tailoring import Form
@@ -148,6 +148,11 @@ class Application(Base):
     def kind_words(self) -> str:
         """Return what is applied for, as closely as it is known."""
         return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
+
+    @property
+    def title(self) -> str:
+        """Return its name, so that a change is told from the application that it changes."""
+        return title_of(self.name, self.topic) or "Ansökan utan namn"
 
     @property
     def about(self) -> str:

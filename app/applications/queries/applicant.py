@@ -19,7 +19,7 @@ from app.applications.domain import (
     Part,
 )
 from app.applications.domain.calls import CallDays, CallState, call_state
-from app.applications.domain.changing import STILL_CHANGED
+from app.applications.domain.changing import STILL_CHANGED, title_of
 from app.applications.domain.preparing import TO_GROUP, TO_GROUP_NO_MORE
 from app.applications.domain.states import place_name
 from app.applications.domain.tailoring import FILES, sections
@@ -38,6 +38,7 @@ from app.applications.models import (
     SignUp,
     Submission,
 )
+from app.applications.queries.applications import TOPIC
 from app.association import queries as association
 from app.association.domain import PartyType
 from app.kernel import clock, history, outbox
@@ -135,6 +136,10 @@ class Message:
     body: str
 
 
+INVITED = "Du är inbjuden till en ansökan"
+"""The heading of a mail that is to one person, and no message to the others."""
+
+
 def messages(session: Session, application: Application) -> list[Message]:
     """Return the mails about an application, the newest first; one sending to several is one."""
     found: dict[tuple[str, str], Message] = {}
@@ -142,7 +147,7 @@ def messages(session: Session, application: Application) -> list[Message]:
         session, subject_type=Application.__tablename__, subject_id=application.id
     )
     for row in rows:
-        if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE)):
+        if row.heading.startswith((TO_GROUP, TO_GROUP_NO_MORE, INVITED)):
             continue
         text = row.body.partition("\n\n")[2].rpartition("\n--\n")[0].strip()
         key = (row.heading, text)
@@ -162,7 +167,13 @@ class OwnDraft:
 def drafts_of(session: Session, person_id: int) -> list[OwnDraft]:
     """Return the drafts that a person may write in, the one begun first first."""
     rows = session.execute(
-        select(Application.id, Application.name, Application.reopened_until, Call.closes_on)
+        select(
+            Application.id,
+            Application.name,
+            Application.reopened_until,
+            Call.closes_on,
+            TOPIC.label("topic"),
+        )
         .join(Collaborator, Collaborator.application_id == Application.id)
         .outerjoin(Call, Call.id == Application.call_id)
         .where(
@@ -172,7 +183,10 @@ def drafts_of(session: Session, person_id: int) -> list[OwnDraft]:
         )
         .order_by(Application.id)
     )
-    return [OwnDraft(row.id, row.name, row.reopened_until or row.closes_on) for row in rows]
+    return [
+        OwnDraft(row.id, title_of(row.name, row.topic), row.reopened_until or row.closes_on)
+        for row in rows
+    ]
 
 
 def offered_to(session: Session, person_id: int) -> list[tuple[int, str]]:

@@ -50,6 +50,9 @@ from app.kernel.texts import folded
 from app.registry import queries as registry
 from app.registry.models import Case
 
+TOPIC = Application.own_form[("change", "topic")].as_string()
+"""What a change with a short form is about, in a statement; NULL for any other application."""
+
 
 def application(session: Session, application_id: int) -> Application:
     """Return the application with its case; raises NotFound."""
@@ -232,6 +235,7 @@ def _rows() -> Select[*tuple[Any, ...]]:
         .limit(1)
         .scalar_subquery()
         .label("last_decision"),
+        TOPIC.label("topic"),
     ).outerjoin(Case, Case.id == Application.case_id)
 
 
@@ -357,7 +361,9 @@ def view(session: Session, *, person_id: int, view_id: int) -> SavedView:
 
 
 _HANDED_IN = Application.case_id.is_not(None)
-_APPLIED = func.sum(Application.applied_ore).label("applied")
+_APPLIED = func.sum(case((Application.applied_ore > 0, Application.applied_ore), else_=0)).label(
+    "applied"
+)
 _KEPT = Application.declined_on.is_(None)
 _GRANTED = func.sum(case((_KEPT, func.coalesce(Application.granted_ore, 0)), else_=0)).label(
     "granted"

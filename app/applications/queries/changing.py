@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
@@ -10,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.applications.domain import ApplicationState, Part, changing
 from app.applications.domain.agreeing import Terms
-from app.applications.domain.changing import STILL_CHANGED, Grant, Line, Topic
+from app.applications.domain.changing import STILL_CHANGED, Change, Grant, Line, Topic
 from app.applications.domain.form import Content, ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, granted_after
 from app.applications.domain.states import GRANTED, UNDECIDED
@@ -31,10 +32,19 @@ class InForce:
     grant: Grant
     terms: Terms
     paid: Mapping[Line, int]
+    moved: Mapping[Line, int]
+    used: Mapping[Line, int]
     applications: Sequence[Application]
     people: Sequence[Collaborator]
     begun: bool
     over: bool
+
+    def least(self, change: Change) -> dict[Line, int]:
+        """Return what each line must keep; moves made since the change was begun come on top."""
+        found = Counter(self.paid)
+        found.subtract(self.moved)
+        found.update(dict(change.moved))
+        return found
 
     def is_written_by(self, actor: Actor) -> bool:
         """Say whether somebody writes for the owner."""
@@ -50,6 +60,13 @@ def in_force(session: Session, application: Application) -> InForce | None:
     """Return the initiative that an application belongs to or goes on from, or None."""
     asked = (initiative_in_force(session, one.id) for one in deciding.chain(session, application))
     return next((found for answers in asked for found in answers if found), None)
+
+
+def replaced_by(session: Session, application: Application) -> Application | None:
+    """Return the last change whose agreement has taken the place of this application's."""
+    now = in_force(session, application)
+    later = [one for one in (now.applications if now else ()) if one.id > application.id]
+    return next((one for one in reversed(later) if one.topic), None)
 
 
 def under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from sqlalchemy import Select, exists, extract, func, select
+from sqlalchemy import BigInteger, Select, cast, exists, extract, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.applications.domain import (
@@ -47,7 +47,7 @@ from app.applications.models import (
     RecordedDecision,
     Submission,
 )
-from app.applications.queries.applications import answers, section_row
+from app.applications.queries.applications import TOPIC, answers, section_row
 from app.applications.queries.whole import counting_answers
 from app.kernel import clock, db
 from app.kernel.errors import NotFound
@@ -56,9 +56,6 @@ from app.kernel.hooks import Hook
 from app.registry.models import Case
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
-
-TOPIC = Application.own_form[("change", "topic")].as_string()
-"""What a change with a short form is about, in a statement; NULL for any other application."""
 
 never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
 """Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
@@ -151,6 +148,7 @@ def ruling_of(row: ApplicationDecision) -> Ruling:
         reasons=row.reasons,
         refer_to=row.refer_to,
         table_to=row.table_to,
+        ends_on=row.ends_on,
     )
 
 
@@ -419,9 +417,9 @@ def to_tell(session: Session) -> list[WaitingRow]:
 
 
 def to_agree(session: Session) -> list[WaitingRow]:
-    """Return the granted applications that nobody has begun to write an agreement about."""
-    begun = exists().where(
-        Agreement.application_id == Application.id, Agreement.state != AgreementState.GIVEN_UP
+    """Return the granted applications whose agreement has not been sent for signature."""
+    sent = exists().where(
+        Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
     )
     return _rows(
         session,
@@ -429,7 +427,7 @@ def to_agree(session: Session) -> list[WaitingRow]:
             Application.state == ApplicationState.DECIDED,
             Application.outcome.in_((Outcome.GRANTED, Outcome.GRANTED_IN_PART)),
             ApplicationDecision.record_id == Application.decision_record_id,
-            ~begun,
+            ~sent,
         ),
     )
 
@@ -453,7 +451,11 @@ def frame_of(session: Session, year: int) -> FundFrame | None:
 
 
 def room(
-    session: Session, *, application: Application | None = None, ruling: Ruling | None = None
+    session: Session,
+    *,
+    application: Application | None = None,
+    ruling: Ruling | None = None,
+    also: Iterable[int] = (),
 ) -> list[FrameYear]:
     """Return the room this year and the next three, with what a ruling would take (rule FRAME).
 
@@ -462,7 +464,44 @@ def room(
     """
     facts = frame_facts(session, application=application, ruling=ruling)
     years = set(ruling.by_year) if ruling else set()
-    return frame_years(facts, first=clock.today().year, years=years)
+    return frame_years(facts, first=clock.today().year, years={*years, *also})
+
+
+@dataclass(frozen=True, slots=True)
+class DecidedRow:
+    """What one § takes of one year's frame, or below zero gives back."""
+
+    year: int
+    application_id: int
+    name: str
+    paragraph_label: str
+    decided_on: date
+    ore: int
+
+
+def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
+    """Return the §§ that the decided sums of some years are made of, the oldest first."""
+    about = (Application.name, Application.paragraph_label, Application.decided_on)
+    ore = cast(func.sum(GrantLine.ore), BigInteger)
+    statement = (
+        _standing()
+        .with_only_columns(
+            GrantLine.year, Application.id.label("application_id"), *about, ore.label("ore")
+        )
+        .where(GrantLine.year.in_(years))
+        .group_by(Application.id, *about)
+        .having(ore != 0)
+        .order_by(GrantLine.year, Application.decided_on, Application.id)
+    )
+    return db.read(session, DecidedRow, statement)
+
+
+def _standing() -> Select[*tuple[Any, ...]]:
+    return (
+        _granted()
+        .join(Application, Application.id == ApplicationDecision.application_id)
+        .where(ApplicationDecision.record_id.is_not(None), Application.declined_on.is_(None))
+    )
 
 
 def frame_facts(
@@ -490,12 +529,7 @@ def frame_facts(
 
 def _decided(session: Session) -> dict[int, int]:
     """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
-    found = _sums(
-        session,
-        _granted()
-        .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(ApplicationDecision.record_id.is_not(None), Application.declined_on.is_(None)),
-    )
+    found = _sums(session, _standing())
     for year, ore in (one for answer in never_used(session) for one in answer):
         found[year] = found.get(year, 0) - ore
     return found
@@ -595,9 +629,24 @@ def granted(
     if among is not None:
         statement = statement.where(Application.id.in_(among))
     return [
-        _row(row.Application, row.number, row.content, is_open=not row.confidentiality_provision)
+        _row(
+            row.Application,
+            row.number,
+            row.content,
+            is_open=not (row.confidentiality_provision or _goes_on_from_marked(row.Application)),
+        )
         for row in session.execute(statement)
     ]
+
+
+def _goes_on_from_marked(application: Application) -> bool:
+    """Say whether a change would tell what the mark on an earlier case keeps back (rule O2)."""
+    earlier = application.extends
+    if earlier is None:
+        return False
+    return bool(earlier.case and earlier.case.confidentiality_provision) or _goes_on_from_marked(
+        earlier
+    )
 
 
 def _row(

@@ -17,10 +17,9 @@ from app.applications.forms.board import AgreementForm, LetOutForm, SigningForm,
 from app.applications.models import Agreement, Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
 from app.applications.queries import deciding
-from app.applications.queries.changing import comparison
+from app.applications.queries.changing import comparison, replaced_by
 from app.applications.routes.loading import (
     ONE,
-    application_page,
     login_link,
     opened,
     pages,
@@ -29,13 +28,14 @@ from app.applications.routes.loading import (
 )
 from app.applications.services import agreeing, lettering
 from app.applications.services.agreeing import granted, terms_of
-from app.applications.services.changing import invite_new_owner
+from app.applications.services.changing import welcome_owner
 from app.documents.domain import DOCX
 from app.documents.engine import Rendered
 from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.finding import Find, in_data
+from app.kernel.settings import settings
 from app.kernel.web import Answer, download
 from app.release import queries as release_queries
 from app.release import services as release
@@ -190,6 +190,7 @@ def _reading(application: Application, row: Agreement) -> Answer:
         application=application,
         agreement=row,
         d=agreeing.agreement_context(db.session(), application, row),
+        replaced_by=replaced_by(db.session(), application),
         states=AgreementState,
     )
 
@@ -264,9 +265,11 @@ def sign_agreement(application_id: int) -> Answer:
 
 
 def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
-    actor, page = acting(), application_page(application_id)
+    actor = acting()
     agreeing.sign_agreement(session, actor=actor, application_id=application_id, **signed)
-    invite_new_owner(
+    initiative = next(filter(None, agreeing.leads_to(session, application_id, actor)))
+    page = settings().base_url.rstrip("/") + initiative.href
+    welcome_owner(
         session, actor=actor, application_id=application_id, link_of=login_link, page=page
     )
 

@@ -32,7 +32,7 @@ from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRIT
 from app.applications.queries import applicant, deciding, preparing, talking, whole
 from app.applications.queries.applicant import attached_files
 from app.applications.queries.applications import open_calls
-from app.applications.queries.changing import comparison
+from app.applications.queries.changing import comparison, replaced_by
 from app.applications.routes.loading import ONE, opened, pages, part_address
 from app.applications.services.agreeing import leads_to
 from app.applications.services.changing import may_decline
@@ -270,6 +270,8 @@ def people(session: Session, application_id: int) -> list[dict[str, str]]:
 
 
 def _to_write(application: Application, draft: Draft) -> dict[str, str]:
+    if stop := next((one for one in draft.hinders if not one.field), None):  # no answer mends it
+        return {"text": stop.text}
     key = draft.hinders[0].section
     return {
         "label": f"Fortsätt skriva: {titles(application.form)[key]}",
@@ -357,6 +359,7 @@ def agreement_told(application_id: int) -> Answer:
         application=application,
         d=row.file_version.data,
         agreement=row,
+        replaced_by=replaced_by(session, application),
         signed=row.state is AgreementState.SIGNED,
     )
 

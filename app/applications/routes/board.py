@@ -52,6 +52,7 @@ def ruling_changes(
     pairs = [
         ("Beslut", DECISION_WORDS[before.kind], DECISION_WORDS[after.kind]),
         *_amounts(before, after, lines),
+        ("Slutdatum", str(before.ends_on or "Som sökt"), str(after.ends_on or "Som sökt")),
         ("Villkor", "\n".join(before.conditions), "\n".join(after.conditions)),
         ("Skäl", before.reasons, after.reasons),
         ("Återremitteras till och för", before.refer_to, after.refer_to),
@@ -128,7 +129,9 @@ def _form(
     lines = deciding.lines_of(db.session(), application.id)
     shown = row or instead
     ruling = deciding.ruling_of(shown) if shown else None
-    return ruling_form(lines, ruling, row.version_id if row else 0)
+    return ruling_form(
+        lines, ruling, row.version_id if row else 0, deciding.matter_of(application).new_end
+    )
 
 
 def _ruling_page(
@@ -314,10 +317,13 @@ def set_frame() -> Answer:
 
 def _page(form: FrameForm) -> Answer:
     session = db.session()
-    years = deciding.room(session)
+    frames = deciding.frames(session)
+    looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
+    years = deciding.room(session, also=[one.year for one in frames if one.year in looked_at])
     return form.rendered(
         "applications/frame.html",
         frame=years,
-        frames=deciding.frames(session),
+        frames=frames,
+        decisions=deciding.decided_for(session, [one.year for one in years]),
         may_write=acting().may(MANAGE_FRAME),
     )

@@ -10,8 +10,10 @@ from app.applications.forms.board import WHOLE_FORM, DeclineForm, TopicForm
 from app.applications.models import Application
 from app.applications.policies import APPLY, DECLINE_GRANT, READ_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import changing, deciding
+from app.applications.queries.applications import readable
 from app.applications.routes.loading import ONE, opened, pages, see_page, see_part
 from app.applications.services import changing as services
+from app.applications.services.agreeing import leads_to
 from app.kernel import db
 from app.kernel.actor import office
 from app.kernel.authz import acting, requires
@@ -36,11 +38,11 @@ def to_change(application_id: int) -> tuple[Application, changing.InForce | None
 @pages.route(f"{ONE}/andra", methods=["GET", "POST"])
 @requires(APPLY)
 def change(application_id: int) -> Answer:
-    """Show what holds and ask what shall change; before the agreement the whole form is used."""
+    """Show what holds and ask what shall change."""
     found, now = to_change(application_id)
     obstacle = changing.obstacle(db.session(), found, now)
     form = TopicForm.offering(begun=bool(now and now.begun))
-    if obstacle is None and (now is None or form.topic.data == WHOLE_FORM):
+    if obstacle is None and form.topic.data == WHOLE_FORM:
         return see_other("applications.start", utgar_fran=found.id)
     if (
         obstacle is None
@@ -56,14 +58,21 @@ def change(application_id: int) -> Answer:
         )
     ):
         return see_part(made.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver.")
+    session = db.session()
+    drafts = changing.drafts(session, [now.applications[-1].id if now else found.id])
+    own = readable(session, acting(), [one.id for one in drafts])
+    initiative = next(filter(None, leads_to(session, found.id, acting())), None)
     return form.rendered(
         "applications/change.html",
+        drafts=[one for one in drafts if one.id in own],
         application=found,
         grant=now and now.grant,
         obstacle=obstacle and sentence(obstacle),
         helps={**TOPIC_HELP, WHOLE_FORM: "Hela ansökan öppnas med era tidigare svar."},
         on_paper=office(acting(), None),
-        back=url_for("followup.index"),
+        back=initiative.href
+        if initiative
+        else url_for("applications.workspace", application_id=found.id),
     )
 
 

@@ -248,7 +248,7 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
         now = in_force(db.session(), parts.application)
         around |= {
             "change": change,
-            "paid": now.paid if now else {},
+            "now": now,
             "years": _years(change, parts.application, form),
         }
     if not isinstance(form, BudgetForm):

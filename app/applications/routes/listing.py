@@ -231,7 +231,6 @@ def granted() -> str:
     wanted = request.args.get("ar", type=int)
     year = wanted if wanted in years else next(iter(years), None)
     rows = queries.granted(session, year) if year else []
-    total = sum(one.granted_ore for one in rows)
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in rows}
     published = {
         key: page for found in decisions_published(session, cited) for key, page in found.items()
@@ -241,7 +240,6 @@ def granted() -> str:
         rows=rows,
         year=year,
         years=years,
-        total=total,
         pages=published,
         initiatives={key: page for found in shown_at(session) for key, page in found.items()},
     )

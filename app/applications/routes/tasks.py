@@ -127,7 +127,7 @@ def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         Task(
             text=f"Låt underteckna överenskommelsen om {name}",
             href=url_for("applications.agreement_told", application_id=application_id),
-            rule="ska vara undertecknad innan insatsen börjar",
+            rule="beslutet får genomföras först när den är undertecknad",
             mine=True,
         )
         for application_id, name in offered_to(session, actor.person_id)
@@ -162,7 +162,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             Task(
                 text=f"Skriv överenskommelsen om {row.name}",
                 href=url_for("applications.agreement", application_id=row.application_id),
-                rule="insatsen kan inte börja innan",
+                rule="beslutet kan inte genomföras innan",
             )
             for row in queries.to_agree(session)
         ),

@@ -18,12 +18,14 @@ from app.applications.domain import (
     Access,
     ApplicationState,
     CompletionState,
+    DecisionKind,
 )
 from app.applications.domain.budget import budget_of
 from app.applications.domain.checking import PARTIES_CODE
 from app.applications.domain.completing import every_title, titles
 from app.applications.domain.differences import shown
 from app.applications.domain.form import BUDGET, CONTACT_ROLES, Content
+from app.applications.domain.granting import Ruling, in_full
 from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps, steps
 from app.applications.domain.states import DECLINED_WORD, GRANTED
 from app.applications.domain.tailoring import FILES, Start
@@ -232,6 +234,8 @@ def board_panel(
     in_effect = deciding.latest_in_effect(session, application.id)
     ruling = deciding.ruling_of(row) if row else None
     sees_money = actor.may(SEE_MONEY)
+    if ruling is None and sees_money:  # the frame is shown as if all were granted
+        ruling = Ruling(DecisionKind.GRANT, in_full(deciding.lines_of(session, application.id)))
     on_agenda = application.state is ApplicationState.ON_AGENDA
     return ui.part(
         "applications/_board_panel.html",

@@ -43,7 +43,7 @@ from app.applications.domain.budget import (
     budget_of,
     category_words,
 )
-from app.applications.domain.changing import Change, Topic, below_paid
+from app.applications.domain.changing import Change, Grant, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
 from app.applications.domain.granting import granted_after
 from app.applications.domain.states import GRANTED
@@ -59,6 +59,7 @@ from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook, PanelLink
+from app.kernel.money import kronor
 from app.registry.domain import Direction
 
 
@@ -96,14 +97,19 @@ def usual_terms(session: Session, application: Application) -> Terms:
     )
 
 
+def _decided(session: Session, application: Application, change: Change) -> Grant:
+    """Return what holds by the § that granted a change."""
+    row = next(one for one in deciding.rulings(session, application.id) if one.record_id)
+    matter, lines = deciding.matter_of(application), deciding.lines_of(session, application.id)
+    return granted_after(change, matter, deciding.ruling_of(row), lines)
+
+
 def _changed_terms(session: Session, application: Application, change: Change) -> Terms:
     """Return all that holds after a change: earlier conditions stay, and the days follow."""
     now = changing.in_force(session, application)
-    row = deciding.latest_in_effect(session, application.id)
-    if now is None or row is None:
+    if now is None:  # it was read in from a file, without its initiative
         raise DomainError("agreement.no_initiative")
-    matter, lines = deciding.matter_of(application), deciding.lines_of(session, application.id)
-    before, after = change.before, granted_after(change, matter, deciding.ruling_of(row), lines)
+    before, after = change.before, _decided(session, application, change)
     old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
     rhythm = application.form.reports
     reports = changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
@@ -163,7 +169,7 @@ def terms_of(row: Agreement) -> Terms:
 leads_to: Hook[[Session, int, Actor], PanelLink | None] = Hook("applications.leads_to")
 """Answers with the initiative that an application's money (its id) goes to, for who may read it."""
 
-shown_at: Hook[[Session], dict[int, str]] = Hook("applications.shown_at")
+shown_at: Hook[[Session], dict[int, PanelLink]] = Hook("applications.shown_at")
 """Answers with the public pages of initiatives, by the ids of their applications."""
 
 agreement_signed: Hook[[Session, Actor, SignedAgreement], None] = Hook(
@@ -241,7 +247,8 @@ def _opened(session: Session, application_id: int) -> Agreement:
 
 def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
     """Return everything that keeps the agreement from being offered, each on its form field."""
-    return overdrawn(session, row) + shortcomings(
+    of_change = [*overdrawn(session, row), *_against_paragraph(session, row)]
+    return of_change + shortcomings(
         terms_of(row),
         granted=granted(session, application),
         starts_on=application.starts_on or clock.today(),
@@ -251,10 +258,29 @@ def faults(session: Session, application: Application, row: Agreement) -> list[D
 
 def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
     """Return the lines that a change would leave with less than has been paid (rule CHANGE)."""
-    now = changing.in_force(session, row.application) if row.restates else None
-    after = {(one.text, one.year): one.ore for one in granted_lines([budget_of(row.budget)])}
-    below = below_paid(now.grant.amounts, after, now.paid) if now else ()
+    change = row.application.form.change
+    now = changing.in_force(session, row.application) if change else None
+    below = (
+        below_paid(change.before.amounts, _lines(row), now.least(change)) if change and now else ()
+    )
     return [DomainError("change.paid", **details) for details in below]
+
+
+def _lines(row: Agreement) -> dict[Line, int]:
+    return {(one.text, one.year): one.ore for one in granted_lines([budget_of(row.budget)])}
+
+
+def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
+    """Return the lines that are not as the § about a change has them."""
+    change = row.application.form.change
+    if change is None:
+        return []
+    decided, written = _decided(session, row.application, change).amounts, _lines(row)
+    return [
+        DomainError("agreement.line", text=text, year=year, decided=kronor(ore))
+        for (text, year), ore in decided.items()
+        if written.get((text, year)) != ore
+    ]
 
 
 def agreement_context(session: Session, application: Application, row: Agreement) -> papers.Context:

@@ -40,7 +40,7 @@ def begin_change(
         raise DomainError("agreement.no_initiative")
     if topic is Topic.CANCEL and now.begun:
         raise DomainError("change.begun")
-    change = Change(topic, now.grant, now.begun)
+    change = Change(topic, now.grant, now.begun, tuple(now.moved.items()))
     made = create_draft(
         session,
         actor=actor,
@@ -58,26 +58,32 @@ def begin_change(
     return made
 
 
-def invite_new_owner(
+def welcome_owner(
     session: Session, *, actor: Actor, application_id: int, link_of: Callable[[str], str], page: str
 ) -> None:
-    """Give the contacts that a signed change of owner names their logins; other changes name none.
+    """Mail the owner that the agreement holds, with the initiative's ``page``.
+
+    The contacts that a change of owner names get their logins.
 
     Raises:
         DomainError: ``application.login_closed``.
     """
     application = queries.application(session, application_id)
-    named = notifications.contacts(session, application) if application.topic is Topic.OWNER else []
+    takes_over = application.topic is Topic.OWNER
+    named = notifications.contacts(session, application) if takes_over else []
     for one in {one.email.lower(): one for one in named}.values():
         given, _, family = one.name.rpartition(" ")
-        collaborating.add_collaborator(
-            session,
-            actor=actor,
-            application_id=application_id,
-            colleague=collaborating.Colleague(given, family, one.email, Part.SUBMIT),
-            link_of=link_of,
-            page=page,
-        )
+        colleague = collaborating.Colleague(given, family, one.email)
+        person = collaborating.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+        collaborating.add(session, actor, application, person, Part.SUBMIT)
+    first = "Ni har tagit över som huvudman. " if takes_over else ""
+    notifications.tell(
+        session,
+        application,
+        f"Överenskommelsen om {application.name} gäller",
+        f"{first}Båda parter har undertecknat överenskommelsen. Insatsens sida visar vad som "
+        f"gäller, och där lämnas rapporter och rekvisitioner:\n{page}",
+    )
 
 
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:

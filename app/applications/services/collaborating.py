@@ -16,7 +16,7 @@ from app.applications.domain import PART_WORDS, Part
 from app.applications.domain.completing import titles
 from app.applications.models import Application, Collaborator, SectionComment
 from app.applications.queries import applicant
-from app.applications.queries.applicant import application_for_update
+from app.applications.queries.applicant import INVITED, application_for_update
 from app.applications.services.drafting import refuse_personal_numbers
 from app.applications.services.recording import note
 from app.association import queries as association
@@ -150,7 +150,7 @@ def tell_invited(
     notifications.tell(
         session,
         application,
-        "Du är inbjuden till en ansökan",
+        INVITED,
         f"{what}\n\nHär är ansökan: {page}",
         to=[notifications.Recipient(person.name, person.email or colleague.email)],
     )

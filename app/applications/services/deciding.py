@@ -50,6 +50,7 @@ def state_decision(
     reasons: str = "",
     refer_to: str = "",
     table_to: date | None = None,
+    ends_on: date | None = None,
 ) -> Stated:
     """Write what the board decided, and put its att-satser into the open minutes.
 
@@ -63,7 +64,7 @@ def state_decision(
     application = queries.application(session, application_id)
     if application.state is not ApplicationState.ON_AGENDA:
         raise DomainError("board.not_on_agenda")
-    wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to)
+    wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to, ends_on)
     ruling = checked(session, application, wanted)
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     texts = composed(session, application, ruling)
@@ -154,6 +155,7 @@ def _apply(
         if row.kind in OUTCOMES:
             application.outcome, application.granted_ore = OUTCOMES[row.kind], total
             application.paragraph_label = paragraph.paragraph_label
+            application.ends_on = row.ends_on or application.ends_on
             application.decided_on = paragraph.meeting_on
             application.decision_record_id = paragraph.record_id
         advance(session, actor, application, event, sentence, paragraph_attested=True)

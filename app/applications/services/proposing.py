@@ -27,6 +27,7 @@ from app.applications.domain.granting import (
     check_ruling,
     clauses,
     tidied,
+    with_end,
 )
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.notifications import letter_place
@@ -59,6 +60,7 @@ def save_proposal(
     reasons: str = "",
     refer_to: str = "",
     table_to: date | None = None,
+    ends_on: date | None = None,
 ) -> ApplicationDecision:
     """Write what the office proposes; amounts are öre by (year, line of what is applied for).
 
@@ -71,7 +73,7 @@ def save_proposal(
     application = queries.application(session, application_id)
     if application.state not in PROPOSABLE:
         raise DomainError("board.no_proposal_now")
-    wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to)
+    wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to, ends_on)
     ruling = checked(session, application, wanted)
     row = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
     texts = list(composed(session, application, ruling))
@@ -91,6 +93,9 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     lines = deciding.lines_of(session, application.id)
     ruling = tidied(wanted, lines)
     check_ruling(ruling, lines)
+    waiting = deciding.waiting_paragraph(session, application) if application.topic else None
+    attested = waiting.clauses if waiting else ()
+    ruling = with_end(ruling, deciding.matter_of(application), attested=attested)
     texts = {
         "reasons": ruling.reasons,
         "conditions": "\n".join(ruling.conditions),
@@ -132,7 +137,7 @@ def write_ruling(
         editing.ensure_current(session, row, version=version, fields=fields)
     row.kind, row.reasons = ruling.kind, ruling.reasons
     row.conditions = "\n".join(ruling.conditions)
-    row.refer_to, row.table_to = ruling.refer_to, ruling.table_to
+    row.refer_to, row.table_to, row.ends_on = ruling.refer_to, ruling.table_to, ruling.ends_on
     row.written_at = clock.now()
     row.written_by = actor.name if actor else history.SYSTEM
     texts = {line.position: line.text for line in deciding.lines_of(session, application.id)}

@@ -138,7 +138,8 @@ def _lacks_of_change(
     if obstacle := obstacle_to_sending(session, application, now):
         yield error(first_page, "", obstacle.code, errors.sentence(obstacle))
     if change := application.form.change:
-        yield from changing.lacks(change, content, now.paid if now else {})
+        yield from changing.lacks(change, content, now.least(change) if now else {})
+        yield from changing.remarks(change, content, now.used if now else {})
     elif now:
         starts_as = now.applications[-1].starts_on
         yield from changing.whole_form_lacks(now.grant, content, starts_as=starts_as)
@@ -173,7 +174,8 @@ def _board(session: Session, application: Application, prepared_on: date | None)
     today = clock.today()
     came = application.submitted_at
     first = ready_from(clock.day_of(came)) if came else ready_from(today)
-    earliest = max(today, prepared_on or first)
+    waited_for = open_request(session, application.id)
+    earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
     answers = registry.meetings_ahead(session, earliest)
     days = [one.held_on for answer in answers for one in answer if one.held_on >= earliest]
     return min(days, default=None)
@@ -321,6 +323,7 @@ def _mail_receipt(
     said = " ".join(receipt_sentences(number, promised(session, application)))
     sent = written_moment(made.submitted_at.astimezone(clock.STOCKHOLM))
     facts = (
+        f"Gäller: {application.title}\n"
         f"Ärendenummer: {number}\n"
         f"Inskickning: nummer {made.number}, {sent}\n"
         f"Kontrollsumma (SHA-256): {made.sha256}"

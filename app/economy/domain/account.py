@@ -333,7 +333,7 @@ def committed(account: Account) -> dict[Key, int]:
     return {
         one.key: ore
         for one in account.lines
-        if one.key.year in begun and (ore := one.taken + one.released - one.moved) > 0
+        if one.key.year in begun and (ore := one.taken + one.released) > 0
     }
 
 

@@ -252,7 +252,7 @@ def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
     queries.lock(session, found)
     years = rules.overruled(queries.account(session, found))
     for one in queries.line_changes(session, found):
-        if one.year in years and not one.struck_on:
+        if one.year in years and not (one.struck_on or one.target):  # a change counts moves in
             one.struck_on = clock.today()
             did = f"lät styrelsens beslut ersätta {one.name.lower()} på {kronor(one.ore)}"
             _note(session, actor, found, "struck", did)

@@ -19,15 +19,11 @@ from app.followup import queries as followup
 from app.followup.domain import InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel.errors import NotFound
-from app.kernel.hooks import Hook
 from app.registry.models import Record, RecordFile
 from app.reports import domain
 from app.reports.domain import Period, ReportState
 from app.reports.domain.sheet import Sheet, used
 from app.reports.models import ProgressReport, ReportVersion
-
-moved: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("reports.moved")
-"""Answers with öre that the office has moved to a granted line (text, year), or from it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,6 +131,12 @@ def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
     return [one for one in schedule(session, found).periods if one.late(today)]
 
 
+def used_so_far(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return öre used by granted line and year, as the last report that was sent has it."""
+    batches = [one.batch_id for one in schedule(session, found).sent.values()][-1:]
+    return used(figures.counts(session, batches)[batches[0]]) if batches else {}
+
+
 def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str, int], int] | None:
     """Return öre used by granted line and year; None until the final report is accepted."""
     own = schedule(session, found)
@@ -146,7 +148,7 @@ def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str,
 def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
     """Return what the owner may use on each line."""
     ore = Counter({(one.text, one.year): one.ore for one in followup.granted_lines(session, found)})
-    for answer in moved(session, found):
+    for answer in followup.moved(session, found):
         ore.update(answer)
     return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
 

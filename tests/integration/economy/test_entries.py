@@ -38,7 +38,7 @@ def test_rule_move_small_moves_add_up_to_the_limit(desk):
     desk.approved(staff="", rent="25 000")
     assert "är struken" in strike(desk, "andring")
     assert "bygger på den" in strike(desk, "andring")
-    assert queries.committed(desk.session, desk.found) == {STAFF: 5_000 * KR, RENT: 20_000 * KR}
+    assert queries.committed(desk.session, desk.found) == {RENT: 25_000 * KR}
 
 
 def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, outbox):

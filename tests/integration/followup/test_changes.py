@@ -17,6 +17,8 @@ from app.applications.models import Application
 from app.applications.queries import deciding
 from app.applications.services import agreeing, changing, drafting, lettering, proposing
 from app.applications.services.recording import advance
+from app.economy import queries as economy
+from app.economy.models import LineChange
 from app.followup import queries, services
 from app.followup.models import Initiative
 from app.kernel import clock as time
@@ -276,6 +278,7 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     to_tove = [one for one in outbox() if one.recipient == tove["email"]]
     assert to_tove[0].heading == "Överenskommelse om insatsen Vägen vidare"
     assert any("/inbjudan/" in one.body for one in to_tove)
+    assert f"/insatser/{found.id}" in to_tove[-1].body
     assert "Inga insatser ännu" in story.owner.get("/insatser").words
     assert "Vägen vidare" not in story.owner.get("/ansokningar/ny").words
     for address in (
@@ -301,7 +304,7 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     assert clauses[-1] == "i övrigt avslå ansökan"
     story.agree(more)
     story.holds(FIRST | {2019: 180_000})
-    assert "Insatsen har ändrats sedan utkastet påbörjades" in story.check(waiting)
+    assert "Insatsen har ändrats sedan" in story.owner.get(f"/ansokningar/{waiting.id}").words
 
     whole = drafting.create_draft(
         story.session,
@@ -319,6 +322,61 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
     assert "i stället för den 30 september 2020" in story.decide(longer)[0]
     story.agree(longer)
     story.holds(FIRST | {2019: 180_000})
+
+
+def test_the_board_gives_less_time_than_was_asked(story):
+    made = story.send(story.write("time", ends_on="2020-12-31"))
+    here = f"/ansokningar/{made.id}"
+    typed = {"kind": "grant", "ends_on": "2020-09-30", "do": "preview"}
+    assert "slutar den 30 september 2020" in story.office.post(f"{here}/forslag", data=typed).words
+
+    assert story.decide(made, ends_on=date(2020, 9, 30))[-1] == "i övrigt avslå ansökan"
+    assert "till en del" in story.office.get(f"{here}/beslutsmeddelande").words
+    agreement = story.agree(made)
+
+    assert story.initiative.ends_on == date(2020, 9, 30)
+    assert agreement.reports[-1].due_on == date(2020, 11, 29)
+    old = story.owner.get(f"/ansokningar/{story.first.id}/overenskommelse/las")
+    assert "ersatt av en senare" in old.words
+    case = story.first.case
+    case.confidentiality_provision = case.confidentiality_authority = "OSL"
+    case.confidentiality_marked_on = time.today()
+    assert "Vägen vidare" not in story.owner.get("/beviljade-insatser").words
+
+
+def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story):
+    session, found = story.session, story.initiative
+    story.run("2017-05-02")
+
+    def enter(year, kronor, target):
+        line = {"text": "Medfinansiering", "year": year, "ore": kronor * KR, "target": target}
+        by = {"note": "Enligt samtal", "made_on": time.today(), "made_by": "Maj"}
+        session.add(row := LineChange(initiative_id=found.id, **line, **by))
+        return row
+
+    enter(2018, 5_000, "Tolk")
+    enter(2020, 9_000, "Tolk")
+    made = story.write("end", {"ore_2020_1": "0", "ore_2020_2": "0"}, ends_on="2019-12-31")
+    here = f"/ansokningar/{made.id}"
+    assert "Fortsätt på Vägen vidare: avslut i förtid" in story.owner.get(f"{here}/andra").words
+    typed = {"ore_2018_1": "+200"}
+    assert "inte ökningen" in story.owner.post(f"{here}/del/amounts", data=typed).words
+    assert "Tolk 2020 från 9 000 kr till 0 kr" in story.decide(story.send(made))[1]
+    assert "Kontakta kansliet" in story.owner.post(f"{here}/avsta", data={"reason": "Nej"}).words
+    story.offer(made)
+    meanwhile = enter(2020, 1, "Resor")
+    assert "är 1 kr redan utbetalt eller taget i anspråk" in plain(story.sign(made).words)
+    meanwhile.struck_on = time.today()
+    assert story.sign(made).status_code == 303
+
+    story.holds(dict.fromkeys(range(2017, 2020), 150_000))
+    lines = {one.key: one.granted // KR for one in economy.account(session, found).lines}
+    assert (lines["Tolk", 2018], lines["Medfinansiering", 2018], len(lines)) == (5_000, 145_000, 4)
+    assert economy.strikable(session, found) == {}
+    public = plain(story.owner.get("/beviljade-insatser").words)
+    assert "beviljades 600 000 kr till 1 insats" in public
+    assert "återfördes 150 000 kr" in public
+    assert "450 000 kr till och med 2019-12-31" in public
 
 
 def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
@@ -350,6 +408,7 @@ def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
     assert story.owner.get(choose).status_code == 404
 
 
+@pytest.mark.both_databases
 def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story):
     cancel = story.send(story.write("cancel"))
     story.on("2017-04-03")
@@ -367,6 +426,8 @@ def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story):
 
     story.initiative.unused = {"2017": 10_000 * KR}
     assert story.frame == FIRST | {2017: 140_000}
+    rows = rows_of(story.office.get("/ansokningar/ram"))
+    assert "Oanvänt och återfört till ramen −10 000 kr" in rows
 
 
 def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(applied, outbox):
@@ -399,3 +460,16 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     assert deciding.to_tell(story.session) == deciding.to_agree(story.session) == []
     with pytest.raises(DomainError, match=r"change\.declined"):
         agreeing.begin_agreement(story.session, **own)
+
+
+def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(story):
+    made = story.send(story.write("lines", **KINDS["lines"][0]))
+    story.decide(made)
+    row = agreeing.begin_agreement(story.session, actor=story.actor, application_id=made.id)
+    row.budget = deciding.agreement(story.session, story.first.id).budget
+    page = story.office.get(f"/ansokningar/{made.id}/overenskommelse")
+    assert "Tolk 2018 ska vara 40 000 kr" in plain(page.words)
+
+    made.extends_id = board.ready(story.session, story.world).id  # as after an import
+    with pytest.raises(DomainError, match=r"agreement\.no_initiative"):
+        agreeing.usual_terms(story.session, made)

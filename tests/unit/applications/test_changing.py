@@ -17,7 +17,7 @@ from app.applications.domain.agreeing import (
     usual_reports,
 )
 from app.applications.domain.changing import Change, Grant, Topic
-from app.applications.domain.granting import Ruling, changed_lines, check_ruling
+from app.applications.domain.granting import Matter, Ruling, changed_lines, check_ruling, with_end
 from app.applications.domain.tailoring import Rhythm
 from app.kernel.errors import DomainError
 
@@ -75,6 +75,28 @@ def test_the_whole_form_refuses_what_it_would_not_carry_out():
     }
     found = changing.whole_form_lacks(BEFORE, content, starts_as=BEFORE.starts_on)
     assert [one.field for one in found] == ["organisation_number", "starts_on", "ends_on"]
+
+
+def test_less_than_is_reported_as_used_is_pointed_out():
+    (one,) = changing.remarks(Change(Topic.CANCEL, BEFORE), {}, {("Resor", 2018): 100})
+    assert (one.level, one.text[:16]) == ("warning", "Resor 2018 sänks")
+
+
+@pytest.mark.parametrize(
+    ("ends_on", "attested", "code"),
+    [
+        (date(2019, 7, 1), [], "end_outside"),
+        (date(2018, 12, 31), [], "after_end"),
+        (None, ["förlänga A till den 31 mars 2019, inte den 30 juni 2019"], "end_not_attested"),
+    ],
+)
+def test_the_boards_own_end_has_to_fit(ends_on, attested, code):
+    matter = Matter("B", "A", ends_on=date(2019, 6, 30), change=Change(Topic.MONEY, BEFORE))
+    ruling = Ruling(DecisionKind.GRANT, {(2019, 1): 100})
+    as_asked = ["förlänga A från den 31 december 2018 till den 30 juni 2019"]
+    assert with_end(ruling, matter, attested=as_asked) == ruling
+    with pytest.raises(DomainError, match=code):
+        with_end(replace(ruling, ends_on=ends_on), matter, attested=attested)
 
 
 def test_half_a_move_cannot_be_granted():
