@@ -86,6 +86,11 @@ class Budget:
         """Return what others pay and what is applied for, in öre."""
         return sum(one.ore for one in self.financing) + self.total_applied
 
+    @property
+    def is_all_ours(self) -> bool:
+        """Say whether all costs are applied for, though no row says who pays."""
+        return self.total_cost == self.total_applied and not any(c.financier for c in self.costs)
+
     def by_period(self) -> dict[str, int]:
         """Return the costs of each period in öre."""
         return {

@@ -150,7 +150,11 @@ def applied_lines(budget: Budget, *, in_one: bool = False) -> tuple[AppliedLine,
 
 
 def _own_lines(budget: Budget) -> tuple[AppliedLine, ...]:
-    own = [cost for cost in budget.costs if cost.financier == ASSOCIATION and cost.total]
+    own = [
+        cost
+        for cost in budget.costs
+        if cost.total and (cost.financier == ASSOCIATION or budget.is_all_ours)
+    ]
     return tuple(
         AppliedLine(
             position,

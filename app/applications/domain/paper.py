@@ -193,11 +193,24 @@ class _Part:
         row: dict[str, Any] = {}
         for column, cell in zip(columns, cells, strict=True):
             row |= self._value(column, cell.strip(), f"{where}, {column.label}")
+        if is_money and columns[0].name == "category" and row.keys() >= {"period", "ore"}:
+            row = self._with_category(row, columns[0].choices or {}, cells[0].strip(), where)
         lacking = [f"”{one.label}”" for one in columns if one.required and one.name not in row]
         if is_money and lacking:  # a budget keeps no half rows
             self.leave(where, f"Raden är inte med, eftersom {' och '.join(lacking)} saknas.")
             return {}
         return row
+
+    def _with_category(
+        self, row: dict[str, Any], kinds: Mapping[str, str], typed: str, where: str
+    ) -> dict[str, Any]:
+        """Return a cost with a kind, so that its amount is kept: as the row above, or the last."""
+        if "category" in row:
+            return row
+        above = self.given.get("costs")
+        kind = above[-1]["category"] if above and not typed else list(kinds)[-1]
+        self.leave(where, f"Raden är med, som ”{kinds[kind]}”. Ändra slaget om det är fel.")
+        return {"text": _one_line(typed), **row, "category": kind}
 
     def _value(self, question: Field, text: str, where: str) -> dict[str, Any]:
         """Return the answer under its name, or nothing."""

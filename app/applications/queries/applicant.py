@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
@@ -365,6 +365,13 @@ def open_calls(session: Session, today: date) -> Sequence[Call]:
         select(Call).where(Call.published_at.is_not(None)).order_by(Call.opens_on, Call.id)
     )
     return [one for one in rows if call_state(days_of(one), today) is CallState.OPEN]
+
+
+def lately_closed_calls(session: Session, today: date) -> Sequence[Call]:
+    """Return the published calls that closed within two months, the latest first."""
+    lately = Call.closes_on.between(today - timedelta(days=61), today - timedelta(days=1))
+    closed = select(Call).where(Call.published_at.is_not(None), lately)
+    return session.scalars(closed.order_by(Call.closes_on.desc(), Call.id)).all()
 
 
 def sign_up(session: Session, token_hash: str) -> SignUp | None:

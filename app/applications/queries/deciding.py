@@ -179,7 +179,9 @@ def _lines(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
     section = section_row(session, application_id, BUDGET)
     budget = budget_of(section.content if section else None)
     lines = applied_lines(budget)
-    if lines[-1].position == SHARED and _ruled_in_one(session, application_id):
+    if (lines[-1].position == SHARED or budget.is_all_ours) and _ruled_in_one(
+        session, application_id
+    ):
         return applied_lines(budget, in_one=True)
     return lines
 

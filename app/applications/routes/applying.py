@@ -56,6 +56,8 @@ def start() -> Answer:
     if earlier and changing.obstacle(session, earlier, changing.in_force(session, earlier)):
         return see_page("applications.change", earlier.id)  # which says why not
     calls = [one for one in open_calls(session, clock.today()) if on_paper or one.open_to_all]
+    if on_paper:  # what came in time may be entered after the last day
+        calls += applicant.lately_closed_calls(session, clock.today())
     form = StartForm.offering(
         calls,
         inherits=earlier is not None,

@@ -27,6 +27,7 @@ from app.kernel.forms import Form
 from app.kernel.web import Answer, see_done, see_other
 
 _ALL = "/utlysningar"
+_EARLIER_FORMS = 5  # of the latest calls, to begin from
 _ONE = f"{_ALL}/<int:call_id>"
 MARKS = {
     CallState.DRAFT: "draft",
@@ -64,12 +65,18 @@ def call(call_id: int) -> Answer:
 def call_new() -> Answer:
     """Write a call."""
     form = NewCallForm(opens_on=clock.today())
+    tailored = [one.call for one in queries.calls(db.session(), clock.today()) if one.call.own_form]
+    earlier = {str(one.id): one for one in tailored[:_EARLIER_FORMS]}
+    form.start.choices = {
+        **{str(start): words for start, words in START_WORDS.items()},
+        **{key: f"Samma som i {one.title}" for key, one in earlier.items()},
+    }
     if form.validate_on_submit() and (
         made := form.makes(
             services.create_call,
             actor=acting(),
             facts=form.to_facts(),
-            start=Start(form.start.data),
+            start=earlier.get(form.start.data) or Start(form.start.data),
         )
     ):
         told = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."

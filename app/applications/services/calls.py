@@ -56,15 +56,17 @@ _LABELS = {
 
 
 def create_call(
-    session: Session, *, actor: Actor, facts: CallFacts, start: Start = Start.WHOLE
+    session: Session, *, actor: Actor, facts: CallFacts, start: Start | Call = Start.WHOLE
 ) -> Call:
-    """Write a call that asks what a ready form asks; nobody else sees it before it is published.
+    """Write a call that asks as a ready form or another call; it is unseen until published.
 
     Raises:
         DomainError: on ``title``, ``text`` or ``closes_on``.
     """
     _check(facts)
-    made = Call(**_values(facts), own_form=stored(ready(start)))
+    made = Call(
+        **_values(facts), own_form=stored(start.form if isinstance(start, Call) else ready(start))
+    )
     session.add(made)
     note(session, actor, made, "create_call", f"skrev utlysningen {made.title}")
     return made

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from datetime import date
 from io import BytesIO
 
 import pytest
@@ -329,3 +330,10 @@ def test_a_form_saved_as_it_is_or_wrongly_stays_as_it_is(office, db_session, wor
             content={"reports": "weekly"},
             seen=None,
         )
+
+
+def test_a_call_asks_as_an_earlier_one_and_takes_paper_after_its_last_day(office, db_session):
+    first = written(office, db_session, "short")
+    assert written(office, db_session, str(first.id)).form == first.form
+    first.closes_on = date(2017, 2, 14)
+    assert begun(office, db_session, first).call == first

@@ -277,3 +277,9 @@ def test_what_is_asked_for_is_said_above_the_proposal(matter, ore, said):
 def test_rule_dec_a_paragraph_says_the_same_whatever_the_spacing(attested, same):
     """Rule DEC."""
     assert same_words(attested, ["bevilja A"]) is same
+
+
+def test_costs_that_nobody_else_pays_are_lines_of_their_own():
+    costs = (Cost("staff", amounts={"2017": 700}), Cost("travel", amounts={"2017": 300}))
+    lines = applied_lines(Budget(("2017",), costs, applied={2017: 1_000}))
+    assert [one.text for one in lines] == ["Personal", "Resor och logi"]

@@ -94,3 +94,12 @@ def test_another_document_and_an_empty_form_are_refused(block, code):
     with pytest.raises(DomainError) as refused:
         read("Budget", block)
     assert refused.value.code == code
+
+
+def test_a_cost_without_a_known_kind_keeps_its_amount():
+    kinds = {"Personal": "Coach", "": "Chef", "Fika": ""}
+    rows = [[kind, text, "", "2017", "100"] for kind, text in kinds.items()]
+    content, left = read("Budget", [COSTS, *rows])
+    costs = [(one["category"], one["text"]) for one in content["budget"]["costs"]]
+    assert costs == [("staff", "Coach"), ("staff", "Chef"), ("other", "Fika")]
+    assert "Raden är med, som ”Övrigt”" in left[-1]
