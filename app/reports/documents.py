@@ -90,7 +90,8 @@ def report_context(
             measure.value: [total(every, measure, gender=one) for one in GENDERS]
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
         } | {"ongoing": [ongoing(every, one) for one in GENDERS]}
-        parts.append(_participants("Deltagare under hela tiden", sheet, flow, every))
+        when = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
+        parts.append(_participants(f"Deltagare {when}", sheet, flow, every))
     whole = f" och för hela insatsen, {initiative.starts_on} – {initiative.ends_on}"
     return {
         "forbund": letterhead(association),

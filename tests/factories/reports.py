@@ -73,6 +73,8 @@ def send_report(
     accept: bool = False,
 ) -> ProgressReport:
     """Send the report that is next; ``used`` is öre by granted line, nought for those left out."""
+    session.flush()
+    session.refresh(found)  # a page may have started it
     own = queries.schedule(session, found)
     assert own.owed
     sheet = queries.sheet(session, own, own.owed.number)

@@ -102,6 +102,7 @@ class Sheet:
     granted: Sequence[GrantedLine] = ()
     earlier: Sequence[Sequence[Count]] = ()
     later: Sequence[Sequence[Count]] = ()
+    since: date | None = None  # when the figures begin, if earlier reports were made elsewhere
     sent: Sequence[Count] = ()  # its own version before a correction
     answers: Mapping[str, Any] = field(default_factory=dict)
 

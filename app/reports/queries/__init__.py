@@ -165,6 +165,9 @@ def sheet(session: Session, own: Schedule, number: int) -> Sheet:
         granted=_lines(session, own.initiative),
         earlier=[counts[one.batch_id] for at, one in sent.items() if at < number],
         later=[counts[one.batch_id] for at, one in sent.items() if at > number],
+        since=own.period(min(sent)).starts_on
+        if sent and own.period(1).state is ReportState.BEFORE
+        else None,
         sent=counts[sent[number].batch_id] if number in sent else (),
         answers=own.rows[number].answers if number in own.rows else {},
     )

@@ -10,6 +10,8 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.documents.kinds.reports import INSATSRAPPORT
 from app.figures import services as figures
+from app.followup import services as followup
+from app.followup.domain import InitiativeState
 from app.kernel import clock, history
 from app.kernel.actor import Actor, office
 from app.kernel.editing import ensure_current, shown
@@ -188,10 +190,13 @@ def send(
 def accept(
     session: Session, *, actor: Actor, initiative: Initiative, number: int, version: int
 ) -> None:
-    """Accept the version that the office has read, and tell the owner."""
+    """Accept the version that the office has read; an initiative that reports has started."""
     row = _as_read(queries.schedule(session, initiative), number, version)
     _step(session, actor, row, ReportEvent.ACCEPT, "godkände rapporten")
     row.versions[-1].accepted_at = clock.now()
+    begun = max(initiative.starts_on, initiative.agreement_signed_on) <= clock.today()
+    if begun and initiative.state is InitiativeState.AGREED:
+        followup.start(session, actor=actor, initiative_id=initiative.id)
     notifications.accepted(session, initiative, row)
 
 

@@ -146,6 +146,7 @@ def test_autosave_keeps_what_is_right_and_tells_the_sums(first, owner, as_):
 
 def test_who_reads_what(db_session, office, found, first, owner, as_, client):
     row = send_report(db_session, office, found, accept=True)
+    assert found.state == "running"
     stranger, board, clerk = as_(Role.APPLICANT), as_(Role.REGULAR), as_(Role.DIRECTOR)
     public = f"/beviljade-insatser/{found.id}"
     assert {
