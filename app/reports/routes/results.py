@@ -33,7 +33,7 @@ _QUARTERS = (
 
 
 def _years(every: Sequence[Schedule]) -> list[int]:
-    return sorted({year for own in every for year in results.years_of(own)})
+    return sorted({year for own in every for year in results.years_of(own)}, reverse=True)
 
 
 def _year(every: Sequence[Schedule]) -> int:
