@@ -30,5 +30,8 @@ def init_app(app: Flask) -> None:
         "followup.index",
         order=31,
         needed=domain.SEE_INITIATIVES,
-        covers=("followup.",),
+        covers=(
+            "followup.",
+            "reports.",
+        ),
     )

@@ -32,6 +32,6 @@ def init_app(app: Flask) -> None:
         "results.index",
         order=32,
         needed=domain.SEE_ALL,
-        covers=("reports.", "figures."),
+        covers=("figures.",),
     )
     menu.add_place(app, "Insatser", "Läget", "results.situation", order=32, needed=domain.SEE_ALL)
