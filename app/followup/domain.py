@@ -133,6 +133,6 @@ owner = has_role(Role.APPLICANT)
 
 # The list: those on the owner's side see their own.
 SEE_INITIATIVES = permission("followup.see", office, board, auditor, owner)
-READ_INITIATIVE = permission("followup.read", office, board, auditor, (owner, owns))
+READ_INITIATIVE = permission("followup.read", office, board, auditor, owns)
 HANDLE_INITIATIVE = permission("followup.handle", office)
 EXTEND_INITIATIVE = permission("followup.extend", office, (owner, owns))

@@ -57,7 +57,7 @@ class Way:
 _STEPS: tuple[tuple[str, ApplicationEvent | None], ...] = (
     ("Utkast", None),
     ("Inskickad", _E.SUBMIT),
-    ("Registrerad", _E.REGISTER),
+    ("Registrering", _E.REGISTER),
     ("Beredning", _E.PREPARE),
     ("Styrelsen", _E.PUT_ON_AGENDA),
     ("Beslut", _E.DECIDE),

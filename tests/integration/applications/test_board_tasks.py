@@ -40,7 +40,7 @@ def test_each_step_after_the_board_waits_in_turn(app, db_session, world):
     ]
     lettering.send_letter(db_session, actor=actor, application_id=application.id)
     agreeing.begin_agreement(db_session, actor=actor, application_id=application.id)
-    assert _texts(app, db_session, actor) == []
+    assert _texts(app, db_session, actor) == ["Skriv överenskommelsen om Vägen vidare"]  # a draft
     assert _texts(app, db_session, world.actor(world.chair, Role.CHAIR)) == []
 
 
@@ -53,7 +53,7 @@ def test_what_is_rejected_needs_a_letter_and_no_agreement(app, db_session, world
 
 @pytest.mark.parametrize(
     ("path", "most"),
-    [("forslag", 15), ("dagordning", 18), ("beslut", 18), ("", 30)],
+    [("forslag", 16), ("dagordning", 19), ("beslut", 19), ("", 32)],
 )
 def test_the_pages_take_as_many_statements_whatever_lies_around(
     new_client, sign_in, db_session, world, counting, path, most

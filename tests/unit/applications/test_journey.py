@@ -27,7 +27,7 @@ TAKEN = {
 LABELS = [
     "Utkast",
     "Inskickad",
-    "Registrerad",
+    "Registrering",
     "Beredning",
     "Styrelsen",
     "Beslut",
@@ -53,7 +53,7 @@ def test_the_stepper_always_has_the_same_eight_steps(state):
     ("state", "current"),
     [
         (S.DRAFT, "Utkast"),
-        (S.SUBMITTED, "Registrerad"),
+        (S.SUBMITTED, "Registrering"),
         (S.REGISTERED, "Beredning"),
         (S.IN_PREPARATION, "Beredning"),
         (S.READY_FOR_BOARD, "Styrelsen"),

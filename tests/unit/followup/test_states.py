@@ -74,7 +74,7 @@ def test_who_sees_initiatives(role):
     everybody = OFFICE | BOARD | {Role.AUDITOR}
     mine, others = InitiativeAccess(frozenset({1})), InitiativeAccess(frozenset({2}))
     assert SEE_INITIATIVES.allows(_actor(role)) == (role in everybody | {Role.APPLICANT})
-    assert READ_INITIATIVE.allows(_actor(role), mine) == (role in everybody | {Role.APPLICANT})
+    assert READ_INITIATIVE.allows(_actor(role), mine)  # whatever seat she has today
     assert READ_INITIATIVE.allows(_actor(role), others) == (role in everybody)
     assert EXTEND_INITIATIVE.allows(_actor(role), mine) == (role in OFFICE | {Role.APPLICANT})
     assert EXTEND_INITIATIVE.allows(_actor(role), others) == (role in OFFICE)
