@@ -12,13 +12,13 @@ from operator import add
 from typing import Any, NamedTuple
 
 from sqlalchemy import (
-    CTE,
     ColumnElement,
     Subquery,
     and_,
     case,
     false,
     func,
+    or_,
     select,
     true,
     union_all,
@@ -140,11 +140,12 @@ def _hits(
     entry = SearchEntry
     statement = select(entry.kind, entry.subject_id).where(_may_read(actor, bodies, today, kinds))
     forms = [_forms(way, place, said) for place, way in enumerate(ways)]
-    common = select(entry.id).where(*_holds_all(ways, said)).cte("common")
-    found = [_newest_first(one) if len(forms) == 1 else _best(one, common) for one in forms]
-    for one in found:
-        statement = statement.join(one, one.c.entry_id == entry.id)
-    rank = reduce(add, (one.c.rank for one in found))
+    rank: ColumnElement[int]
+    if len(forms) == 1:
+        found = _newest_first(forms[0])
+        statement, rank = statement.join(found, found.c.entry_id == entry.id), found.c.rank
+    else:
+        statement, rank = statement.where(*_holds_all(ways, said)), reduce(add, map(_best, forms))
     order = rank.desc(), entry.day.desc().nulls_last(), entry.kind, entry.subject_id.desc()
     return statement.order_by(*order).limit(most)
 
@@ -183,13 +184,10 @@ def _holds_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[Column
         yield SearchEntry.id.in_(union_all(*ids))
 
 
-def _best(forms: _Forms, among: CTE) -> Subquery:
-    """Ask for the best form in each of some things; "+ 0" has the index read by its words."""
-    rows = select(SearchWord.entry_id, forms.rank.label("rank"))
-    rows = rows.where((SearchWord.entry_id + 0).in_(select(among.c.id)))
-    each = union_all(*map(rows.where, forms.stretches)).subquery()
-    best = func.max(each.c.rank).label("rank")
-    return select(each.c.entry_id, best).group_by(each.c.entry_id).subquery()
+def _best(forms: _Forms) -> ColumnElement[int]:
+    """Ask for the best form in a thing that is found: looking it up costs less than grouping."""
+    own = SearchWord.entry_id == SearchEntry.id
+    return select(func.max(forms.rank)).where(own, or_(*forms.stretches)).scalar_subquery()
 
 
 def _newest_first(forms: _Forms) -> Subquery:
