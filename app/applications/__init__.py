@@ -5,6 +5,7 @@ from __future__ import annotations
 from flask import Flask
 
 from app.applications import cli, domain, policies, routes
+from app.applications.queries.applications import cases_to_register
 from app.applications.routes.tasks import (
     applicant_tasks,
     board_tasks,
@@ -27,6 +28,7 @@ from app.registry.services import (
     matters_waiting,
     recusal_hints,
     returns_itself,
+    unregistered_cases,
 )
 from app.reminders.services import awaited
 
@@ -70,6 +72,7 @@ def init_app(app: Flask) -> None:
     recusal_hints.subscribe(preparing.board_hints)
     tasks.subscribe(preparation_tasks)
     case_panels.subscribe(application_panel)
+    unregistered_cases.subscribe(cases_to_register)
     tasks.subscribe(handling_tasks)
     tasks.subscribe(board_tasks)
     tasks.subscribe(applicant_tasks)

@@ -20,7 +20,7 @@ def init_app(app: Flask) -> None:
         "Diarium",
         "Arkiv och kontroll",
         "archive.index",
-        order=61,
+        order=69,
         needed=domain.READ_TRUST,
         covers=("archive.",),
     )

@@ -10,6 +10,7 @@ from app.kernel import errors, menu, worker
 from app.kernel.hooks import tasks
 from app.meetings import domain, policies, queries, routes, services
 from app.meetings.domain import replying
+from app.meetings.queries.meetings import own_cases
 from app.meetings.routes.agenda import author_tasks
 from app.meetings.routes.tasks import reply_tasks, summons_tasks
 from app.meetings.routes.workspace import meeting_panel
@@ -20,6 +21,7 @@ from app.registry.services import (
     matter_meetings,
     matter_placed,
     matter_taken_off,
+    meeting_cases,
     meetings_ahead,
 )
 
@@ -31,6 +33,7 @@ def init_app(app: Flask) -> None:
     routes.init_app(app)
     register_renderer("kallelse", services.render_summons)
     case_panels.subscribe(meeting_panel)
+    meeting_cases.subscribe(own_cases)
     meetings_ahead.subscribe(waiting.ahead)
     matter_meetings.subscribe(waiting.meetings_of)
     matter_placed.subscribe(waiting.place)

@@ -8,6 +8,14 @@ from app.association.services import settings_changing
 from app.kernel import errors, menu
 from app.registry import domain, exchange, routes, services
 
+_TABS = (
+    ("Pågår", "registry.ongoing", ()),
+    ("Avslutade", "registry.closed", ()),
+    ("Sammanträden", "registry.of_meetings", ()),
+    ("Oregistrerat", "registry.unregistered", ()),
+    ("Alla ärenden", "registry.index", ("registry.",)),
+)
+
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
@@ -15,12 +23,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(exchange.SENTENCES)
     settings_changing.subscribe(services.check_settings)
     app.register_blueprint(routes.pages)
-    menu.add_place(
-        app,
-        "Diarium",
-        "Ärenden",
-        "registry.index",
-        order=60,
-        needed=domain.READ_REGISTER,
-        covers=("registry.",),
-    )
+    for order, (label, endpoint, covers) in enumerate(_TABS, start=60):
+        menu.add_place(
+            app, "Diarium", label, endpoint, order=order, needed=domain.READ_REGISTER, covers=covers
+        )

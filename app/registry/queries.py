@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Date, func, or_, select
+from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import Person
@@ -130,14 +130,21 @@ def years(session: Session) -> tuple[int, ...]:
     return db.years(session, Case.opened_on)
 
 
-def cases(session: Session, wanted: CaseFilter, *, page: int = 1) -> list[CaseRow]:
+def cases(
+    session: Session, wanted: CaseFilter, *among: ColumnElement[bool], page: int = 1
+) -> list[CaseRow]:
     """Return one page of cases, newest first; one row more than a page when there are others."""
     asked = _listed(wanted.year, wanted.state, (page - 1) * PAGE, PAGE + 1).where(
-        *_narrowing(session, wanted)
+        *among, *_narrowing(session, wanted)
     )
     found = db.rows(session, asked).mappings().all()
     late = _late_in(session, [row["id"] for row in found])
     return [CaseRow(**row, late=late.get(row["id"], 0)) for row in found]
+
+
+def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
+    """Return the condition that a case is among those that other capabilities ask for."""
+    return or_(false(), *map(Case.id.in_, asked))
 
 
 @prepared

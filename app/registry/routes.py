@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request
 from markupsafe import Markup
+from sqlalchemy import ColumnElement
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
@@ -26,6 +27,7 @@ from app.registry.domain import (
     KEEP_REGISTER,
     READ_REGISTER,
     STATE_WORDS,
+    CaseState,
     Direction,
 )
 from app.registry.forms import CaseForm, FilterForm, MarkForm, RecordForm
@@ -47,21 +49,62 @@ _FILE = f"{_RECORD}/fil/" + _ID.format("file_version_id")
 @pages.get("")
 @requires(READ_REGISTER)
 def index() -> Answer:
-    """List cases, newest first."""
-    session = db.session()
-    years = queries.years(session)
-    page = max(1, request.args.get("sida", 1, type=int))
+    """List all cases, or those that are asked for."""
+    years = queries.years(db.session())
     wanted = FilterForm.from_query(request.args, years).to_filter()
-    found = queries.cases(session, wanted, page=min(page, 10_000))
+    return _list_page(wanted, filters=_filters(wanted, years))
+
+
+@pages.get("/pagar")
+@requires(READ_REGISTER)
+def ongoing() -> Answer:
+    """List the open cases, without those of the meetings themselves."""
+    return _list_page(
+        CaseFilter(state=CaseState.OPEN),
+        ~queries.one_of(services.meeting_cases()),
+        empty="Inga ärenden pågår",
+    )
+
+
+@pages.get("/avslutade")
+@requires(READ_REGISTER)
+def closed() -> Answer:
+    """List the closed cases, without those of the meetings themselves."""
+    return _list_page(
+        CaseFilter(state=CaseState.CLOSED),
+        ~queries.one_of(services.meeting_cases()),
+        empty="Inga ärenden är avslutade",
+    )
+
+
+@pages.get("/sammantraden")
+@requires(READ_REGISTER)
+def of_meetings() -> Answer:
+    """List the cases that keep summonses and minutes."""
+    among = queries.one_of(services.meeting_cases())
+    return _list_page(CaseFilter(), among, empty="Inga sammanträden är planerade")
+
+
+@pages.get("/oregistrerat")
+@requires(READ_REGISTER)
+def unregistered() -> Answer:
+    """List the cases in which something waits to be registered."""
+    among = queries.one_of(services.unregistered_cases())
+    return _list_page(CaseFilter(), among, empty="Ingen ansökan väntar på att registreras")
+
+
+def _list_page(wanted: CaseFilter, *among: ColumnElement[bool], **values: str) -> Answer:
+    page = max(1, request.args.get("sida", 1, type=int))
+    found = queries.cases(db.session(), wanted, *among, page=min(page, 10_000))
     return render_template(
         "registry/index.html",
-        filters=_filters(wanted, years),
         wanted=wanted,
         cases=[_case_part(row) for row in found[: queries.PAGE]],
         more=len(found) > queries.PAGE,
         page=page,
         this_year=clock.today().year,
         may_keep=acting().may(KEEP_REGISTER),
+        **values,
     )
 
 

@@ -10,6 +10,7 @@ from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING
 
+from sqlalchemy import Select
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
@@ -49,6 +50,11 @@ decision_recorded: Hook[[Session, Actor | None, DecisionRecorded], None] = Hook(
 """Called when a board's decision has come back to its case, in the same transaction."""
 
 case_panels: Hook[[Session, Case, Actor], CasePanel] = Hook("registry.case_panels")
+
+# Ask for the ids of the cases that keep a meeting's own records, and of those in which something
+# has come in that the office has yet to register.
+meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
+unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
 """Answers with what other capabilities show a person on the case's page."""
 
 matter_panels: Hook[[Session, int, Actor], CasePanel] = Hook("registry.matter_panels")

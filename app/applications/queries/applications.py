@@ -62,6 +62,11 @@ def application(session: Session, application_id: int) -> Application:
     return found
 
 
+def cases_to_register() -> Select[int | None]:
+    """Ask for the cases of applications that have come in and are not registered yet."""
+    return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
+
+
 def application_of_case(session: Session, case_id: int) -> Application | None:
     """Return the application that the case is about, or None."""
     return db.remembered(

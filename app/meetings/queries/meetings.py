@@ -374,6 +374,11 @@ def free_occasion(
     return Occasion.read(next(one for one in chain([stem], numbered) if one not in taken))
 
 
+def own_cases() -> Select[int]:
+    """Ask for the cases in which meetings have their own records."""
+    return select(Meeting.case_id)
+
+
 def meeting_of_case(session: Session, case_id: int) -> Meeting | None:
     """Return the meeting whose own records lie in a case, with its body, or None."""
     return next(iter(meetings(session, Meeting.case_id == case_id)), None)

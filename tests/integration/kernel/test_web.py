@@ -264,4 +264,4 @@ def test_the_menu_holds_only_what_one_may_see(client, sign_in, db_session):
 
     menu = [link.get("href") for link in client.get("/oversikt").tree.iter("a")]
 
-    assert "/diarium" in menu
+    assert "/diarium/pagar" in menu

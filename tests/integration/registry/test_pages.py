@@ -11,7 +11,7 @@ from app.kernel.actor import Role
 from app.registry import queries, services
 from app.registry.domain import Confidentiality, Direction
 from app.registry.models import Case
-from tests.factories import people
+from tests.factories import meetings, people
 from tests.unit.documents.files import OLE, PDF
 
 pytestmark = pytest.mark.both_databases
@@ -81,6 +81,23 @@ def test_the_list_is_narrowed_and_an_empty_answer_says_so(office, case):
     page = office.get("/diarium?text=%00%07&year=99999&state=annat&sida=-3")
     assert "2017/0001" in page.words
     assert "Inga ärenden" in office.get("/diarium?sida=999999999999").words
+
+
+def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
+    assert "Inga ärenden är avslutade" in office.get("/diarium/avslutade").words
+    closed = services.open_case(db_session, actor=None, heading="Hyra av lokal")
+    services.close_case(db_session, actor=None, case_id=closed.id)
+    every = [case, closed, meetings.create_meeting(db_session, world).case]
+
+    for tab, listed in (
+        ("/pagar", [case]),
+        ("/avslutade", [closed]),
+        ("/sammantraden", every[2:]),
+        ("/oregistrerat", []),
+        ("", every),
+    ):
+        words = office.get(f"/diarium{tab}").words
+        assert [one for one in every if one.number in words] == listed, tab
 
 
 def test_a_long_list_has_pages(office, db_session, case, monkeypatch):
