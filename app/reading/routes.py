@@ -49,6 +49,7 @@ from app.reading.domain import (
     may_be_cleared,
 )
 from app.reading.queries import NoteRow
+from app.registry.domain import READ_REGISTER
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -189,28 +190,19 @@ def _sections(
     copies: Mapping[str, str],
 ) -> Iterator[Section]:
     own = {note.item_id: note for note in notes}
-    token = csrf_token()
+    token, register = csrf_token(), acting().may(READ_REGISTER)
     ways = [(item.id, item.label, item.heading) for item in items]
     for item, before, after in zip(items, [None, *ways], [*ways[1:], None], strict=False):
         note = own.get(item.id)
         written = (note.version, note.text) if note else (0, "")
+        kind = KIND_WORDS[item.kind] if item.standing == "none" else ""
         yield Section(
             item.id,
-            _part("item", item, _facts(item), changed.get(str(item.id), "")),
+            _part("item", item, kind, changed.get(str(item.id), ""), register),
             _part("note", item.id, item.label, here, *written, token),
             _papers(item.annexes, here, item.label, copies),
             _part("onwards", before, after),
         )
-
-
-def _facts(item: ItemRow) -> str:
-    facts = (
-        KIND_WORDS[item.kind] if item.standing == "none" else "",
-        item.case_number and f"dnr {item.case_number}",
-        item.election,
-        item.presenter and f"föredragande: {item.presenter}",
-    )
-    return ", ".join(filter(None, facts))
 
 
 class ListedPaper(NamedTuple):

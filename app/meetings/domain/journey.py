@@ -314,6 +314,7 @@ class Panel:
     lacks: tuple[PanelLack, ...] = ()
     next_text: str = ""
     next_label: str = ""
+    own: tuple[PanelLink, ...] = ()  # what the reader still has to do when her seat has ended
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,6 +37,7 @@ def agenda_part(
     starts_at: time,
     *,
     editable: bool,
+    register: bool,
     marks: tuple[str, ...] = (),
 ) -> Markup:
     """Return the agenda with proposals, annexes, planned times and what came after the summons.
@@ -49,7 +50,7 @@ def agenda_part(
     marks = marks or tuple(
         "Tillagt efter kallelsen" if sent and not item.sent_as else "" for item in items
     )
-    return _part("agenda")(items, texts, day, KIND_WORDS, editable, times, marks)
+    return _part("agenda")(items, texts, day, KIND_WORDS, editable, times, marks, register)
 
 
 def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:

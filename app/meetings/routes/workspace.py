@@ -52,7 +52,7 @@ from app.meetings.routes.words import (
     facts_of,
     put_right,
 )
-from app.registry.domain import CasePanel
+from app.registry.domain import READ_REGISTER, CasePanel
 
 if TYPE_CHECKING:
     from app.registry.models import Case
@@ -72,7 +72,9 @@ def workspace(day: date) -> Answer:
     if not actor.may(READ_MEETINGS, meeting) and queries.was_called(
         session, meeting.id, actor.person_id
     ):
-        return render_template("meetings/called.html", meeting=meeting)
+        panels = services.workspace_panels(session, meeting, actor)
+        own = [link for panel in panels for link in panel.own]
+        return render_template("meetings/called.html", meeting=meeting, own=own)
     authorize(READ_MEETINGS, meeting)
     office = actor.may(PLAN_MEETINGS, meeting)
     reads = actor.may(READ_AGENDA, meeting)
@@ -81,8 +83,10 @@ def workspace(day: date) -> Answer:
     if reads and not office and whole.summonses:
         opened(whole.summonses[0].id)  # the letter leads here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
-    called, convener = whole.sent.convened if whole.sent else whole.convened, meeting.convener
-    answers = replies_part(whole, actor, office=office)
+    answers, convener = replies_part(whole, actor, office=office), meeting.convener
+    said = answers["by_person"] if answers else ()
+    # Answers stand beside those whom the forecast counts; a summons holds no more than names.
+    called = whole.sent.convened if whole.sent and not said else whole.convened
     next_ = _next(meeting, panels, office=office)
     return render_template(
         "meetings/workspace.html",
@@ -114,9 +118,10 @@ def workspace(day: date) -> Answer:
             meeting.day,
             meeting.starts_at,
             editable=office and meeting.state in AGENDA_OPEN,
+            register=actor.may(READ_REGISTER),
             marks=_marks(whole) if office else (),
         ),
-        people=people_part(called, answers["by_person"] if answers else ()),
+        people=people_part(called, said),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
         called=len(called.everybody),
     )

@@ -47,10 +47,13 @@ def minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Return the links to the minutes and what their attestation lacks."""
     if meeting.state is MeetingState.IN_SESSION:
         return _in_session(meeting, writes=actor.may(WRITE_MINUTES, meeting))
-    if meeting.state not in _WRITTEN or not actor.may(READ_MINUTES, meeting):
-        return Panel()
     frozen = meeting.state is MeetingState.FROZEN
     rows = queries.signing(session, meeting.id) if frozen else []
+    if meeting.state not in _WRITTEN or not actor.may(READ_MINUTES, meeting):
+        if not _signs(rows, actor):
+            return Panel()
+        href = url_for("signing.attestation", day=meeting.day)
+        return Panel(own=(PanelLink(f"{_ACT} protokollet", href, _next_text(rows, actor)),))
     return Panel(
         heading="Protokoll",
         links=tuple(_links(meeting, actor)),

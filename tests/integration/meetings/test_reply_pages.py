@@ -194,6 +194,18 @@ class TestSignedIn:
 
 
 class TestOffice:
+    def test_the_chair_sees_who_comes_and_a_member_does_not(self, browser_for, world, summoned):
+        user = world.board_users[3]
+        member = browser_for(user)
+        member.post(f"{DAY}/svar", data={"answer": "attends"})
+
+        def line_of(reader):
+            lines = ("".join(li.itertext()) for li in reader.get(DAY).tree.iter("li"))
+            return next(line for line in lines if line.startswith(user.person.name))
+
+        assert "Kommer" in line_of(browser_for(world.chair))
+        assert "Kommer" not in line_of(member)
+
     def test_the_forecast_is_shown_with_who_is_silent(self, office, browser_for, world, summoned):
         for user in world.board_users[:2]:
             browser_for(user).post(f"{DAY}/svar", data={"answer": "attends"})

@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
 import pytest
 
+from app.kernel.clock import STOCKHOLM
 from app.meetings.domain import MeetingState
+from app.meetings.models import AgendaItem
+from app.registry import services as registry
 from tests.factories import cycle
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
@@ -70,3 +75,31 @@ def test_what_has_happened_is_told_the_newest_first(office, db_session, world, s
     words = office.get(f"{DAY}/handelser").words
 
     assert words.index("skickade kallelsen") < words.index("planerade")
+
+
+def test_opening_the_meeting_is_the_primary_button_only_on_its_day(
+    browser_for, db_session, world, seed, clock
+):
+    make.send_summons(db_session, world, seed)
+
+    for day, kind in ((23, "button-secondary"), (24, "button-primary")):
+        clock.stop(datetime(2017, 2, day, 0, 30, tzinfo=STOCKHOLM))
+        links = browser_for(world.director).get(DAY).tree.iter("a")
+        (button,) = [a for a in links if "Öppna sammanträdet" in "".join(a.itertext())]
+        assert kind in button.get("class").split()
+
+
+def test_the_number_of_a_case_is_a_link_for_those_who_may_open_it(
+    browser_for, db_session, world, seed
+):
+    case = registry.open_case(db_session, actor=None, heading="Hyra av lokal")
+    db_session.query(AgendaItem).filter_by(meeting_id=seed.id, position=5).one().case = case
+    make.send_summons(db_session, world, seed)
+
+    # One after the other, since what is rendered for one reader is remembered for the next.
+    for user, opens in ((world.auditor, True), (world.board_users[3], False)):
+        reader = browser_for(user)
+        for address in (DAY, f"{DAY}/dagordning", f"{DAY}/las-handlingar"):
+            page = reader.get(address)
+            assert case.number in page.words
+            assert (f"/diarium/nummer/{case.number}" in page.text) is opens, address

@@ -158,6 +158,7 @@ def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, w
     db_session.flush()
     signer = as_user(user)
 
+    assert f"{DAY}/justering" in links_of(signer.get(DAY))
     page = signer.get(f"{DAY}/justering")
     opened = {link: signer.get(link).status_code for link in links_of(page)}
     done = signer.post(f"{DAY}/justering", data=page.form() | strong(db_session, user, PASSWORD))
@@ -165,6 +166,7 @@ def test_a_signer_whose_seat_has_ended_since_still_reads_and_signs(db_session, w
     assert opened
     assert set(opened.values()) <= {200, 303}
     assert "Du har justerat protokollet." in signer.get(done.location).words
+    assert "Läs och justera" not in signer.get(DAY).words
     other = as_user(world.board_users[3])
     assert other.get(f"{DAY}/justering").status_code == 200
 
