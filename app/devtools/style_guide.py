@@ -1,4 +1,4 @@
-"""The style page: every component in every state, and three whole pages made of them.
+"""The style page: every component in every state, and whole pages made of them.
 
 Registered only in developer mode; reads and writes nothing.
 """
@@ -27,7 +27,7 @@ from wtforms.validators import Optional
 from app.devtools import style_examples
 from app.kernel import web
 from app.kernel.authz import PUBLIC, requires
-from app.kernel.forms import Clock, Day, Form, LongText, Money, Text, Version, Whole
+from app.kernel.forms import Clock, Day, Form, LongText, Money, StrongForm, Text, Version, Whole
 
 blueprint = Blueprint("style_guide", __name__, url_prefix="/stilguide")
 
@@ -48,6 +48,7 @@ _PAGES = {
     "anslagstavla": "notice_board",
     "konflikt": "conflict",
     "fraga": "confirm",
+    "underskrift": "signing",
 }
 
 
@@ -122,6 +123,7 @@ def whole_page(page: str) -> str:
         f"devtools/{_PAGES[page]}.html",
         examples=style_examples,
         form=_filled(),
+        strong=StrongForm(formdata=None, prefix="stark-", meta={"csrf": False}),
         actor=SimpleNamespace(name="Karin Öberg"),
         conflict=style_examples.CONFLICT,
     )

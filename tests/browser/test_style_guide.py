@@ -12,7 +12,7 @@ from app.kernel import db
 from tests.browser import acts
 from tests.support import browser
 
-PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga")
+PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
 ERRORS = (
     "400",
     "400_elsewhere",

@@ -7,7 +7,7 @@ import pytest
 from app.association.models import Association
 from app.kernel import db
 
-PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga")
+PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
 
 
 @pytest.fixture

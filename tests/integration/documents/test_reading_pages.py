@@ -40,8 +40,6 @@ from tests.support.page_lint import problems, text_of
 ROOT = Path(__file__).parents[3]
 PAGES = {
     KALLELSE: "meetings/_summons_document.html",
-    KOMPLETTERING: "applications/_completion_document.html",
-    TJANSTESKRIVELSE: "applications/_official_letter_document.html",
     BESLUTSMEDDELANDE: "applications/_letter_document.html",
     DELEGATIONSBESLUT: "delegation/_decision_document.html",
     OVERENSKOMMELSE: "applications/_agreement_document.html",
@@ -59,8 +57,11 @@ PAGES = {
 # Lists whose own page shows the same rows; reports, published minutes and decisions per capsulam
 # have tests of their pages elsewhere.
 LISTS = {INSATSRAPPORT, LAGET, PER_CAPSULAM, PUBLICERAT_PROTOKOLL, SAMMANTRADESPLAN, UPPDRAGSLISTA}
+ONLY_IN_WORD = {KOMPLETTERING, TJANSTESKRIVELSE}
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
-every_page = pytest.mark.parametrize("name", [n for n, kind in KINDS.items() if kind not in LISTS])
+every_page = pytest.mark.parametrize(
+    "name", [n for n, kind in KINDS.items() if kind not in LISTS | ONLY_IN_WORD]
+)
 
 
 def page(name: str, data: dict[str, Any]) -> str:
