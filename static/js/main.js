@@ -7,6 +7,12 @@ import { tidy } from "./tidy.js";
 
 document.documentElement.classList.remove("no-js");
 
+// Where a row of tabs slides, the present one is put in the middle.
+for (const tab of document.querySelectorAll(":is(.site-places, .section-nav) [aria-current]")) {
+  const { left, width } = tab.getBoundingClientRect();
+  tab.closest("ul")?.scrollBy(left - (window.innerWidth - width) / 2, 0);
+}
+
 // The mark tells tests that nothing more will come alive on the page.
 enliven(document).finally(() => document.documentElement.classList.add("js-ready"));
 tidy().catch(() => {}); // a browser that hides what it keeps keeps nothing
