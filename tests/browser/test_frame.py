@@ -75,3 +75,14 @@ def test_an_answer_is_closed_although_the_browser_hangs_up():
         app.gone.set()
 
         assert app.closed.wait(10)
+
+
+def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(live_server, open_page, enter, axe):
+    page = open_page(live_server(make_association), width=320)
+    enter(page, Role.DIRECTOR)
+    page.goto("/diarium")
+    tabs = page.get_by_role("navigation", name="Diarium").get_by_role("link")
+
+    expect(tabs.filter(has_text="Alla ärenden")).to_be_in_viewport(ratio=1)
+    assert len({tab.bounding_box()["y"] for tab in tabs.all()}) == 1
+    axe(page)
