@@ -8,9 +8,11 @@ import threading
 from urllib.parse import urlsplit
 
 import pytest
+from playwright.sync_api import expect
 
 from app.kernel.actor import Role
 from tests.support import browser
+from tests.support.people import make_association
 
 RESET_WHEN_CLOSED = struct.pack("ii", 1, 0)  # as chromium does with what it no longer wants
 
@@ -77,7 +79,9 @@ def test_an_answer_is_closed_although_the_browser_hangs_up():
         assert app.closed.wait(10)
 
 
-def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(live_server, open_page, enter, axe):
+def test_tabs_are_one_row_on_a_telephone_with_the_present_one_in_sight(
+    live_server, open_page, enter, axe
+):
     page = open_page(live_server(make_association), width=320)
     enter(page, Role.DIRECTOR)
     page.goto("/diarium")

@@ -7,11 +7,12 @@ from io import BytesIO
 
 import pytest
 
+from app.applications.domain import ApplicationState
 from app.kernel.actor import Role
 from app.registry import queries, services
 from app.registry.domain import Confidentiality, Direction
 from app.registry.models import Case
-from tests.factories import meetings, people
+from tests.factories import applications, meetings, people
 from tests.unit.documents.files import OLE, PDF
 
 pytestmark = pytest.mark.both_databases
@@ -87,13 +88,18 @@ def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
     assert "Inga ärenden är avslutade" in office.get("/diarium/avslutade").words
     closed = services.open_case(db_session, actor=None, heading="Hyra av lokal")
     services.close_case(db_session, actor=None, case_id=closed.id)
-    every = [case, closed, meetings.create_meeting(db_session, world).case]
+    meeting = meetings.create_meeting(db_session, world).case
+    new, registered = (
+        queries.case(db_session, applications.create_application(db_session, state=state).case_id)
+        for state in (ApplicationState.SUBMITTED, ApplicationState.REGISTERED)
+    )
+    every = [case, closed, meeting, new, registered]
 
     for tab, listed in (
-        ("/pagar", [case]),
+        ("/pagar", [case, new, registered]),
         ("/avslutade", [closed]),
-        ("/sammantraden", every[2:]),
-        ("/oregistrerat", []),
+        ("/sammantraden", [meeting]),
+        ("/oregistrerat", [new]),
         ("", every),
     ):
         words = office.get(f"/diarium{tab}").words
