@@ -9,7 +9,8 @@ from app.kernel.actor import auditor, board, has_role, office, permission
 _presides = has_role(*PRESIDIUM)
 
 SEE_PAYMENTS = permission("economy.see", office, board, auditor)
-READ_MONEY = permission("economy.read", office, board, auditor, (owner, owns))
+# As with the application, whoever takes part reads without a seat: letters go to them.
+READ_MONEY = permission("economy.read", office, board, auditor, owns)
 # Invoices and payrolls name people: they are for those who check them.
 READ_EVIDENCE = permission("economy.evidence", office, _presides, auditor, (owner, owns))
 WRITE_REQUEST = permission("economy.request", office, (owner, owns))

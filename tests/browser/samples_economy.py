@@ -8,7 +8,8 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.economy.models import Payment, PaymentRequest
+from app.economy.models import Payment, PaymentList, PaymentRequest
+from app.followup.models import Initiative
 
 
 def _requests(session: Session) -> list[dict[str, Any]]:
@@ -16,8 +17,13 @@ def _requests(session: Session) -> list[dict[str, Any]]:
     return [{"initiative_id": one.initiative_id, "number": one.number} for one in rows]
 
 
-def _paid(session: Session) -> list[dict[str, Any]]:
-    return [{"initiative_id": _requests(session)[0]["initiative_id"]}]
+def _initiatives(session: Session) -> list[dict[str, Any]]:
+    ids = session.scalars(select(Initiative.id).order_by(Initiative.id).limit(2))
+    return [{"initiative_id": one} for one in ids]
+
+
+def _lists(session: Session) -> list[dict[str, Any]]:
+    return [{"number": one} for one in session.scalars(select(PaymentList.number))]
 
 
 def _entered(session: Session) -> list[dict[str, Any]]:
@@ -30,12 +36,14 @@ def _entered(session: Session) -> list[dict[str, Any]]:
 
 _MONEY = ("show", "workbook", "move", "earlier", "release", "repayment", "claim", "settle")
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
-    **{f"money.{name}": _paid for name in _MONEY},
+    **{f"money.{name}": _initiatives for name in _MONEY},
     "money.strike": _entered,
-    "requisitions.write": _paid,
+    "requisitions.write": _initiatives,
     "requisitions.show": _requests,
     "requisitions.word": _requests,
-    "requisitions.evidence": lambda session: [{**_requests(session)[0], "file_id": 1}],
-    "payments.show_list": lambda _session: [{"number": 1}],
-    "payments.list_workbook": lambda _session: [{"number": 1}],
+    "requisitions.evidence": lambda session: [
+        {**one, "file_id": 1} for one in _requests(session)[:1]
+    ],
+    "payments.show_list": _lists,
+    "payments.list_workbook": _lists,
 }

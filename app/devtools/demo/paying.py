@@ -51,9 +51,8 @@ def _earlier(session: Session, clerk: Actor, found: Initiative, today: date) -> 
     plan = [(one.due_on, one.ore) for one in followup.planned_payments(session, found)]
     for number, (planned, ore) in enumerate(plan):
         day = max(planned, found.agreement_signed_on)
-        if day.year < today.year:
+        if day.year < today.year and (amounts := spread(queries.account(session, found), ore)):
             entry = adjusting.Entry(clerk, found, number, f"Verifikation A{found.id}{number}")
-            amounts = spread(queries.account(session, found), ore)
             adjusting.enter_earlier(session, entry, amounts=amounts, day=day)
 
 
