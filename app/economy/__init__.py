@@ -35,6 +35,6 @@ def init_app(app: Flask) -> None:
         "Utbetalningar",
         "payments.index",
         order=40,
-        needed=policies.SEE_PAYMENTS,
+        needed=policies.FOLLOW_PAYMENTS,
         covers=("payments.", "requisitions.", "money."),
     )

@@ -9,6 +9,8 @@ from app.kernel.actor import auditor, board, has_role, office, permission
 _presides = has_role(*PRESIDIUM)
 
 SEE_PAYMENTS = permission("economy.see", office, board, auditor)
+# The door in the menu; the board comes by the initiative, or by what it is asked to approve.
+FOLLOW_PAYMENTS = permission("economy.follow", office, auditor)
 # As with the application, whoever takes part reads without a seat: letters go to them.
 READ_MONEY = permission("economy.read", office, board, auditor, owns)
 # Invoices and payrolls name people: they are for those who check them.
