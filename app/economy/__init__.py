@@ -8,7 +8,7 @@ from app.applications.services.agreeing import agreement_signed
 from app.economy import domain, notifications, policies, queries
 from app.economy.routes import accounts, panels, paying, requesting
 from app.economy.services import adjusting
-from app.followup.queries import committed, moved
+from app.followup.queries import committed, moved, released
 from app.followup.services import initiative_panels
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
@@ -22,6 +22,7 @@ def init_app(app: Flask) -> None:
     for part in (requesting, accounts, paying):
         app.register_blueprint(part.pages)
     committed.subscribe(queries.committed)
+    released.subscribe(queries.released)
     moved.subscribe(queries.moved)
     decision_recorded.subscribe(adjusting.follow_decision)
     agreement_signed.subscribe(adjusting.follow_agreement)

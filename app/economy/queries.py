@@ -138,6 +138,12 @@ def moved(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
     return {one.key: one.moved for one in lines if one.moved}
 
 
+def released(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
+    """Return what the office has given back to the frame from each line."""
+    lines = account(session, found).lines if line_changes(session, found) else ()
+    return {one.key: one.released for one in lines}
+
+
 def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
     """Return the initiatives that a § has taken from, while its agreement is not signed."""
     cuts = (

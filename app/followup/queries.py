@@ -38,6 +38,9 @@ committed: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("fo
 moved: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.moved")
 """Answers with öre that the office has moved to or from a line, and that no agreement has yet."""
 
+released: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.released")
+"""Answers with öre that the office has given back to the frame, by line."""
+
 reported: Hook[[Session, Initiative], Mapping[tuple[str, int], int]] = Hook("followup.reported")
 """Answers with öre that the owner's last report says are used, by line."""
 
@@ -225,9 +228,9 @@ def in_force(session: Session, application_id: int) -> InForce | None:
     signed = _counting(session, found)
     lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
     number = owners_application(found).organisation_number
-    paid, moves, used = (
+    paid, moves, used, back = (
         {line: ore for answer in hook(session, found) for line, ore in answer.items() if ore}
-        for hook in (committed, moved, reported)
+        for hook in (committed, moved, reported, released)
     )
     return InForce(
         grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
@@ -241,6 +244,7 @@ def in_force(session: Session, application_id: int) -> InForce | None:
         paid=paid,
         moved=moves,
         used=used,
+        released=back,
         applications=[found.application, *(one.application for one in found.extensions)],
         people=owner_side(session, found),
         begun=found.state is not InitiativeState.AGREED or bool(used),

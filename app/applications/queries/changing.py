@@ -34,6 +34,7 @@ class InForce:
     paid: Mapping[Line, int]
     moved: Mapping[Line, int]
     used: Mapping[Line, int]
+    released: Mapping[Line, int]
     applications: Sequence[Application]
     people: Sequence[Collaborator]
     begun: bool
@@ -42,6 +43,8 @@ class InForce:
     def least(self, change: Change) -> dict[Line, int]:
         """Return what each line must keep; moves made since the change was begun come on top."""
         found = Counter(self.paid)
+        if change.topic not in {Topic.END, Topic.CANCEL}:  # what the frame has back is not moved
+            found |= Counter(self.released)
         found.subtract(self.moved)
         found.update(dict(change.moved))
         return found

@@ -249,6 +249,7 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
         around |= {
             "change": change,
             "now": now,
+            "paid": {**now.released, **now.paid} if now else {},
             "years": _years(change, parts.application, form),
         }
     if not isinstance(form, BudgetForm):

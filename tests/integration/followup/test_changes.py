@@ -354,6 +354,9 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
         session.add(row := LineChange(initiative_id=found.id, **line, **by))
         return row
 
+    enter(2019, 7, None)
+    moving = story.write("years", {"ore_2019_1": "0", "ore_2020_1": "300 000"})
+    assert "2019 är 7 kr redan utbetalt, flyttat eller återfört" in story.check(moving)
     enter(2018, 5_000, "Tolk")
     enter(2020, 9_000, "Tolk")
     made = story.write("end", {"ore_2020_1": "0", "ore_2020_2": "0"}, ends_on="2019-12-31")
@@ -365,14 +368,14 @@ def test_an_early_end_counts_the_offices_moves_once_and_keeps_what_is_paid(story
     assert "Kontakta kansliet" in story.owner.post(f"{here}/avsta", data={"reason": "Nej"}).words
     story.offer(made)
     meanwhile = enter(2020, 1, "Resor")
-    assert "är 1 kr redan utbetalt eller taget i anspråk" in plain(story.sign(made).words)
+    assert "är 1 kr redan utbetalt, flyttat eller återfört" in plain(story.sign(made).words)
     meanwhile.struck_on = time.today()
     assert story.sign(made).status_code == 303
 
-    story.holds(dict.fromkeys(range(2017, 2020), 150_000))
+    assert story.frame == {2017: 150_000, 2018: 150_000, 2019: 149_993}
     lines = {one.key: one.granted // KR for one in economy.account(session, found).lines}
     assert (lines["Tolk", 2018], lines["Medfinansiering", 2018], len(lines)) == (5_000, 145_000, 4)
-    assert economy.strikable(session, found) == {}
+    assert [one.target for one in economy.strikable(session, found).values()] == [None]
     public = plain(story.owner.get("/beviljade-insatser").words)
     assert "beviljades 600 000 kr till 1 insats" in public
     assert "återfördes 150 000 kr" in public
