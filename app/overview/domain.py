@@ -36,7 +36,11 @@ def once(rows: Iterable[Happening], *, limit: int) -> list[Happening]:
     for row in rows:
         meeting = address_of(row.meeting_on) if row.meeting_on else row.about
         unique.setdefault((row.who, row.sentence, meeting), row)
-    return list(unique.values())[:limit]
+    # One act may be logged on a part and on the whole, which alone has a name.
+    named = {(row.who, row.sentence) for row in unique.values() if row.about}
+    return [row for row in unique.values() if row.about or (row.who, row.sentence) not in named][
+        :limit
+    ]
 
 
 @dataclass(frozen=True, slots=True)

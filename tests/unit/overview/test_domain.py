@@ -72,3 +72,12 @@ def test_of_many_alike_the_first_are_shown_and_the_others_counted() -> None:
     shown, more = taken_in([*few[:4], *alike, *few[4:]])
     assert shown == [*few[:4], *alike[:5], *few[4:]]
     assert more == [More("Redovisa uppdraget: sak", 3995)]
+
+
+def test_an_act_that_is_logged_twice_is_told_with_its_name() -> None:
+    at = datetime(2017, 2, 15, tzinfo=UTC)
+    rows = [
+        Happening(at, "Maj", "lämnade yttrandet", None, name) for name in ("", "Bron", "Stegen")
+    ]
+
+    assert [row.about for row in once(rows, limit=5)] == ["Bron", "Stegen"]
