@@ -13,6 +13,7 @@ from app.minutes.domain import leading
 from app.minutes.domain.facts import ActKind, MinutesFacts, ParagraphFacts, PropositionFacts
 from app.minutes.domain.leading import Consequence, Side
 from app.minutes.domain.terms import Outcome
+from app.minutes.services.access import open_paragraph
 from app.minutes.services.deliberating import remove_from_paragraph, save_proposition
 from app.minutes.services.outcomes import set_outcome, write_decision
 
@@ -55,9 +56,16 @@ class AtParagraph:
     def undo(self) -> Consequence:
         """Take back the last thing that was found, and what followed from it."""
         facts, paragraph = self._read()
-        last = leading.last_answer(facts, paragraph.place)
         if not leading.may_undo(facts, paragraph.place):
             return Consequence()
+        follows = self._take_back(facts, paragraph)
+        _, now = self._read()
+        row = open_paragraph(self.session, self.meeting, self.paragraph_id)
+        row.from_proposal = bool(now.proposal) and now.clauses == now.proposal
+        return follows
+
+    def _take_back(self, facts: MinutesFacts, paragraph: ParagraphFacts) -> Consequence:
+        last = leading.last_answer(facts, paragraph.place)
         self.set_outcome(Outcome.NONE)
         # Plain approval is no proposition in the minutes: it was the outcome alone.
         left = leading.unanswered(facts, paragraph.place)

@@ -154,6 +154,7 @@ def test_a_wrong_tap_is_taken_back(chair, opened, kind):
     one = opened.facts.at(6)
     assert (one.clauses, one.outcome) == (one.proposal, Outcome.NONE)
     assert not one.deliberation.propositions
+    assert "§ 62" in press(chair, "next").words.partition("Inte avgjort än")[2]
 
 
 def test_an_amendment_that_won_is_pointed_out_until_the_decision_is_written_anew(chair, opened):
