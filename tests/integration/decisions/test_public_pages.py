@@ -141,5 +141,6 @@ def test_an_old_link_to_a_notice_leads_on_when_it_has_come_down(
 
 
 def test_a_grant_that_is_announced_is_found_by_the_search(client, granted):
+    assert client.get("/").tree.find(".//main//form[@role='search']").get("action") == "/sok"
     assert decision_address(granted) in client.get("/sok?q=vägen vidare").text
     assert "Inget hittades" in client.get("/sok?q=vägen tillbaka").words
