@@ -53,6 +53,7 @@ def show(initiative_id: int) -> Answer:
         unrecorded=rules.unrecorded(summary["money"], due, clock.today()),
         payments=queries.payments(session, found),
         changes=queries.line_changes(session, found),
+        strikable=queries.strikable(session, found),
         plan=followup.planned_payments(session, found),
         grants=grants,
         cutting=cutting,

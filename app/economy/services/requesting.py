@@ -216,7 +216,7 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     """
     lock_request(session, row, version)
     _refuse_hindered(session, row)
-    told = f"attesterade {kronor(row.ore)} till {row.giro.lower()}"
+    told = f"attesterade {kronor(row.ore)} för {row.initiative.name} till {row.giro.lower()}"
     advance(session, actor, row, RequestEvent.APPROVE, told)
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
