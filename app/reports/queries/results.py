@@ -116,7 +116,7 @@ def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
     yield f"Till och med {day_words(sent[-1].ends_on)}." if sent else "Ingen rapport."
     if sent and sent[0].starts_on != max(date(year, 1, 1), own.initiative.starts_on):
         yield f"Räknat från {day_words(sent[0].starts_on)}."
-    if any(one.state is not ReportState.ACCEPTED for one in sent):
+    if not all(own.sent[one.number].accepted_at for one in sent):
         yield "Inte godkänt ännu."
     if late := sum(
         one.unsent and one.late(today) for one in own.periods if one.starts_on.year <= year
