@@ -40,6 +40,7 @@ from app.applications.models import (
     AgreementReport,
     Application,
     ApplicationDecision,
+    ApplicationFile,
     AppliedYear,
     DecisionLetter,
     FundFrame,
@@ -681,3 +682,12 @@ def _row(
         application_id=application.id,
         record_id=application.decision_record_id or 0,
     )
+
+
+def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
+    """Return the attachments that a submission had, the same bytes once."""
+    own = select(ApplicationFile).filter_by(application_id=sent.application_id)
+    rows = session.scalars(own.order_by(ApplicationFile.id))
+    by_bytes = {one.file_version.sha256: one for one in rows}
+    wanted = {one["sha256"] for one in sent.content["files"]}
+    return [one for sha256, one in by_bytes.items() if sha256 in wanted]

@@ -175,8 +175,7 @@ def ask_for_whole(
     application.form_version, application.own_form = form.version, stored(form)
     points = [(page.key, page.lead) for page in sections(form)]
     wanted = "\n".join(f"Lägg till bilagan ”{one.label}”." for one in attachments(form))
-    if wanted:
-        points.append((FILES, wanted))
+    points.append((FILES, wanted or "Lägg till de bilagor som ni vill skicka med."))
     return request(
         session,
         actor=actor,

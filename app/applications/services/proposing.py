@@ -29,6 +29,7 @@ from app.applications.domain.granting import (
     tidied,
     with_end,
 )
+from app.applications.domain.tailoring import Start
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.notifications import letter_place
 from app.applications.queries import deciding, preparing
@@ -296,9 +297,19 @@ def regained(session: Session, actor: Actor | None, case_id: int, held_on: date)
 
 
 def application_paper(session: Session, application: Application) -> tuple[Paper, ...]:
-    """Return the application as it was last submitted, as a paper to the meeting."""
-    latest = queries.submissions(session, application.id)[:1]
-    return tuple(paper(f"Ansökan, {application.name}", one.file_version) for one in latest)
+    """Return the application as it was last submitted, as papers to the meeting.
+
+    Where the attached file is the application, the few typed answers are only its cover.
+    """
+    found = []
+    for sent in queries.submissions(session, application.id)[:1]:
+        found.append(paper(f"Ansökan, {application.name}", sent.file_version))
+        if sent.form.start is Start.FILE:
+            found += [
+                paper(f"{application.name}: {one.title}", one.file_version)
+                for one in deciding.files_sent(session, sent)
+            ]
+    return tuple(found)
 
 
 def paper(title: str, file: FileVersion) -> Paper:

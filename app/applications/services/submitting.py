@@ -158,6 +158,8 @@ def promised(session: Session, application: Application, *, if_sent_now: bool = 
     draft = application.state is ApplicationState.DRAFT
     if application.state not in UNDECIDED and not (if_sent_now and draft):
         return Promise()
+    if application.form.start is Start.IDEA:  # the office reads it; it comes to no decision
+        return Promise()
     body, day = group_and_day(session, application.id) or ("", None)
     return Promise(
         prepared_by=body,

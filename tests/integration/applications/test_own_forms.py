@@ -18,9 +18,11 @@ from app.applications.exchange import export_application, import_application
 from app.applications.models import Application, Call
 from app.applications.services.agreeing import usual_terms
 from app.applications.services.asking import change_form
+from app.applications.services.proposing import application_paper
 from app.applications.services.submitting import lacks_of
 from app.kernel.actor import Actor
 from tests.factories.applications import create_application, full_answers
+from tests.factories.meetings import create_meeting
 from tests.integration.applications.applicant_acts import PDF, open_call
 
 ALL = "/ansokningar/utlysningar"
@@ -162,7 +164,8 @@ def test_another_asks_its_own_questions_and_sets_its_own_terms(client, office, d
     assert terms.terms == "Medlen betalas ut i efterskott."
 
 
-def test_a_third_takes_ideas_that_become_applications(client, office, db_session, fatima):
+def test_a_third_takes_ideas_that_become_applications(client, office, db_session, fatima, world):
+    create_meeting(db_session, world, held_on=date(2017, 5, 19))
     call = written(office, db_session, "idea")
     idea = begun(client, db_session, call)
     one = f"/ansokningar/{idea.id}"
@@ -174,6 +177,7 @@ def test_a_third_takes_ideas_that_become_applications(client, office, db_session
     form = client.get(f"{one}/skicka-in").form()
     assert client.post(f"{one}/skicka-in", data={**form, "confirmed": "y"}).status_code == 303
     number = idea.case.number
+    assert "väntas tas upp" not in client.get(one).words
     assert "Det här är en idé" in office.get(one).words
 
     change(office, f"{one}/hela-ansokan", asks="whole")
@@ -183,6 +187,7 @@ def test_a_third_takes_ideas_that_become_applications(client, office, db_session
     assert "Analys" in need.words
     assert full_answers()["need"]["need"][:40] in need.words
     assert "Risker" in client.get(f"{one}/komplettering/1").words
+    change(client, f"{one}/bilagor", file=(BytesIO(PDF), "plan.pdf"))
 
     # Taken back, it is the idea that it was.
     office.post(f"{one}/komplettering/1/ta-tillbaka")
@@ -236,6 +241,8 @@ def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
     answered = office.post(f"{one}/skicka-in", data=sent, content_type="multipart/form-data")
     assert answered.status_code == 303, answered.words
     assert "Ansökan så som den kom in" in office.get(one).words
+    _cover, itself = application_paper(db_session, application)
+    assert itself.title.endswith("Ansökan så som den kom in")
 
 
 def test_a_form_of_ones_own_goes_along_in_the_json_file(client, office, db_session, fatima):
