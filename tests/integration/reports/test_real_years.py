@@ -157,3 +157,10 @@ def test_each_sum_that_was_printed_wrong_is_refused_with_its_numbers(enter):
             enter("Provinsats", int(name[:4]), answers)
         assert words in sentence(refusal.value), name
     enter("Går ihop", 2024, row(52, 32, 20, 0, (26, 18, 1, 7)))
+
+
+def test_a_share_is_printed_with_its_part_and_its_whole(db_session, enter):
+    """2021 gave 41 % for 6 of 29, and three percentages for one group; none can be typed."""
+    enter("F", 2021, row(29, 11, 18, work=6, studies=6, unknown_reason=17))
+
+    assert "12 av 29 avslutade (41 %)" in " ".join(year_of(db_session, 2021).summary.split())
