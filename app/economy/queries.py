@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
@@ -76,9 +76,6 @@ def account(session: Session, found: Initiative) -> Account:
         sums[Key(line.text, line.year)]["agreed"] += line.ore
     signed = followup.application_ids(found)
     unsigned = _unsigned(session, signed)
-    for key, ore in _cuts(session, unsigned):
-        if key in sums:  # a cut that names no line is felt in its year
-            sums[key]["cut"] += ore
     for change in (one for one in line_changes(session, found) if not one.struck_on):
         if change.target is None:
             sums[change.key]["released"] += change.ore
@@ -96,13 +93,15 @@ def account(session: Session, found: Initiative) -> Account:
     ):
         sums[part.key]["paid" if paid_on else "approved"] += part.ore
         parts.append(Part(part.key, part.application_id, part.ore))
+    _cut(sums, _decided_lines(session, unsigned))
     used = reports.used_by_final_report(session, found)
     lines = [
         Line(key, used=None if used is None else used.get(key, 0), **sums[key])
         for key in sorted(sums, key=lambda key: key.year)
         if any(sums[key].values())
     ]
-    return Account(lines, _grants(session, signed, unsigned), parts)
+    raised = +_decided_lines(session, signed[1:])
+    return Account(lines, _grants(session, signed, unsigned), parts, raised)
 
 
 def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
@@ -110,10 +109,22 @@ def _unsigned(session: Session, signed: Sequence[int]) -> list[int]:
     return [one.id for one in changing.under_way(session, signed) if one.awaits_agreement]
 
 
-def _cuts(session: Session, unsigned: Sequence[int]) -> list[tuple[Key, int]]:
-    decisions = filter(None, (deciding.latest_in_effect(session, one) for one in unsigned))
-    lines = (line for one in decisions for line in one.lines if line.ore < 0)
-    return [(Key(line.text, line.year), -line.ore) for line in lines]
+def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[int, Key]]:
+    """Return what the §§ about some changes add to each line, or take from it."""
+    found: Counter[tuple[int, Key]] = Counter()
+    for decision in filter(None, (deciding.latest_in_effect(session, one) for one in changes)):
+        for line in decision.lines:
+            found[decision.application_id, Key(line.text, line.year)] += line.ore
+    return found
+
+
+def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
+    """Count what unsigned changes take; an advance that only is to change lines is not owed."""
+    for (_, key), ore in (-decided).items():
+        if line := sums.get(key):  # a cut that names no line is felt in its year
+            of_year = sum(each for (_, one), each in decided.items() if one.year == key.year)
+            unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
+            line["cut"] += ore if of_year else min(ore, max(unpaid, 0))
 
 
 def _grants(

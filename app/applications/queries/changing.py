@@ -42,7 +42,8 @@ class InForce:
 
     def least(self, change: Change) -> dict[Line, int]:
         """Return what each line must keep; moves made since the change was begun come on top."""
-        found = Counter(self.paid)
+        # Between the costs of one year an advance follows along.
+        found = Counter({} if change.topic is Topic.LINES else self.paid)
         if change.topic not in {Topic.END, Topic.CANCEL}:  # what the frame has back is not moved
             found |= Counter(self.released)
         found.subtract(self.moved)

@@ -166,7 +166,8 @@ SENTENCES = {
     ),
     "payment.over_paid": "{line}: {asked} är mer än de {left} som har betalats ut.",
     "payment.one_at_a_time": (
-        "Rekvisition {number} är redan inskickad. Nästa kan skrivas när den är attesterad."
+        "Rekvisition {number} är redan inskickad. Nästa kan skrivas när den är attesterad "
+        "eller återtagen."
     ),
     "payment.changed": (
         "Uppgifterna har ändrats sedan du öppnade sidan, så inget gjordes nu. Se vad som gäller "

@@ -5,8 +5,9 @@ from __future__ import annotations
 import hashlib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
+from itertools import product
 from typing import NamedTuple
 
 from app.kernel.errors import DomainError
@@ -97,12 +98,14 @@ class Account:
     """All lines of an initiative, the oldest year first.
 
     ``grants`` is what each § still stands for, by (application id, year), the oldest first;
-    ``parts`` is everything that has been paid or approved, repayments with a minus.
+    ``parts`` is everything that has been paid or approved, repayments with a minus; ``raised`` is
+    what each later § has added to a line, by (application id, line).
     """
 
     lines: Sequence[Line]
     grants: Mapping[tuple[int, int], int]
     parts: Sequence[Part] = ()
+    raised: Mapping[tuple[int, Key], int] = field(default_factory=dict)
 
     def line(self, key: Key) -> Line:
         """Return a line; one that no agreement has any more is empty."""
@@ -140,6 +143,13 @@ class Account:
     def owed(self) -> int:
         """Return what the owner is to pay back (rule BACK)."""
         return sum(one.owed for one in self.lines)
+
+    def if_used(self, used: Mapping[Key, int]) -> Account:
+        """Return the lines as they would be if what a report says was used were final."""
+        lines = [
+            replace(one, used=used.get(one.key)) if one.used is None else one for one in self.lines
+        ]
+        return replace(self, lines=lines)
 
     def before(self, approved: Mapping[Key, int]) -> Account:
         """Return the lines as they would be had these amounts not been approved."""
@@ -219,17 +229,41 @@ def beyond_paid(account: Account, amounts: Mapping[Key, int]) -> list[DomainErro
 
 
 def drawn(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
-    """Return which §§ pay amounts that fit: each year's oldest grant is used up first."""
-    room = Counter(account.grants)
+    """Return which §§ pay amounts that fit: those that granted the line, the oldest first.
+
+    What they lack, as after a move, comes from the year's other §§.
+    """
+    room, wanted = Counter(account.grants), dict(amounts)
     for part in account.parts:
         room[part.application_id, part.key.year] -= part.ore
     found = []
-    for key, ore in amounts.items():
-        sources = [(one, has) for (one, year), has in room.items() if year == key.year]
-        for application_id, share in _in_turn(ore, sources):
+    for own_only, key in product((True, False), amounts):
+        sources = [
+            (one, min(has, _left_of(account, one, key)) if own_only else has)
+            for (one, year), has in room.items()
+            if year == key.year
+        ]
+        for application_id, share in _in_turn(wanted[key], sources):
             room[application_id, key.year] -= share
+            wanted[key] -= share
             found.append(Part(key, application_id, share))
-    return found
+    return _summed(found)
+
+
+def _left_of(account: Account, application_id: int, key: Key) -> int:
+    """Return what one § has granted a line and not yet paid."""
+    first, *later = [one for one, year in account.grants if year == key.year] or [application_id]
+    added = {one: account.raised.get((one, key), 0) for one in later}
+    granted = added | {first: account.line(key).granted - sum(added.values())}
+    own = (one for one in account.parts if (one.application_id, one.key) == (application_id, key))
+    return granted.get(application_id, 0) - sum(one.ore for one in own)
+
+
+def _summed(parts: Iterable[Part]) -> list[Part]:
+    sums: Counter[tuple[Key, int]] = Counter()
+    for one in parts:
+        sums[one.key, one.application_id] += one.ore
+    return [Part(key, application_id, ore) for (key, application_id), ore in sums.items()]
 
 
 def repaid(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
@@ -325,6 +359,20 @@ def rebooked(account: Account, source: Key, target: Key, ore: int) -> list[Part]
     line = account.line(source)
     back = repaid(account, {source: max(ore - max(line.free, 0), min(ore, line.owed))})
     return [*back, *(Part(target, one.application_id, -one.ore) for one in back)]
+
+
+def advances_moved(account: Account, application_id: int) -> list[Part]:
+    """Return the paid money that follows a § from the lines it lowered to those it raised."""
+    targets = [key for one, key in account.raised if one == application_id]
+    room = [min(account.raised[application_id, key], account.line(key).free) for key in targets]
+    over = {one.key: min(-one.free, one.paid) for one in account.lines}
+    found = []
+    for back in repaid(account, over):
+        of_year = [(at, room[at]) for at, key in enumerate(targets) if key.year == back.key.year]
+        for at, ore in _in_turn(-back.ore, of_year):
+            room[at] -= ore
+            found += [back._replace(ore=-ore), back._replace(key=targets[at], ore=ore)]
+    return _summed(found)
 
 
 def committed(account: Account) -> dict[Key, int]:

@@ -19,7 +19,7 @@ from app.economy.domain import (
     RequestEvent,
     RequestState,
 )
-from app.economy.domain.account import Account, spread, unpayable
+from app.economy.domain.account import Account, Key, spread, unpayable
 from app.economy.models import PaymentRequest
 from app.economy.policies import (
     ACT_ON_REQUEST,
@@ -115,8 +115,11 @@ def write(initiative_id: int) -> Answer:
         flash(sentence(DomainError("payment.one_at_a_time", number=row.number)), "info")
         return see_other(".show", initiative_id=found.id, number=row.number)
     money = queries.account(session, found)
-    due = queries.due_now(session, found, money)
-    form = _request_form(row, money, due.ore, queries.payee(session, found), found.owner)
+    likely = money.if_used(queries.reported(session, found))
+    due = queries.due_now(session, found, likely)
+    form = _request_form(
+        row, money, spread(likely, due.ore), queries.payee(session, found), found.owner
+    )
     form.file.flags.optional = not actor.may(HANDLE_MONEY)
     if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
         saved = form.makes(
@@ -142,11 +145,15 @@ def write(initiative_id: int) -> Answer:
 
 
 def _request_form(
-    row: PaymentRequest | None, money: Account, due: int, known: queries.Payee, owner: str
+    row: PaymentRequest | None,
+    money: Account,
+    due: dict[Key, int],
+    known: queries.Payee,
+    owner: str,
 ) -> forms.RequestForm:
-    amounts = row.amounts if row else spread(money, due)
+    amounts = row.amounts if row else due
     # A coming year's money is offered once the plan has reached it.
-    last = max([clock.today().year, *(key.year for key in (*amounts, *spread(money, due)))])
+    last = max([clock.today().year, *(key.year for key in (*amounts, *due))])
     lines = [
         one
         for one in money.lines

@@ -244,6 +244,11 @@ def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) ->
     """Do the same at the signature: a § may get its amounts after it was attested."""
     for found in filter(None, [followup.initiative_of(session, signed.application_id)]):
         _give_way(session, actor, found)
+        queries.lock(session, found)
+        if parts := rules.advances_moved(queries.account(session, found), signed.application_id):
+            more = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
+            add_payment(session, actor, found, PaymentKind.REBOOKED, parts, **more)
+            _note(session, actor, found, "rebooked", "lät förskottet följa styrelsens omfördelning")
 
 
 def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:

@@ -117,3 +117,22 @@ def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     assert story.frame == {2017: 150_000, 2018: 140_000, 2019: 75_000}
     assert "Begär tillbaka 25 000 kr" in story.office.get(f"/insatser/{found.id}").words
     assert "Belopp sänks enligt §" in story.office.get(f"/insatser/{found.id}/pengar").words
+
+
+def test_an_advance_follows_the_boards_move_between_lines(story):
+    session, found = story.session, story.initiative
+    row = approve(story, checked(story, 150_000))
+    day = row.payment.made_on
+    paying.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
+    amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": "40 000"}
+    change = story.send(story.write("lines", amounts))
+
+    story.decide(change)
+    assert queries.account(session, found).owed == 0
+    story.agree(change)
+
+    money = queries.account(session, found)
+    paid = {one.key.text: one.paid // KR for one in money.of(2017)}
+    assert paid == {"Medfinansiering": 110_000, "Tolk": 40_000}
+    assert (money.owed, money.left_in(2017)) == (0, 0)
+    assert "Tolk" in story.office.get(f"/insatser/{found.id}/pengar").words

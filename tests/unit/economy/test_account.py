@@ -118,3 +118,19 @@ def test_an_account_is_read_as_typed_and_never_as_the_other_giro():
         account_number("Bankgiro", "pg 670-6600")
     with pytest.raises(DomainError, match="bad_plusgiro"):
         account_number("Plusgiro", "41563-7")
+
+
+def test_a_cost_is_paid_by_the_paragraph_that_granted_it():
+    lines = [Line(STAFF, agreed=190), Line(RENT, agreed=40)]
+    account = Account(lines, {(1, STAFF.year): 180, (2, STAFF.year): 50}, raised={(2, STAFF): 50})
+
+    parts = rules.drawn(account, {STAFF: 190, RENT: 40})
+
+    assert parts == [(STAFF, 1, 140), (STAFF, 2, 50), (RENT, 1, 40)]
+
+
+def test_no_more_is_suggested_than_a_sent_report_says_was_used():
+    lines = [Line(STAFF, agreed=9000, paid=2000), Line(RENT, agreed=1000)]
+    account = Account(lines, {(1, STAFF.year): 10_000}).if_used({STAFF: 5000})
+
+    assert rules.spread(account, 8000) == {STAFF: 3000, RENT: 1000}
