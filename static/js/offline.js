@@ -59,11 +59,14 @@ export async function start(place) {
     const { worker, scope, wayIn, home } = place.dataset;
     stays().then((lasting) => { held ||= lasting; say(); }); // some browsers ask the reader first
     const registration = await navigator.serviceWorker.register(worker ?? "", { scope });
-    const active = registration.active ?? await new Promise((done) => {
-      const made = registration.installing ?? registration.waiting;
-      made?.addEventListener("statechange", () => { if (made.state === "activated") done(made); });
-    });
-    active.postMessage({ parts: [...new Set(parts())], papers: [...new Set(papers())] });
+    // When the last day has changed a new worker is on its way, and the old one would keep the old day.
+    const coming = registration.installing ?? registration.waiting;
+    if (coming) {
+      await new Promise((done) => coming.addEventListener("statechange", () => {
+        if (["activated", "redundant"].includes(coming.state)) done(null);
+      }));
+    }
+    registration.active?.postMessage({ parts: [...new Set(parts())], papers: [...new Set(papers())] });
     await navigator.serviceWorker.register(wayIn ?? "", { scope: home });
   } catch { /* without network the worker is there already; refused, the page is read with network */ }
 }

@@ -284,6 +284,7 @@ def test_papers_of_a_meeting_of_two_days_stay_until_the_second_has_ended(
     reader: Any, app: Any
 ) -> None:
     page = reader()
+    expect(page.locator("[data-worker]")).to_have_text(READY)
     with app.app_context(), Session(app.extensions["engine"]) as session:
         queries.meeting_on(session, HELD).ends_on = HELD + timedelta(days=1)
         session.commit()
