@@ -202,18 +202,19 @@ def test_hostile_text_is_there_as_text(kind: DocumentKind) -> None:
     assert text.count("ord ") >= 2_500
 
 
-@every_kind
-def test_the_same_data_give_the_same_bytes_also_in_another_process(kind: DocumentKind) -> None:
-    again = filled(kind, template(kind), sample(kind))
-    assert again.content == made(kind).content
+def test_the_same_data_give_the_same_bytes_also_in_another_process() -> None:
     script = (
-        "import sys, hashlib; from tests.integration.documents import test_templates as t; "
-        f"sys.stdout.write(t.made(t.KINDS[{kind.name!r}]).sha256)"
+        "import json; from tests.integration.documents import test_templates as t; "
+        "print(json.dumps({name: t.made(kind).sha256 for name, kind in t.KINDS.items()}))"
     )
     run = subprocess.run(
         [sys.executable, "-c", script], cwd=ROOT, capture_output=True, text=True, check=True
     )
-    assert run.stdout == made(kind).sha256 == hashlib.sha256(again.content).hexdigest()
+    there = json.loads(run.stdout)
+    for name, kind in KINDS.items():
+        again = filled(kind, template(kind), sample(kind)).content
+        assert again == made(kind).content, name
+        assert there[name] == made(kind).sha256 == hashlib.sha256(again).hexdigest(), name
 
 
 @every_kind
