@@ -27,6 +27,7 @@ from tests.browser.acts import SAVED, House, Look, Visitor
 from tests.browser.keys import Keys
 from tests.factories import hard_meeting
 from tests.factories.people import PASSWORD, create_world
+from tests.support import kept
 
 DAY = hard_meeting.HELD
 MORNING = f"{DAY}T09:00"
@@ -100,6 +101,7 @@ def look_back(maj: Visitor) -> None:
 def played_by_services(app: Flask, clock: Any) -> dict[str, Any]:
     """The meeting as the services play it, in a database that is left as it was."""
     clock.stop(MORNING)
+    kept.forget()  # a copied factory commits
     with app.app_context(), db.new_session() as session:
         hard_meeting.played(session, create_world(session))
         found = written(session)

@@ -22,6 +22,7 @@ from werkzeug.serving import WSGIRequestHandler, make_server
 
 from app.config import Settings
 from app.kernel import db
+from tests.support.kept import forget
 
 if TYPE_CHECKING:
     from _typeshed.wsgi import StartResponse, WSGIApplication, WSGIEnvironment
@@ -100,6 +101,7 @@ def serving(app: Flask | WSGIApplication) -> Iterator[str]:
 
 def load(app: Flask, loader: Loader, kept: Path) -> None:
     """Fill the application's SQLite database and storage; the second time from a copy."""
+    forget()  # the file is replaced behind the factories' back
     settings: Settings = app.extensions["settings"]
     file = Path(str(make_url(settings.database_url).database))
     if kept.exists():

@@ -15,12 +15,14 @@ from flask import Flask
 from app.devtools.demo import loading
 from app.kernel import clock, db
 from tests.support import database, postgres
+from tests.support.kept import forget
 
 TODAY = datetime(2018, 10, 17, 9, 30, tzinfo=clock.STOCKHOLM)
 
 
 def put_into(app: Flask, file: Path, files: Path) -> None:
     """Fill an application's SQLite file and storage with the demonstration of TODAY."""
+    forget()
     kept = Path(os.environ[postgres.RUN_DIRECTORY]) / "demonstration"
     with (kept.parent / "demonstration.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
