@@ -24,7 +24,7 @@ from app.applications.domain.completing import titles
 from app.applications.domain.form import Content
 from app.applications.domain.refusals import Lack, error
 from app.applications.domain.states import UNDECIDED, receipt_sentences, written_day, written_moment
-from app.applications.domain.tailoring import Start
+from app.applications.domain.tailoring import Start, attachments
 from app.applications.models import Application, ApplicationFile, Submission
 from app.applications.queries.applicant import (
     application_for_update,
@@ -117,12 +117,13 @@ def draft_context(session: Session, application: Application) -> papers.Context:
 
 def lacks_of(session: Session, application: Application, content: Content) -> tuple[Lack, ...]:
     """Return what ``content``, the answers of the application, lacks today; see ``missing``."""
+    files = attached_files(session, application.id) if attachments(application.form) else []
     found = missing(
         application.form,
         content,
         today=clock.today(),
         goes_on=application.extends_id is not None,
-        attached=[one.title for one in attached_files(session, application.id)],
+        attached=[one.title for one in files],
     )
     if application.extends_id is None:
         return found
