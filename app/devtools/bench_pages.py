@@ -98,6 +98,7 @@ def _association(folder: Path) -> tuple[Flask, FlaskClient]:
         storage_dir=folder / "files",
     )
     app = create_app(settings)
+    app.testing = True  # no server answers the watch of the notice board, whose writes would count
     return app, build(app)
 
 
