@@ -1,8 +1,13 @@
-"""Number series from locked rows: never a gap from a race, never the same number twice (NUM)."""
+"""Number series from locked rows: never a gap from a race, never the same number twice (NUM).
+
+A series goes on after the highest of three marks: what has been given here, which never falls;
+what papers from elsewhere bear; and what the office has said, which it may correct.
+"""
 
 from __future__ import annotations
 
-from sqlalchemy import select
+from collections.abc import Callable
+
 from sqlalchemy.dialects.postgresql import insert as postgresql_insert
 from sqlalchemy.dialects.sqlite import insert as sqlite_insert
 from sqlalchemy.orm import Mapped, Session, mapped_column
@@ -11,32 +16,69 @@ from app.kernel.db import Base
 
 
 class Counter(Base):
-    """The last number given in one series, for instance ``paragraph:1:2016``."""
+    """How far one series has come, for instance ``paragraph:1:2016``."""
 
     __tablename__ = "counter"
 
     name: Mapped[str] = mapped_column(primary_key=True)
-    value: Mapped[int]
+    value: Mapped[int] = mapped_column(default=0)  # the last number given here
+    brought: Mapped[int] = mapped_column(default=0)  # the highest on papers from elsewhere
+    said: Mapped[int] = mapped_column(default=0)  # the last one used, as the office has typed it
+
+    @property
+    def used(self) -> int:
+        """The highest number that something here bears."""
+        return max(self.value, self.brought)
+
+    @property
+    def last(self) -> int:
+        """The number that the series goes on after."""
+        return max(self.used, self.said)
+
+
+def locked(session: Session, name: str) -> Counter:
+    """Return the row of a series, made if it is the first time, and locked until the commit."""
+    insert = postgresql_insert if session.get_bind().dialect.name == "postgresql" else sqlite_insert
+    statement = insert(Counter).values(name=name)
+    held = statement.on_conflict_do_update(
+        index_elements=[Counter.name], set_={"value": Counter.value}
+    ).returning(Counter)
+    session.flush()
+    return session.scalars(held, execution_options={"populate_existing": True}).one()
+
+
+def read(session: Session, name: str) -> Counter:
+    """Return how far a series has come, without locking it."""
+    found = session.get(Counter, name, populate_existing=True)
+    return found or Counter(name=name, value=0, brought=0, said=0)
 
 
 def take(session: Session, name: str, *, count: int = 1) -> int:
     """Take ``count`` numbers and return the first; the row stays locked until the commit."""
-    insert = postgresql_insert if session.get_bind().dialect.name == "postgresql" else sqlite_insert
-    statement = insert(Counter).values(name=name, value=count)
-    taken = statement.on_conflict_do_update(
-        index_elements=[Counter.name], set_={"value": Counter.value + count}
-    ).returning(Counter.value)
-    last = session.scalars(taken, execution_options={"populate_existing": True}).one()
-    return last - count + 1
+    counter = locked(session, name)
+    first = counter.last + 1
+    counter.value = first + count - 1
+    session.flush()
+    return first
 
 
 def last(session: Session, name: str) -> int:
-    """Return the last number given, or 0."""
-    return session.scalar(select(Counter.value).where(Counter.name == name)) or 0
+    """Return the number that the series goes on after, or 0."""
+    return read(session, name).last
 
 
 def continue_from(session: Session, name: str, last_number: int) -> None:
-    """Let the series go on after ``last_number``; a series that is already past it stays."""
-    missing = last_number - last(session, name)
-    if missing > 0:
-        take(session, name, count=missing)
+    """Let the series go on after a number that a paper from elsewhere bears; it never falls."""
+    counter = locked(session, name)
+    counter.brought = max(counter.brought, last_number)
+    session.flush()
+
+
+def fall_back(session: Session, name: str, highest_left: Callable[[], int]) -> None:
+    """Free the numbers of papers from elsewhere that have been taken out again.
+
+    ``highest_left`` is asked once the series is locked. What was given here stays given.
+    """
+    counter = locked(session, name)
+    counter.brought = min(counter.brought, highest_left())
+    session.flush()

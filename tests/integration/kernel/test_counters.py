@@ -46,3 +46,24 @@ def test_a_series_goes_on_after_what_was_used_before(db_session):
 
     counters.continue_from(db_session, "x", 12)
     assert counters.take(db_session, "x") == 58
+
+
+def test_rule_num_numbers_from_elsewhere_are_freed_but_never_those_given_here(db_session):
+    counters.continue_from(db_session, "x", 14)
+    counters.fall_back(db_session, "x", lambda: 7)
+    assert counters.take(db_session, "x") == 8
+
+    counters.fall_back(db_session, "x", lambda: 0)
+    assert counters.take(db_session, "x") == 9
+
+
+def test_rule_num_papers_brought_in_at_once_leave_no_gap(app):
+    def bring(number: int) -> None:
+        with app.app_context(), db.new_session() as session, db.committing(session):
+            counters.continue_from(session, "case:2025", number)
+
+    with ThreadPoolExecutor(THREADS) as pool:
+        list(pool.map(bring, [13, 5, 13, 12, 13, 1, 13, 13]))
+
+    with app.app_context(), db.new_session(read_only=True) as session:
+        assert counters.last(session, "case:2025") == 13
