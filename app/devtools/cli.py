@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 from app.accounts.domain import code_counter
 from app.accounts.services import strong
 from app.config import COMMAND
-from app.devtools.demo import loading
-from app.devtools.seed_people import APP_SECRET, PASSWORD
+from app.devtools import seed_people
+from app.devtools.demo import people
 from app.kernel import clock, db
 from app.kernel.settings import settings
 
@@ -20,8 +20,10 @@ from app.kernel.settings import settings
 @click.option("--in-production", is_flag=True, help="Load it although everybody knows its logins.")
 def demo(*, if_empty: bool, in_production: bool) -> None:
     """Load the demonstration association into an empty database."""
+    from app.devtools.demo import loading  # noqa: PLC0415 -- reads files that no worker needs
+
     with db.new_session() as session:
-        if not loading.is_empty(session):
+        if not people.is_empty(session):
             if if_empty:
                 _logins_of_demonstration(session)
                 return
@@ -40,15 +42,15 @@ def demo(*, if_empty: bool, in_production: bool) -> None:
 
 def _logins_of_demonstration(session: Session) -> None:
     """Print the logins again, unless the database belongs to a real association."""
-    if loading.is_demonstration(session):
+    if people.is_demonstration(session):
         print_logins()
 
 
 def print_logins() -> None:
     """Print who can log in."""
-    for email, name, role in loading.logins():
+    for email, name, role in people.logins():
         click.echo(f"  {email:32} {name:20} {role}")
-    click.echo(f"Lösenordet är {PASSWORD} för alla.")
+    click.echo(f"Lösenordet är {seed_people.PASSWORD} för alla.")
     click.echo(f"Koden vid underskrift visas av: {COMMAND} demo-code")
 
 
@@ -56,9 +58,9 @@ def print_logins() -> None:
 def demo_code() -> None:
     """Print the code that the demonstration's authenticator app shows now, the same for all."""
     with db.new_session() as session:
-        if not loading.is_demonstration(session):
+        if not people.is_demonstration(session):
             raise click.ClickException("Databasen är inte demonstrationen.")
-    click.echo(strong.code_at(APP_SECRET, code_counter(clock.now())))
+    click.echo(strong.code_at(seed_people.APP_SECRET, code_counter(clock.now())))
 
 
 @click.command("bench")

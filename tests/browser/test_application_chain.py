@@ -11,7 +11,7 @@ from docx import Document
 from playwright.sync_api import expect
 
 from app.applications.domain.form import section
-from app.devtools.seed_initiatives import SeedInitiative, answers_for
+from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from tests.browser import acts
 from tests.browser.filling import fill_form

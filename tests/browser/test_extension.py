@@ -10,7 +10,7 @@ from playwright.sync_api import expect
 from app.accounts.queries import user_by_email
 from app.applications.domain import ApplicationState, SignedBy
 from app.applications.services import agreeing
-from app.devtools.seed_initiatives import answers_for
+from app.devtools.seed_applications import answers_for
 from app.kernel.actor import Role
 from tests.browser import acts
 from tests.browser import test_application_chain as chain

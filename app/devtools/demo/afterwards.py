@@ -15,8 +15,7 @@ from app.applications.services import lettering
 from app.correction import services as correction
 from app.correction.domain import Wanted
 from app.devtools import seed_people
-from app.devtools.demo.agendas import ANNUAL_REPORT, COMPETENCE, FOLLOW_UP, IN_PART, MEETING_PLAN
-from app.devtools.demo.plans import at, workday
+from app.devtools.demo.plans import ITEMS, at, workday
 from app.devtools.demo.play import Player
 from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind
@@ -149,7 +148,7 @@ def _mask(session: Session, actor: Actor, today: date) -> None:
 
 def _correct(session: Session, actor: Actor, today: date) -> None:
     """Correct two figures that changed places, and publish the minutes with the rättelse."""
-    meeting, paragraph = _found(session, ANNUAL_REPORT.heading, _S.FINAL)
+    meeting, paragraph = _found(session, ITEMS["annual_report"].heading, _S.FINAL)
     with _office_day(session, meeting, _CORRECTED_AFTER):
         made = correction.prepare(
             session, actor=actor, meeting=meeting, number=paragraph.number or 0, wanted=_ERROR
@@ -175,7 +174,7 @@ def _send(player: Player, meeting: Meeting) -> None:
     numbers = [
         row.number
         for row in minutes.paragraphs_of(session, meeting.id)
-        if row.number is not None and row.heading == MEETING_PLAN.heading
+        if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
     ]
     with at(_attested_on(session, meeting), 13):
         dispatch.send(
@@ -215,7 +214,7 @@ def _read(player: Player, meeting: Meeting) -> None:
             session,
             actor=ingrid,
             version_id=version.id,
-            paragraph_id=rows[COMPETENCE.heading],
+            paragraph_id=rows[ITEMS["competence"].heading],
             text="Det här stämmer med vad vi kom fram till. Jag har inget att tillägga.",
         )
         session.flush()
@@ -227,7 +226,7 @@ def _read(player: Player, meeting: Meeting) -> None:
             session,
             actor=karin,
             version_id=version.id,
-            paragraph_id=rows[FOLLOW_UP.heading],
+            paragraph_id=rows[ITEMS["follow_up"].heading],
             text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
             "vi sade före årsskiftet.",
         )
@@ -238,7 +237,7 @@ def _attest_at_once(player: Player) -> None:
     """Let the decision that an applicant waits for be signed at once, posted and sent by itself."""
     session, actor = player.session, player.cast.director
     meeting, paragraph = _found(
-        session, f"Ansökan om medfinansiering, {IN_PART.heading}", _S.MINUTES_DRAFTING
+        session, f"Ansökan om medfinansiering, {ITEMS['vaxtplats'].heading}", _S.MINUTES_DRAFTING
     )
     with at(meeting.held_on, 14):
         about: dict[str, Any] = {
@@ -262,6 +261,6 @@ def _attest_at_once(player: Player) -> None:
                 posted_on=clock.today(),
                 paragraph_id=paragraph.id,
             )
-        application_id = player.desk.made[IN_PART.application].id
+        application_id = player.desk.made["vaxtplats"].id
         lettering.send_letter(session, actor=actor, application_id=application_id)
         player.mail_has_left()

@@ -26,8 +26,7 @@ from app.applications.services.agreeing import terms_of
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import Plan, at, plans
 from app.devtools.demo.preparing import Preparing
-from app.devtools.seed_applications import VAGEN_VIDARE
-from app.devtools.seed_initiatives import Answers, answers_for
+from app.devtools.seed_applications import VAGEN_VIDARE, Answers, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.followup import queries as initiatives
 from app.followup import services as followup

@@ -8,8 +8,8 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.commissions import services as commissions
-from app.devtools.demo.agendas import COMPETENCE, FOLLOW_UP, LSG_REPORT
 from app.devtools.demo.people import Cast
+from app.devtools.demo.plans import ITEMS
 from app.meetings.models import Meeting
 from app.minutes import queries, services
 from app.minutes.domain.facts import (
@@ -38,11 +38,11 @@ def happen(session: Session, cast: Cast, meeting: Meeting, days: int) -> None:
 VOTED = -215
 COMMISSIONED = {
     -166: (
-        FOLLOW_UP.heading,
+        ITEMS["follow_up"].heading,
         "ta fram en gemensam mall för uppföljning av insatserna",
         120,
     ),
-    -33: (LSG_REPORT.heading, "föreslå hur LSG:s rapporter ska sammanfattas", 60),
+    -33: (ITEMS["lsg_report"].heading, "föreslå hur LSG:s rapporter ska sammanfattas", 60),
 }
 
 
@@ -55,7 +55,7 @@ def _vote(session: Session, cast: Cast, meeting: Meeting) -> None:
     rows = {person.person_id: person.id for person in facts.attendees}
     keys = ("ingrid", "osten", "karin", "goran", "anneli")
     ingrid, osten, karin, goran, anneli = (rows[cast.people[key].id] for key in keys)
-    here = _at(facts, COMPETENCE.heading)
+    here = _at(facts, ITEMS["competence"].heading)
     common: dict[str, Any] = {"actor": cast.director, "meeting": meeting, "paragraph_id": here}
     approval = MotionFacts(0, MotionKind.APPROVAL, (karin,))
     rejection = MotionFacts(0, MotionKind.REJECTION, (goran,))

@@ -5,12 +5,13 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import sort_key
 from app.accounts.models import Person, Totp, User
 from app.accounts.services import strong
-from app.association.domain import BodyKind
+from app.association.domain import ROLE_WORDS, BodyKind
 from app.association.models import (
     Association,
     Body,
@@ -37,6 +38,37 @@ class Cast:
     board: Body
     groups: dict[str, Body]
     director: Actor
+
+
+def is_empty(session: Session) -> bool:
+    """Say whether no association has been set up yet."""
+    return session.scalar(select(Association.id)) is None
+
+
+def is_demonstration(session: Session) -> bool:
+    """Say whether the database holds the demonstration association."""
+    return session.scalar(select(Association.name)) == NAME
+
+
+def logins() -> list[tuple[str, str, str]]:
+    """Return (e-mail, name, role) of everybody who can log in, for the list at start."""
+    groups = (
+        ("förbundskansliet", seed_people.OFFICE),
+        ("styrelsen", seed_people.BOARD),
+        ("LSG", seed_people.LSG),
+        ("utvecklingsgruppen", seed_people.DEVELOPMENT_GROUP),
+        ("", seed_people.OTHERS),
+    )
+    return [
+        (seed.email, f"{seed.given_name} {seed.family_name}", _words(seed, where))
+        for where, group in groups
+        for seed in group
+    ]
+
+
+def _words(seed: seed_people.SeedPerson, where: str) -> str:
+    role = ROLE_WORDS[seed.role]
+    return f"{role}, {where}" if where else role
 
 
 def load_association(session: Session) -> Cast:

@@ -9,11 +9,10 @@ from datetime import date, time, timedelta
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
-from app.devtools.demo.agendas import DemoItem, DemoMeeting
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.happening import happen
 from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import moment, workday
+from app.devtools.demo.plans import DemoItem, DemoMeeting, moment, workday
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.kernel import clock
 from app.kernel.actor import Actor, Role

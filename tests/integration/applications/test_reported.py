@@ -11,9 +11,10 @@ from app.applications.domain import ApplicationState
 from app.applications.domain.budget import budget_of
 from app.applications.models import AppliedYear
 from app.applications.services import drafting, submitting
-from app.devtools.seed_initiatives import REPORTED_2021, REPORTED_2024, SeedInitiative, answers_for
+from app.devtools.seed_applications import SeedInitiative, answers_for
 from app.kernel.actor import Role
 from tests.factories.people import create_world
+from tests.factories.reported import REPORTED_2021, REPORTED_2024
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from app.devtools.demo.agendas import MEETINGS
+from app.devtools.demo.plans import MEETINGS
 from app.devtools.demo.play import Player
 from app.kernel.occasion import is_day_off
 

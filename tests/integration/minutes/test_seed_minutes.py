@@ -15,6 +15,8 @@ from tests.factories.minutes import seed_minutes_closed
 
 pytestmark = pytest.mark.slow
 
+IMPOSSIBLE_DATE = "2017-06-31"  # as the source prints it
+
 
 def test_the_meeting_gets_paragraphs_57_to_70(db_session: Session) -> None:
     made = seed_minutes_closed(db_session)
@@ -102,6 +104,6 @@ def test_the_closing_time_is_told_last(db_session: Session) -> None:
 
 def test_the_impossible_date_of_the_source_is_no_date() -> None:
     with pytest.raises(ValueError, match="day"):
-        dt.date.fromisoformat(seed.IMPOSSIBLE_DATE)
+        dt.date.fromisoformat(IMPOSSIBLE_DATE)
     everything = " ".join(clause for p in seed.PARAGRAPHS for clause in p.clauses)
-    assert seed.IMPOSSIBLE_DATE not in everything
+    assert IMPOSSIBLE_DATE not in everything

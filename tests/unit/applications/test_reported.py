@@ -8,8 +8,8 @@ import pytest
 
 from app.applications.domain.budget import answers_of, budget_of
 from app.applications.domain.checking import missing
-from app.devtools.seed_applications import VAGEN_VIDARE
-from app.devtools.seed_initiatives import REPORTED_2021, REPORTED_2024, answers_for
+from app.devtools.seed_applications import VAGEN_VIDARE, answers_for
+from tests.factories.reported import REPORTED_2021, REPORTED_2024
 
 
 @pytest.mark.parametrize("seed", [*REPORTED_2021, *REPORTED_2024], ids=lambda seed: seed.name)

@@ -1,0 +1,41 @@
+"""Reads the demonstration's data: TOML files in ``demonstration/``, into dataclasses.
+
+A key is called as its field, and may be left out when the field has a default.
+"""
+
+from __future__ import annotations
+
+import tomllib
+from dataclasses import is_dataclass
+from enum import EnumType
+from types import UnionType
+from typing import Any, TypeVar, get_args, get_origin, get_type_hints
+
+from app.config import ROOT
+
+Row = TypeVar("Row")
+
+
+def read(name: str) -> dict[str, Any]:
+    """Return what one of the files says."""
+    return tomllib.loads((ROOT / "demonstration" / f"{name}.toml").read_text(encoding="utf-8"))
+
+
+def row_of(kind: type[Row], table: dict[str, Any]) -> Row:
+    """Return a table as a dataclass, with each value as its field's type says."""
+    types = get_type_hints(kind)
+    return kind(**{name: _typed(types[name], value) for name, value in table.items()})
+
+
+def _typed(kind: Any, value: Any) -> Any:
+    inner = get_args(kind)
+    if isinstance(kind, UnionType):  # "X | None", and TOML has no None
+        return _typed(inner[0], value)
+    if get_origin(kind) is tuple:
+        kinds = [inner[0]] * len(value) if inner[-1] is ... else inner
+        return tuple(_typed(*pair) for pair in zip(kinds, value, strict=True))
+    if isinstance(kind, EnumType):
+        return kind(value)
+    if isinstance(kind, type) and is_dataclass(kind) and isinstance(value, dict):
+        return row_of(kind, value)
+    return value
