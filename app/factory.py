@@ -27,6 +27,7 @@ from app import (
     letters,
     meetings,
     minutes,
+    moving_in,
     overview,
     packets,
     per_capsulam,
@@ -93,6 +94,7 @@ CAPABILITIES = (
     overview,
     personal_data,
     search,
+    moving_in,
 )
 
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 import re
 from datetime import date, time
 from decimal import Decimal
+from itertools import accumulate, pairwise
 
 from app.kernel.clock import today
 from app.kernel.finding import luhn
@@ -279,3 +280,26 @@ def organisation_number(text: str) -> str:
     if found is None or not luhn("".join(found.groups())):
         raise UnreadableError("Organisationsnumret stämmer inte. Kontrollera de tio siffrorna.")
     return "-".join(found.groups())
+
+
+_TELEPHONE_WORD = re.compile(r"^(?:tel(?:efon)?|tfn|mobil|mob)\w*[.:\s]*")
+_AREA = re.compile(
+    r"08|07\d|0(?:1[013689]|2[0136]|3[1356]|4[0246]|54|6[03]|90)|0\d{3}"
+)  # the numbering plan's short codes; the others have four digits
+
+
+def telephone(text: str) -> str:
+    """Read "+46 70 174 06 11", "070/1740611" or Excel's "701740611" as "070-174 06 11"."""
+    typed = _TELEPHONE_WORD.sub("", folded(text).lower().lstrip("'")).replace("(0)", "")
+    digits = re.sub(r"[\s()./-]", "", typed).rstrip(",;")
+    digits = re.sub(r"^(?:\+460?|00460?|46(?=\d{9}$))", "0", digits)
+    if re.fullmatch(r"(?:\+|00)\d{7,15}", digits):
+        return " ".join(typed.split())  # abroad, where numbers are grouped in other ways
+    digits = digits if digits.startswith("0") else f"0{digits}"
+    area = _AREA.match(digits)
+    if area is None or not re.fullmatch(r"\d{8,10}", digits):
+        raise UnreadableError("Skriv ett telefonnummer med riktnummer, till exempel 070-174 06 11.")
+    rest = digits[area.end() :]
+    sizes = {5: (3, 2), 6: (2, 2, 2), 7: (3, 2, 2), 8: (3, 3, 2)}.get(len(rest), (len(rest),))
+    ends = list(accumulate(sizes, initial=0))
+    return f"{area[0]}-{' '.join(rest[start:end] for start, end in pairwise(ends))}"

@@ -28,33 +28,33 @@ def blocks(content: bytes) -> list[str | Table]:
         body = docx.Document(BytesIO(content)).element.body
     except (AttributeError, BadZipFile, KeyError, ValueError, etree.LxmlError, zlib.error):
         return []
-    found = (_text(one) if one.tag == _P else _table(one) for one in _inside(body, _P, _TABLE))
+    found = (text_of(one) if one.tag == _P else _table(one) for one in inside(body, _P, _TABLE))
     return [one for one in found if one]
 
 
-def _inside(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
+def inside(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
     """Yield the nearest such elements, through links, content controls and insertions."""
     for child in parent:
         if child.tag in tags:
             yield child
         elif child.tag not in _GONE:
-            yield from _inside(child, *tags)
+            yield from inside(child, *tags)
 
 
 def _table(table: etree._Element) -> Table:
     rows = (
-        ["\n".join(_lines(cell)) for cell in _inside(row, _CELL)] for row in _inside(table, _ROW)
+        ["\n".join(_lines(cell)) for cell in inside(row, _CELL)] for row in inside(table, _ROW)
     )
     return [row for row in rows if row]
 
 
 def _lines(cell: etree._Element) -> Iterator[str]:
     """Yield lists and tables in a cell as they are when pasted in a text field."""
-    for one in _inside(cell, _P, _TABLE):
+    for one in inside(cell, _P, _TABLE):
         if one.tag == _TABLE:
             yield from ("\t".join(row).replace("\n", " ") for row in _table(one))
         else:
-            text = _text(one)
+            text = text_of(one)
             yield f"- {text}" if text and _is_point(one) else text
 
 
@@ -63,8 +63,9 @@ def _is_point(paragraph: etree._Element) -> bool:
     return number is not None and number.get(qn("w:val")) != "0"
 
 
-def _text(paragraph: etree._Element) -> str:
-    return "".join(_sign(one) for run in _inside(paragraph, _RUN) for one in run)
+def text_of(paragraph: etree._Element) -> str:
+    """Return what a paragraph says, with its tabs and line breaks."""
+    return "".join(_sign(one) for run in inside(paragraph, _RUN) for one in run)
 
 
 def _sign(element: etree._Element) -> str:

@@ -1,0 +1,78 @@
+"""Files and pasted text, read by their content into the one shape of ``domain.source``."""
+
+from __future__ import annotations
+
+import zipfile
+from io import BytesIO
+
+from app.documents.domain import MAX_UPLOAD, clean_filename, extension_of
+from app.kernel.errors import DomainError
+from app.moving_in.documents import pdf, plain, word, workbook
+from app.moving_in.domain.source import Form, Source, kept
+
+PASTED = "Inklistrad text"
+
+_OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted files of today
+_ENCRYPTED = "EncryptedPackage".encode("utf-16-le")
+_PICTURES = (b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"II*\x00", b"<svg")
+_MOST_UNPACKED = 50 * 1024 * 1024  # bytes of XML
+_AS_WORD, _AS_EXCEL = "Word-dokument (.docx)", "Excel-arbetsbok (.xlsx)"
+_INSTEAD = {
+    **dict.fromkeys(("doc", "dot", "rtf", "odt", "pages"), _AS_WORD),
+    **dict.fromkeys(("xls", "xlsb", "ods", "numbers"), _AS_EXCEL),
+}
+
+
+def read(filename: str, content: bytes) -> Source:
+    """Return what a file says.
+
+    Raises:
+        DomainError: empty, too large, locked by a password, broken, or of a kind that is not read.
+    """
+    name = kept(clean_filename(filename))
+    if not content:
+        raise DomainError("documents.empty", name=name)
+    if len(content) > MAX_UPLOAD:
+        raise DomainError("documents.too_large", name=name, size=-(-len(content) // 1024**2))
+    try:
+        source = _by_content(name, content)
+    except DomainError:
+        raise
+    except Exception as error:  # a broken file breaks its readers in any way
+        raise DomainError("moving_in.not_a_document", name=name) from error
+    if source is None:
+        if instead := _INSTEAD.get(extension_of(name)):
+            raise DomainError("moving_in.other_format", name=name, instead=instead)
+        raise DomainError("moving_in.not_a_document", name=name)
+    if source.form is not Form.PDF and not source.text.strip():
+        raise DomainError("moving_in.empty", name=name)
+    return source
+
+
+def pasted(text: str) -> Source:
+    """Return what was pasted from Excel, Word or Outlook."""
+    return read(PASTED, text.encode())
+
+
+def _by_content(name: str, content: bytes) -> Source | None:
+    if content.startswith(_OLE):
+        if _ENCRYPTED in content:
+            raise DomainError("documents.locked", name=name)
+        return None
+    if content.startswith(_PICTURES) or extension_of(name) == "svg":
+        raise DomainError("moving_in.picture", name=name)
+    if content.startswith(b"PK\x03\x04"):
+        return _packed(name, content)
+    if b"%PDF-" in content[:1024]:
+        return pdf.read(name, content)
+    return plain.read(name, content)
+
+
+def _packed(name: str, content: bytes) -> Source | None:
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        parts = {part.filename: part.file_size for part in archive.infolist()}
+        if sum(size for part, size in parts.items() if "/media/" not in part) > _MOST_UNPACKED:
+            raise DomainError("moving_in.too_long", name=name, most=50, unit="MB text")
+        if "xl/workbook.xml" in parts:
+            return workbook.read(name, content)
+        return word.read(name, archive)

@@ -1,0 +1,209 @@
+"""What was understood of a source: rows of typed fields, each beside its text. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date, time
+from enum import StrEnum
+from typing import Any
+
+from app.kernel import money, reading
+from app.kernel.finding import MASKED, personal_number_spans, without_numbers
+from app.kernel.reading import UnreadableError
+from app.kernel.texts import clean, one_line
+from app.moving_in.domain.source import key
+
+
+class Type(StrEnum):
+    """What a field holds; a settled row has the value that is named, or None when it is empty."""
+
+    TEXT = "text"  # str, "" when empty
+    LONG = "long"  # str of several lines, "" when empty
+    LINES = "lines"  # tuple of str, one a line
+    DAY = "day"  # date
+    CLOCK = "clock"  # time
+    WHOLE = "whole"  # int
+    MONEY = "money"  # int, in öre
+    YES = "yes"  # bool
+    CHOICE = "choice"  # str, a key of ``choices``
+    EMAIL = "email"  # str, "" when empty
+    TELEPHONE = "telephone"  # str, "" when empty
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """One fact of a row, as the page asks for it; ``suggests`` names a list of the Context."""
+
+    name: str
+    label: str
+    type: Type = Type.TEXT
+    required: bool = False
+    choices: Mapping[str, str] = field(default_factory=dict)
+    suggests: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """One sort of row. Rows that are not ``saved`` are only shown, with the ``note`` that says why.
+
+    ``title`` names the fields that tell one row from another.
+    """
+
+    name: str
+    label: str  # in the plural: "Ärenden"
+    fields: tuple[Field, ...]
+    title: tuple[str, ...] = ()
+    saved: bool = True
+    note: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Context:
+    """What the association has already; empty before it is set up."""
+
+    association: str = ""
+    board: str = "Styrelsen"
+    bodies: tuple[str, ...] = ()
+    members: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One thing that was understood.
+
+    A reader gives each value typed or as the text that it found. ``settled`` makes all of them
+    typed; text that cannot be read goes to ``unread``, and why to ``faults``. A doubt marks a field
+    ("" the whole row) and stops nothing. ``extra`` is JSON that comes along without being shown.
+    """
+
+    group: str
+    values: Mapping[str, Any]
+    read: str = ""  # the text that it was read from
+    where: str = ""  # "Blad1, rad 7"
+    doubts: Mapping[str, str] = field(default_factory=dict)
+    children: tuple[Row, ...] = ()  # one level: a case's records
+    left_out: bool = False
+    extra: Mapping[str, Any] = field(default_factory=dict)
+    unread: Mapping[str, str] = field(default_factory=dict)
+    faults: Mapping[str, str] = field(default_factory=dict)
+
+    def __getitem__(self, name: str) -> Any:
+        return self.values[name]
+
+    def of(self, group: str) -> list[Row]:
+        """Return the children of one sort that are not left out."""
+        return taken(self.children, group)
+
+    def family(self) -> Iterator[Row]:
+        """Yield the row and its children."""
+        yield self
+        yield from self.children
+
+
+def taken(rows: Sequence[Row], group: str) -> list[Row]:
+    """Return the rows of one sort that are not left out."""
+    return [row for row in rows if row.group == group and not row.left_out]
+
+
+def plain(value: Any) -> Any:
+    """Return a value as JSON has it: 2025-02-14, 09:00, a list."""
+    if isinstance(value, time):
+        return f"{value:%H:%M}"
+    if isinstance(value, date):
+        return value.isoformat()
+    return list(value) if isinstance(value, tuple) else value
+
+
+def written(one: Field, value: Any) -> str:
+    """Return a value as it stands in a field of the page."""
+    if value is None or isinstance(value, str):
+        return value or ""
+    if one.type is Type.YES:
+        return "ja" if value else ""
+    if one.type is Type.MONEY:
+        return money.kronor(value)
+    return "\n".join(map(one_line, value)) if one.type is Type.LINES else str(plain(value))
+
+
+def texts(group: Group, row: Row) -> dict[str, str]:
+    """Return every field of a row as it stands on the page."""
+    return {
+        one.name: row.unread.get(one.name) or written(one, row.values.get(one.name))
+        for one in group.fields
+    }
+
+
+_NO = {"", "nej", "n", "no", "false", "falskt", "0"}
+_EMPTY: Mapping[Type, Any] = {
+    **dict.fromkeys((Type.TEXT, Type.LONG, Type.EMAIL, Type.TELEPHONE), ""),
+    Type.LINES: (),
+    Type.YES: False,
+}
+_READERS: Mapping[Type, Callable[[str], Any]] = {
+    Type.TEXT: one_line,
+    Type.LONG: clean,
+    Type.LINES: lambda text: tuple(filter(None, map(one_line, text.split("\n")))),
+    Type.DAY: reading.day,
+    Type.CLOCK: reading.clock,
+    Type.WHOLE: reading.whole,
+    Type.MONEY: reading.ore,
+    Type.YES: lambda text: key(text) not in _NO,
+    Type.EMAIL: reading.email,
+    Type.TELEPHONE: reading.telephone,
+}
+
+
+def _typed(one: Field, text: str) -> Any:
+    if one.type is not Type.CHOICE:
+        return _READERS[one.type](text)
+    for value, words in one.choices.items():
+        if key(text) in {key(value), key(words)}:
+            return value
+    raise UnreadableError(f"Det står ”{text}”. Välj i listan vad som menas.")
+
+
+def settled(groups: Mapping[str, Group], row: Row) -> Row:
+    """Return a row with typed values, its faults named and no personnummer left (rule GDPR)."""
+    group = groups[row.group]
+    values, unread, faults, telephones = {}, {}, {}, []
+    for one, given in zip(group.fields, texts(group, row).values(), strict=True):
+        text = clean(given)
+        if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
+            telephones.append(text)
+        else:
+            text = without_numbers(text)
+        values[one.name] = _EMPTY.get(one.type)
+        try:
+            if text:
+                values[one.name] = _typed(one, text)
+            elif one.required:
+                faults[one.name] = f"Fyll i {one.label[0].lower()}{one.label[1:]}."
+        except UnreadableError as error:
+            unread[one.name], faults[one.name] = text, str(error)
+    return replace(
+        row,
+        values=values,
+        unread=unread,
+        faults=faults,
+        read=_masked(row.read, telephones),
+        doubts=_masked_data(dict(row.doubts)),
+        extra=_masked_data(dict(row.extra)),
+        children=tuple(settled(groups, child) for child in row.children),
+    )
+
+
+def _masked(text: str, telephones: Sequence[str]) -> str:
+    for start, end in reversed(personal_number_spans(text)):
+        if text[start:end] not in telephones:
+            text = f"{text[:start]}{MASKED}{text[end:]}"
+    return text
+
+
+def _masked_data(data: Any) -> Any:
+    if isinstance(data, dict):
+        return {name: _masked_data(value) for name, value in data.items()}
+    if isinstance(data, list | tuple):
+        return [_masked_data(value) for value in data]
+    return without_numbers(data) if isinstance(data, str) else data

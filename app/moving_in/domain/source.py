@@ -1,0 +1,240 @@
+"""Any file or pasted text in one plain shape: tables of cells, and paragraphs. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, time
+from enum import StrEnum
+
+from app.kernel.finding import MASKED, personal_number_spans
+from app.kernel.texts import clean, folded
+
+Stored = str | int | float | bool | date | datetime | time | None
+
+
+class Form(StrEnum):
+    """What a source came as."""
+
+    WORKBOOK = "workbook"
+    WORD = "word"
+    PDF = "pdf"
+    TEXT = "text"  # also CSV, a calendar, and what is pasted
+
+
+@dataclass(frozen=True, slots=True)
+class Paragraph:
+    """A paragraph of Word, or one line of a PDF or of plain text; tabs and line breaks are kept.
+
+    ``label`` is what Word's numbering puts in front ("§ 4", "att", "-" for any bullet). ``wrapped``
+    says of a line in a PDF that it is so long that the next one may be the rest of it.
+    """
+
+    text: str
+    label: str = ""
+    bold: bool = False
+    heading: bool = False  # by its style
+    page: int = 0  # of a PDF, from 1
+    wrapped: bool = False
+
+    @property
+    def whole(self) -> str:
+        """Return it as it is read, a tab between label and text."""
+        return f"{self.label}\t{self.text}" if self.label else self.text
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    """``text`` is what a cell shows and ``value`` what a workbook stores in it.
+
+    A day is shown as 2025-02-14 whatever its format, but as 2025-02 where the format has no day.
+    """
+
+    text: str = ""
+    value: Stored = None
+    bold: bool = False
+    paragraphs: tuple[Paragraph, ...] = ()  # in Word
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A row of a table that is not empty; ``number`` is its row in the file, from 1."""
+
+    number: int
+    cells: tuple[Cell, ...]
+
+    def at(self, column: int | None) -> Cell:
+        """Return the cell of a column, an empty one where there is none."""
+        return self.cells[column] if column is not None and column < len(self.cells) else Cell()
+
+    @property
+    def filled(self) -> list[str]:
+        """Return the texts of the cells that have one."""
+        return [cell.text for cell in self.cells if cell.text]
+
+    @property
+    def text(self) -> str:
+        """Return the row as people are shown what was read."""
+        return " | ".join(self.filled)
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """A sheet, a table in Word, or text with separators. Cells merged downwards are repeated."""
+
+    lines: tuple[Line, ...]
+    name: str = ""  # of a sheet
+    hidden: bool = False
+
+    def where(self, line: Line) -> str:
+        """Return how people find a row: "Blad1, rad 7"."""
+        return f"{self.name}, rad {line.number}" if self.name else f"Rad {line.number}"
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """One file or one paste; no personnummer stands in its texts.
+
+    ``blocks`` are in the order of reading. Plain text is there line by line, and once more as a
+    table in ``separated`` when it has separators. A scanned PDF has no blocks.
+    """
+
+    name: str
+    form: Form
+    blocks: tuple[Paragraph | Table, ...]
+    separated: Table | None = None
+    margins: tuple[Paragraph, ...] = ()  # Word's headers and footers
+    raw: str = field(default="", repr=False)  # plain text with its white space, for a calendar
+
+    @property
+    def paragraphs(self) -> list[Paragraph]:
+        """Return what stands outside tables."""
+        return [block for block in self.blocks if isinstance(block, Paragraph)]
+
+    @property
+    def tables(self) -> list[Table]:
+        """Return every table, and last the one that separators or tabs make of the paragraphs."""
+        found = [block for block in self.blocks if isinstance(block, Table)]
+        if self.separated is not None:
+            return [*found, self.separated]
+        if any("\t" in one.text for one in self.paragraphs):
+            found.append(table_of(re.split(r"\t+", one.text) for one in self.paragraphs))
+        return found
+
+    @property
+    def text(self) -> str:
+        """Return all of it, a line for each paragraph and row, tabs between cells."""
+        return "\n".join(
+            block.whole
+            if isinstance(block, Paragraph)
+            else "\n".join("\t".join(line.filled) for line in block.lines)
+            for block in self.blocks
+        )
+
+
+_A_NUMBER_S_NAME = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b")
+_AS_A_TELEPHONE = re.compile(r"0\d{9}")
+_NEAR = 20  # characters in which a word names the number after it
+
+
+def kept(text: str) -> str:
+    """Return text as a source has it: clean, and without personnummer (rule GDPR).
+
+    One mobile number in ten passes for a personnummer when it is written in one piece. Those stay
+    until it is known which field they belong to.
+    """
+    text = clean(text)
+    for start, end in reversed(personal_number_spans(text)):
+        named = _A_NUMBER_S_NAME.search(text[max(0, start - _NEAR) : start].lower())
+        if named or not _AS_A_TELEPHONE.fullmatch(text, start, end):
+            text = f"{text[:start]}{MASKED}{text[end:]}"
+    return text
+
+
+def table_of(
+    rows: Iterable[Iterable[Cell | str]], name: str = "", *, hidden: bool = False
+) -> Table:
+    """Return rows as a table; a column of personnummer is masked however they are written."""
+    lines: list[Line] = []
+    masked: set[int] = set()
+    for number, row in enumerate(rows, start=1):
+        cells = [_kept_cell(one, masked=column in masked) for column, one in enumerate(row)]
+        masked |= {n for n, one in enumerate(cells) if _A_NUMBER_S_NAME.match(one.text.lower())}
+        if any(one.text for one in cells):
+            lines.append(Line(number, tuple(cells)))
+    return Table(tuple(lines), kept(name), hidden)
+
+
+def _kept_cell(given: Cell | str, *, masked: bool) -> Cell:
+    cell = Cell(given) if isinstance(given, str) else given
+    digits = sum(map(str.isdecimal, cell.text))
+    if masked and digits >= len("800101"):
+        return Cell(MASKED)
+    text = kept(cell.text)
+    same = MASKED not in text and not isinstance(cell.value, str | None)
+    return replace(cell, text=text, value=cell.value if same else text or None)
+
+
+def key(text: str) -> str:
+    """Return a name as names are compared: "Fr.o.m." and "FR O M" are both "from"."""
+    return re.sub(r"[^\w§]|_", "", folded(text).casefold())
+
+
+@dataclass(frozen=True, slots=True)
+class Head:
+    """The row that names a table's columns, what stands above it, and the rows below it."""
+
+    table: Table
+    line: Line
+    columns: Mapping[str, int]
+    above: tuple[Line, ...]
+    below: tuple[Line, ...]
+
+    def cell(self, line: Line, name: str) -> Cell:
+        """Return a row's cell in a named column, an empty one if the table lacks the column."""
+        return line.at(self.columns.get(name))
+
+    def text(self, line: Line, name: str) -> str:
+        """Return what that cell shows."""
+        return self.cell(line, name).text
+
+
+Synonyms = Mapping[str, Sequence[str]]
+"""For each column, what offices call it, the likeliest first."""
+
+_TITLES = 30  # rows that may stand above a head
+_LONGEST_NAME = 50  # characters of a column's name
+
+
+def find_head(table: Table, synonyms: Synonyms, *, at_least: int = 2) -> Head | None:
+    """Return the first row that names the most columns; a head that comes again is left out."""
+    named = [(_columns(line, synonyms), line) for line in table.lines[:_TITLES]]
+    columns, line = max(named, key=lambda one: len(one[0]), default=({}, None))
+    if line is None or len(columns) < at_least:
+        return None
+    place = table.lines.index(line)
+    below = tuple(one for one in table.lines[place + 1 :] if one.filled != line.filled)
+    return Head(table, line, columns, table.lines[:place], below)
+
+
+def heads(source: Source, synonyms: Synonyms, *, at_least: int = 2) -> Iterator[Head]:
+    """Yield the head of each table that has one."""
+    for table in source.tables:
+        if head := find_head(table, synonyms, at_least=at_least):
+            yield head
+
+
+def _columns(line: Line, synonyms: Synonyms) -> dict[str, int]:
+    """Give each column one name: whole names first, then those that begin with one."""
+    texts = {n: one.text for n, one in enumerate(line.cells) if 0 < len(one.text) <= _LONGEST_NAME}
+    whole = {n: key(text) for n, text in texts.items()}
+    first = {n: key(re.split(r"[\s(/,:]", text)[0]) for n, text in texts.items()}
+    found: dict[str, int] = {}
+    for keys in (whole, first):
+        for name, words in synonyms.items():
+            free = [n for word in map(key, words) for n in keys if word and keys[n] == word]
+            free = [n for n in free if n not in found.values()]
+            if free and name not in found:
+                found[name] = free[0]
+    return found

@@ -1,0 +1,15 @@
+"""Everything that can be done with an import, and the kinds that there are."""
+
+from __future__ import annotations
+
+from app.moving_in.services.kind import Kind
+
+# In the order in which they are saved: the later ones refer to the earlier.
+_IN_ORDER: tuple[Kind, ...] = (
+    # people
+    # register
+    # minutes
+    # initiatives
+    # calendar
+)
+KINDS = {kind.name: kind for kind in _IN_ORDER}
