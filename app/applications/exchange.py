@@ -49,7 +49,7 @@ from app.documents.models import FileVersion
 from app.kernel import exchange, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.exchange import Format, Inline, Link, Part, Reading, Writing
+from app.kernel.exchange import Format, Inline, Left, Link, Part, Reading, Writing
 from app.kernel.exchange.table import Json, Survey, closed
 from app.kernel.json_files import Problem
 from app.kernel.searching import holds
@@ -153,6 +153,8 @@ class _Record(Inline):
         return made.id
 
 
+_NOT_MOVED = {"moved_in": Left("a grant from before the move is no application, and has no file")}
+
 APPLICATION = Format(
     name="klubba-application",
     what="ansökan",
@@ -165,7 +167,7 @@ APPLICATION = Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=Part(model=Application),
+    root=Part(model=Application, left=_NOT_MOVED),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
         "recorded_decisions": Part(
@@ -199,6 +201,7 @@ APPLICATION = Format(
             model=ApplicationDecision,
             parent="application_id",
             order=("round", "stage"),
+            left=_NOT_MOVED,
             parts={
                 "lines": Part(model=GrantLine, parent="decision_id", order=("year", "position")),
                 "letters": Part(model=DecisionLetter, parent="decision_id"),
@@ -206,6 +209,7 @@ APPLICATION = Format(
         ),
         "agreements": Part(
             model=Agreement,
+            left=_NOT_MOVED,
             parent="application_id",
             order=("number",),
             parts={
@@ -253,13 +257,12 @@ def export_application(session: Session, name: str) -> bytes:
 
 def _named(session: Session, name: str) -> Application:
     wanted = folded(name).casefold()
-    numbered = select(Application).join(Case).where(holds(session, name, Case.number))
+    made_here = select(Application).where(~Application.moved_in)
+    numbered = made_here.join(Case).where(holds(session, name, Case.number))
     for one in session.scalars(numbered):
         if one.case and folded(one.case.number).casefold() == wanted:
             return one
-    rows = session.scalars(
-        select(Application).where(Application.name == name).order_by(Application.id)
-    ).all()
+    rows = session.scalars(made_here.where(Application.name == name).order_by(Application.id)).all()
     if not rows:
         raise NotFound
     if len(rows) > 1:

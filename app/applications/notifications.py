@@ -63,7 +63,7 @@ Med vänlig hälsning
 {association}
 
 --
-Du får det här brevet för att du {why} ansökan {title}.
+Du får det här brevet för att du {why} {what} {title}.
 """
 
 
@@ -120,6 +120,7 @@ def tell(
                 association=association.name if association else "Klubba",
                 title=application.name.rstrip(".") or "utan namn",
                 why=why,
+                what="insatsen" if application.moved_in else "ansökan",
             ),
             subject_type=SUBJECT,
             subject_id=application.id,

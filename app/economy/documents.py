@@ -29,7 +29,7 @@ ASSURANCE = (
 
 
 def _cited(grants: Iterable[Application]) -> str:
-    return "; ".join(f"{one.paragraph_label}, {one.decided_on}" for one in grants)
+    return "; ".join(one.decision_words for one in grants)
 
 
 def grants_of(session: Session, row: PaymentRequest) -> list[Application]:

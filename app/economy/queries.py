@@ -454,6 +454,5 @@ def unsettled(session: Session) -> dict[Initiative, int]:
 def years(session: Session) -> list[int]:
     """Return this year and those with something granted or paid, the latest first."""
     days = (clock.today(), *session.scalars(select(Payment.paid_on).distinct()))
-    decided = ApplicationDecision.record_id.is_not(None)
-    granted = select(GrantLine.year).join(ApplicationDecision).where(decided).distinct()
+    granted = select(GrantLine.year).join(ApplicationDecision).where(deciding.IN_EFFECT).distinct()
     return sorted({*session.scalars(granted), *(day.year for day in days if day)}, reverse=True)

@@ -115,6 +115,10 @@ SENTENCES = {
     "initiative.incomplete": (
         "Ansökan saknar inriktning eller period, så insatsen kan inte läggas upp. Rätta ansökan."
     ),
+    "initiative.described": (
+        "Inriktning och mål går att ändra för en inflyttad insats tills en rapport eller en "
+        "ändring har påbörjats."
+    ),
     "initiative.other_direction": (
         "Ansökan har en annan inriktning än insatsen. Inriktningen är låst från start, så den "
         "delen behöver bli en egen insats."

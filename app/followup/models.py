@@ -55,6 +55,7 @@ class Initiative(Base):
     # Öre by calendar year that was granted and never used: the frame has it back (rule FRAME).
     unused: Mapped[dict[str, Any]] = mapped_column(default=dict)
     state: Mapped[InitiativeState] = mapped_column(default=InitiativeState.AGREED)
+    moved_in: Mapped[bool] = mapped_column(default=False)  # granted before the move to Klubba
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()
@@ -90,6 +91,6 @@ class InitiativeExtension(Base):
     application: Mapped[Application] = relationship()
 
 
-# Rule TYPE: the direction is locked, and an initiative is never removed.
-stay_once_set(cast("Table", Initiative.__table__), "direction", "application_id")
+# Rule TYPE: the direction is locked, and an initiative that began here is never removed.
+stay_once_set(cast("Table", Initiative.__table__), "direction", "application_id", unless="moved_in")
 append_only(cast("Table", InitiativeExtension.__table__))

@@ -142,6 +142,12 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
     )
 
 
+def moved_in_with(session: Session, case_id: int) -> int | None:
+    """Return the application id of the initiative that was moved in with a case, or None."""
+    own = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
+    return session.scalar(own)
+
+
 def open_initiatives(session: Session) -> dict[int, Initiative]:
     """Return the initiative of each application, but none with a confidential case (rule O2)."""
     parts = _parts()

@@ -10,7 +10,7 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.applications import queries as applications
-from app.applications.domain import applicants_word
+from app.applications.domain import Direction, applicants_word
 from app.applications.queries import changing, deciding
 from app.applications.queries.applications import readable
 from app.followup import queries, services
@@ -25,6 +25,7 @@ from app.followup.domain import (
     InitiativePanel,
     InitiativeState,
 )
+from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor, auditor, board, office
@@ -100,6 +101,7 @@ def initiative(initiative_id: int) -> Answer:
         handles=actor.may(HANDLE_INITIATIVE, access),
         extends=actor.may(EXTEND_INITIATIVE, access) and _can_be_changed(session, found, actor),
         changes=[_change_link(one) for one in changes if one.id in opens],
+        describes=services.can_be_described(session, found),
         owners=queries.owners(session, found),
         home=queries.owners_application(found),
         opens=opens,
@@ -116,7 +118,7 @@ def public_initiative(initiative_id: int) -> Answer:
     session = db.session()
     found = queries.initiative(session, initiative_id)
     grants = deciding.granted(session, among=queries.application_ids(found))
-    if not all(one.open for one in grants):
+    if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
     panels = [_money(session, found), *filter(None, services.public_panels(session, found))]
@@ -200,7 +202,8 @@ def initiative_link(session: Session, application_id: int, actor: Actor) -> Pane
 def initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way from a case to the initiative that it led to."""
     application = applications.application_of_case(session, case.id)
-    link = initiative_link(session, application.id, actor) if application else None
+    carried = application.id if application else queries.moved_in_with(session, case.id)
+    link = initiative_link(session, carried, actor) if carried else None
     return CasePanel("Insats", (link,)) if link else CasePanel()
 
 
@@ -212,12 +215,14 @@ def _steps(found: Initiative) -> list[dict[str, object]]:
             for place, state in enumerate(order)
         ]
     at = order.index(found.state)
-    days = (found.agreement_signed_on, found.starts_on, found.ends_on)
+    words = STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if found.moved_in else {})
+    agreed_on = found.application.decided_on if found.moved_in else found.agreement_signed_on
+    days = (agreed_on, found.starts_on, found.ends_on)
     return [
         {
-            "label": STATE_WORDS[state],
+            "label": words[state],
             "state": "done" if place < at else "current" if place == at else "coming",
-            "date": day.isoformat(),
+            "date": day.isoformat() if day else "",
         }
         for place, (state, day) in enumerate(zip(order, days, strict=True))
     ]
@@ -229,6 +234,24 @@ def _reasons(found: Initiative) -> list[str]:
         return []
     facts = services.facts(db.session(), found)
     return INITIATIVE_MACHINE.reasons(found.state, InitiativeEvent.START, facts)
+
+
+@pages.route("/<int:initiative_id>/mal", methods=["GET", "POST"])
+@requires(HANDLE_INITIATIVE)
+def describe(initiative_id: int) -> Answer:
+    """Ask for what an office's list seldom says of an initiative: its direction and its goals."""
+    found = queries.initiative_for(db.session(), acting(), initiative_id, HANDLE_INITIATIVE)
+    form = DescriptionForm(data={"direction": found.direction, "goals": found.goals})
+    if form.validate_on_submit() and form.does(
+        services.describe,
+        actor=acting(),
+        initiative_id=found.id,
+        direction=Direction(form.direction.data),
+        goals=form.stated,
+    ):
+        return see_done("Uppgifterna är sparade.", "followup.initiative", initiative_id=found.id)
+    still = services.can_be_described(db.session(), found)
+    return form.rendered("followup/describe.html", initiative=found, still=still)
 
 
 @pages.post("/<int:initiative_id>")

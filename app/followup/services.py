@@ -7,10 +7,12 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.applications import queries as applications
-from app.applications.domain import INHERITING
+from app.applications.domain import INHERITING, Direction
 from app.applications.domain.agreeing import SignedAgreement
 from app.applications.domain.changing import Topic
+from app.applications.domain.moving_in import EarlierGrant
 from app.applications.queries import changing, deciding
+from app.applications.services import moving_in
 from app.applications.services.agreeing import overdrawn
 from app.followup import queries
 from app.followup.domain import (
@@ -37,6 +39,9 @@ initiative_panels: Hook[[Session, Initiative, Actor], InitiativePanel | None] = 
 
 public_panels: Hook[[Session, Initiative], InitiativePanel | None] = Hook("followup.public_panels")
 """Answers with a part of the page about an initiative that everybody may read."""
+
+reports_begun: Hook[[Session, Initiative], bool] = Hook("followup.reports_begun")
+"""Answers whether anybody has begun to report against the initiative's goals."""
 
 
 def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> None:
@@ -147,6 +152,80 @@ def _extended(session: Session, application: Application) -> Initiative:
         if found is not None:
             return found
     raise DomainError("agreement.no_initiative")
+
+
+def move_in(
+    session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
+) -> Initiative:
+    """Keep an initiative that was granted before the move; ended once its final report was due."""
+    agreement, today = (
+        moving_in.carry(session, actor=actor, grant=grant, case_id=case_id),
+        clock.today(),
+    )
+    state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
+    made = Initiative(
+        moved_in=True,
+        application_id=agreement.application_id,
+        case_id=case_id,
+        agreement_id=agreement.id,
+        agreement_signed_on=grant.holds_from,
+        name=grant.name,
+        owner=grant.owner,
+        direction=grant.direction,
+        starts_on=grant.starts_on,
+        ends_on=grant.ends_on,
+        granted_ore=sum(grant.ore.values()),
+        goals=[],
+        state=InitiativeState.ENDED if grant.terms.reports[-1].due_on < today else state,
+    )
+    session.add(made)
+    session.flush()
+    # In the case's log: a row that is taken back may leave its id to another.
+    sentence = f"flyttade in insatsen {grant.name}, {kronor(made.granted_ore)}"
+    history.note(
+        session, actor=actor, action="initiative.moved_in", subject=made.case, sentence=sentence
+    )
+    return made
+
+
+def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> None:
+    """Remove an initiative that was moved in; the database refuses when anything points at it."""
+    carrier, sentence = found.application, f"tog tillbaka inflyttningen av insatsen {found.name}"
+    history.note(
+        session, actor=actor, action="initiative.moved_out", subject=found.case, sentence=sentence
+    )
+    session.delete(found)
+    session.flush()
+    moving_in.drop(session, carrier)
+
+
+def can_be_described(session: Session, found: Initiative) -> bool:
+    """Say whether it was moved in, and nothing rests on its direction and goals (rule TYPE)."""
+    if not found.moved_in or found.extensions or any(reports_begun(session, found)):
+        return False
+    own = [found.application_id]
+    return not (changing.under_way(session, own) or changing.drafts(session, own))
+
+
+def describe(
+    session: Session, *, actor: Actor, initiative_id: int, direction: Direction, goals: list[Any]
+) -> None:
+    """Give an initiative that was moved in its direction and its goals.
+
+    Raises:
+        DomainError: ``initiative.described``.
+    """
+    found = queries.initiative(session, initiative_id)
+    if not can_be_described(session, found):
+        raise DomainError("initiative.described")
+    found.direction, found.goals = direction, goals
+    moving_in.describe(
+        session, actor=actor, carrier=found.application, direction=direction, goals=goals
+    )
+    sentence = "angav insatsens inriktning och mål"
+    history.note(
+        session, actor=actor, action="initiative.described", subject=found, sentence=sentence
+    )
 
 
 def start(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:

@@ -61,16 +61,23 @@ def append_only(table: Table, *, mutable: Iterable[str] = (), sealed: bool = Tru
             event.listen(table, "after_create", _on(dialect, escaped))
 
 
-def stay_once_set(table: Table, key: str, *others: str) -> None:
-    """Let a row stand, with its ``key`` and the ``others``, from when the key is set (rule NUM)."""
+def stay_once_set(table: Table, key: str, *others: str, unless: str = "") -> None:
+    """Let a row stand, with its ``key`` and the ``others``, from when the key is set (rule NUM).
+
+    ``unless`` names a flag of rows that are free all the same; no standing row can be given it.
+    """
     for dialect in ("sqlite", "postgresql"):
-        for statement in stay_statements(dialect, table.name, (key, *others)):
+        for statement in stay_statements(dialect, table.name, (key, *others), unless):
             event.listen(table, "after_create", _on(dialect, statement.replace("%", "%%")))
 
 
-def stay_statements(dialect: str, table: str, columns: tuple[str, ...]) -> list[str]:
+def stay_statements(
+    dialect: str, table: str, columns: tuple[str, ...], unless: str = ""
+) -> list[str]:
     """Return the DDL that refuses, where the first of ``columns`` is set, to change any of them."""
     is_set = f"OLD.{columns[0]} IS NOT NULL"
+    if unless:
+        is_set, columns = f"{is_set} AND NOT OLD.{unless}", (*columns, unless)
     differs = "IS DISTINCT FROM" if dialect == "postgresql" else "IS NOT"
     changed = " OR ".join(f"NEW.{name} {differs} OLD.{name}" for name in columns)
     acts = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask import Flask
 
 from app.followup.queries import reported
-from app.followup.services import initiative_panels, public_panels
+from app.followup.services import initiative_panels, public_panels, reports_begun
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.reminders.services import awaited
@@ -21,6 +21,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(results.pages)
     awaited.subscribe(reminding.awaited)
     reported.subscribe(queries.used_so_far)
+    reports_begun.subscribe(queries.begun)
     tasks.subscribe(panels.tasks)
     initiative_panels.subscribe(panels.results_panel)
     initiative_panels.subscribe(panels.reports_panel)

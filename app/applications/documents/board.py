@@ -501,7 +501,7 @@ def agreement_context(
         "insats": application.name,
         "inriktning": DIRECTION_WORDS[application.direction] if application.direction else "",
         "period": "Genomförs inte" if cancels else _period(application),
-        "beslutet": f"{application.paragraph_label} den {day(_decided(application))}",
+        "beslutet": _decision(application),
         "beviljat": kronor(sum(granted.values())),
         "beviljat_per_ar": _by_year(granted) or [nothing_new],
         "forlanger": _follows(session, application),
@@ -533,13 +533,14 @@ def _follows(session: Session, application: Application) -> str:
     earlier = deciding.chain(session, application)[:0:-1]
     if not earlier:
         return ""
-    cited = join(f"{one.paragraph_label} den {day(_decided(one))}" for one in earlier)
+    cited = join(map(_decision, earlier))
     does = "ersätter" if application.topic else "ändrar"
     return f"Överenskommelsen om insatsen {earlier[-1].name} enligt {cited}, som den {does}."
 
 
-def _decided(application: Application) -> date:
-    return application.decided_on or clock.today()
+def _decision(application: Application) -> str:
+    label, decided_on = application.paragraph_label, application.decided_on
+    return f"{label} den {day(decided_on)}" if decided_on else label
 
 
 def _goal(answer: Mapping[str, Any]) -> dict[str, str]:

@@ -20,6 +20,7 @@ from app.accounts.models import Person
 from app.applications.domain import ApplicationState, Direction, Kind, Outcome, Part
 from app.applications.domain.changing import TOPIC_WORDS, Topic, about_words, title_of
 from app.applications.domain.form import LATEST_FORM
+from app.applications.domain.moving_in import cited
 from app.applications.domain.states import GRANTED, KIND_WORDS
 from app.applications.domain.tailoring import Form
 from app.applications.domain.tailoring import read as read_form
@@ -73,8 +74,12 @@ class Application(Base):
         CheckConstraint(
             "(outcome IS NOT NULL) = (state IN ('decided', 'closed'))", name="decided_has_outcome"
         ),
-        CheckConstraint("(outcome IS NULL) = (decision_record_id IS NULL)", name="outcome_has_par"),
-        CheckConstraint("(outcome IS NULL) = (decided_on IS NULL)", name="outcome_has_day"),
+        CheckConstraint(
+            "moved_in OR (outcome IS NULL) = (decision_record_id IS NULL)", name="outcome_has_par"
+        ),
+        CheckConstraint(
+            "moved_in OR (outcome IS NULL) = (decided_on IS NULL)", name="outcome_has_day"
+        ),
         CheckConstraint("(outcome IS NULL) = (granted_ore IS NULL)", name="outcome_has_amount"),
         # Rule DEC: only a § that the minutes have sent back to this very case decides.
         ForeignKeyConstraint(
@@ -125,6 +130,8 @@ class Application(Base):
     decision_record_id: Mapped[int | None]
     # The day that the applicant said no to what was granted; the frame has its room back (FRAME).
     declined_on: Mapped[date | None]
+    # No application: it carries a grant from before the move, and has no pages of its own.
+    moved_in: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     case: Mapped[Case | None] = relationship()
@@ -158,6 +165,11 @@ class Application(Base):
     def about(self) -> str:
         """Return what headings call it: "Ansökan om förlängning"."""
         return f"Ansökan om {about_words(self.topic)}"
+
+    @property
+    def decision_words(self) -> str:
+        """Return the decision with its day, which may be unknown of one that was moved in."""
+        return cited(self.paragraph_label, self.decided_on)
 
     @property
     def awaits_agreement(self) -> bool:

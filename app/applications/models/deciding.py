@@ -70,6 +70,7 @@ class ApplicationDecision(Base):
     record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
     written_at: Mapped[datetime]
     written_by: Mapped[str]
+    moved_in: Mapped[bool] = mapped_column(default=False)  # in effect by minutes from before
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()
@@ -139,7 +140,7 @@ class Agreement(Base):
         UniqueConstraint("application_id", "number"),
         UniqueConstraint("id", "signed_on"),  # what an initiative points at (rule AGR)
         CheckConstraint("(state = 'signed') = (signed_on IS NOT NULL)", name="signed_when"),
-        CheckConstraint("(signed_on IS NULL) = (signed_by IS NULL)", name="signed_how"),
+        CheckConstraint("moved_in OR (signed_on IS NULL) = (signed_by IS NULL)", name="signed_how"),
         Index(
             "uq_agreement_living",
             "application_id",
@@ -163,6 +164,8 @@ class Agreement(Base):
     signed_by: Mapped[SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
     signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    # Nobody signed it here: it holds what was granted before the move, from the day ``signed_on``.
+    moved_in: Mapped[bool] = mapped_column(default=False)
     version_id: Mapped[int] = mapped_column()
 
     application: Mapped[Application] = relationship()
@@ -213,4 +216,5 @@ stay_once_set(
     "terms",
     "file_version_id",
     "signed_file_version_id",
+    unless="moved_in",
 )

@@ -75,7 +75,7 @@ def application_of_case(session: Session, case_id: int) -> Application | None:
 
 
 def _application_of_case(session: Session, case_id: int) -> Application | None:
-    return session.scalar(select(Application).where(Application.case_id == case_id))
+    return session.scalar(select(Application).filter_by(case_id=case_id, moved_in=False))
 
 
 def _parts(application_id: int) -> Select[*tuple[Any, ...]]:
@@ -196,7 +196,7 @@ def visible(actor: Actor) -> ColumnElement[bool]:
     if applicant(actor, None):
         own = Collaborator.person_id == actor.person_id
         ways.append(Application.id.in_(select(Collaborator.application_id).where(own)))
-    return or_(*ways)
+    return and_(~Application.moved_in, or_(*ways))
 
 
 def readable(session: Session, actor: Actor, application_ids: Collection[int]) -> set[int]:

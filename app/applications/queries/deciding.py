@@ -34,7 +34,9 @@ from app.applications.domain.granting import (
     applied_lines,
     changed_lines,
 )
+from app.applications.domain.moving_in import cited
 from app.applications.domain.open_data import Granted
+from app.applications.domain.states import GRANTED
 from app.applications.models import (
     Agreement,
     AgreementReport,
@@ -57,6 +59,9 @@ from app.kernel.hooks import Hook
 from app.registry.models import Case
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
+
+IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.moved_in
+"""Holds for decisions that an attested § carries (rule DEC), here or from before the move."""
 
 never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
 """Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
@@ -275,7 +280,7 @@ def granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[in
         .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
         .where(
             ApplicationDecision.application_id.in_(application_ids),
-            ApplicationDecision.record_id.is_not(None),
+            IN_EFFECT,
             ApplicationDecision.kind.in_(GRANTING),
         )
         .group_by(GrantLine.year)
@@ -478,8 +483,13 @@ class DecidedRow:
     application_id: int
     name: str
     paragraph_label: str
-    decided_on: date
+    decided_on: date | None
     ore: int
+
+    @property
+    def decision_words(self) -> str:
+        """Return the decision with its day."""
+        return cited(self.paragraph_label, self.decided_on)
 
 
 def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
@@ -503,7 +513,7 @@ def _standing() -> Select[*tuple[Any, ...]]:
     return (
         _granted()
         .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(ApplicationDecision.record_id.is_not(None), Application.declined_on.is_(None))
+        .where(IN_EFFECT, Application.declined_on.is_(None))
     )
 
 
@@ -595,7 +605,7 @@ def _proposed() -> Select[*tuple[Any, ...]]:
     )
 
 
-_GRANTED = Application.outcome.in_({Outcome.GRANTED, Outcome.GRANTED_IN_PART})
+_GRANTED = Application.outcome.in_(GRANTED) & ~Application.moved_in
 _UNNAMED = "Insats med sekretess"
 
 

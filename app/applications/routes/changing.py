@@ -27,7 +27,8 @@ def to_change(application_id: int) -> tuple[Application, changing.InForce | None
     found = queries.application(session, application_id)
     now = changing.in_force(session, found)
     if office(actor, None):
-        opened(application_id, READ_APPLICATION)
+        if not found.moved_in:
+            opened(application_id, READ_APPLICATION)
     elif now is None:
         opened(application_id, WRITE_APPLICATION)
     elif not now.is_written_by(actor):

@@ -33,11 +33,12 @@ def opened(application_id: int, needed: Permission) -> tuple[Application, Access
     """Return the application and its access facts for one who may; raises NotFound otherwise.
 
     Somebody else's application does not exist for those who may not read it: 404, never 403.
+    Nor does one that only carries a grant from before the move.
     """
     session = db.session()
     found = queries.application(session, application_id)
     facts = queries.access(session, found)
-    if not acting().may(needed, facts):
+    if found.moved_in or not acting().may(needed, facts):
         raise NotFound(_removed(session, found, facts))
     return found, facts
 

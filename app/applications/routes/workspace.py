@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
-from flask import render_template, url_for
+from flask import redirect, render_template, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
@@ -298,6 +298,9 @@ _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 def workspace(application_id: int) -> Answer:
     """Show one application: to its writers their own page, to all others the whole of it."""
     session, actor = db.session(), acting()
+    if queries.application(session, application_id).moved_in:  # its page is the initiative's
+        for link in filter(None, leads_to(session, application_id, actor)):
+            return redirect(link.href)
     found, access = opened(application_id, READ_APPLICATION)
     office = actor.may(HANDLE_APPLICATION, access)
     if actor.person_id in access.parts and not office:

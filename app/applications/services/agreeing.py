@@ -195,13 +195,14 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         raise DomainError("agreement.exists")
     number = deciding.last_agreement_number(session, application.id) + 1
     made = Agreement(application=application, number=number, restates=application.topic is not None)
-    _write(made, usual_terms(session, application))
+    write_terms(made, usual_terms(session, application))
     session.add(made)
     note(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
     return made
 
 
-def _write(row: Agreement, terms: Terms) -> None:
+def write_terms(row: Agreement, terms: Terms) -> None:
+    """Put terms into an agreement's row."""
     row.budget = answers_of(terms.budget)
     row.terms = terms.terms
     row.owner_signatory, row.our_signatory = terms.owner_signatory, terms.our_signatory
@@ -233,7 +234,7 @@ def save_agreement(
     editing.ensure_current(session, row, version=version, fields=fields)
     row.reports, row.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places
-    _write(row, terms)
+    write_terms(row, terms)
     note(session, actor, row.application, "agreement_saved", "skrev i överenskommelsen")
     return row
 

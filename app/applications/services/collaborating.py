@@ -147,13 +147,12 @@ def tell_invited(
     name = f"ansökan {application.name}" if application.name else "en ansökan om medfinansiering"
     invited = f"{actor.name} har bjudit in dig" if actor else "Du är inbjuden"
     what = f"{invited} att arbeta med {name}. Din uppgift: {PART_WORDS[colleague.part]}."
-    notifications.tell(
-        session,
-        application,
-        INVITED,
-        f"{what}\n\nHär är ansökan: {page}",
-        to=[notifications.Recipient(person.name, person.email or colleague.email)],
-    )
+    heading, text = INVITED, f"{what}\n\nHär är ansökan: {page}"
+    if application.moved_in:
+        heading = f"Du är kontakt för insatsen {application.name}"
+        text = f"{invited} att lämna rapporter och rekvirera medel på insatsens sida: {page}"
+    to = [notifications.Recipient(person.name, person.email or colleague.email)]
+    notifications.tell(session, application, heading, text, to=to)
 
 
 def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
@@ -241,14 +240,15 @@ def replace_contact(
     if leaving is not None:
         session.delete(leaving)
         instead = f" i stället för {leaving.person.name}"
-    sentence = f"gjorde {person.name} till kontakt för ansökan{instead}"
+    what = "insatsen" if application.moved_in else "ansökan"
+    sentence = f"gjorde {person.name} till kontakt för {what}{instead}"
     details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
     note(session, actor, application, "replace_contact", sentence, **details)
     tell_invited(session, application, person, colleague, page, actor=actor)
     notifications.tell(
         session,
         application,
-        "Ansökan har fått en ny kontakt",
+        f"{what.capitalize()} har fått en ny kontakt",
         f"{actor.name} på förbundets kansli {sentence}.\n\n"
         "Stämmer det inte? Hör genast av dig till kansliet.",
         to=[one for one in told if one.email.lower() != (person.email or "").lower()],

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
 
@@ -158,6 +158,14 @@ def periods(
         last = max(ends_on, covered)
         found.append(Period(len(found) + 1, min(covered + _DAY, last), last, final_on, final=True))
     return found
+
+
+def before(every: Sequence[Period], today: date) -> Period | None:
+    """Return the reports whose last day has passed as one, made elsewhere; None without any."""
+    passed = [one for one in every if one.due_on < today]
+    if not passed:
+        return None
+    return replace(passed[-1], number=1, starts_on=passed[0].starts_on, state=ReportState.BEFORE)
 
 
 def closed(period: Period, every: Sequence[Period], today: date) -> str:

@@ -131,6 +131,12 @@ def overdue(session: Session, found: Initiative, today: date) -> list[Period]:
     return [one for one in schedule(session, found).periods if one.late(today)]
 
 
+def begun(session: Session, found: Initiative) -> bool:
+    """Say whether there is any report but those that were made elsewhere."""
+    rows = schedule(session, found).rows.values()
+    return any(row.state is not ReportState.BEFORE for row in rows)
+
+
 def used_so_far(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
     """Return öre used by granted line and year, as the last report that was sent has it."""
     batches = [one.batch_id for one in schedule(session, found).sent.values()][-1:]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import asdict
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
@@ -21,7 +22,7 @@ from app.kernel.money import kronor
 from app.registry import services as registry
 from app.registry.domain import Direction
 from app.reminders.services.arriving import arrived
-from app.reports import documents, notifications, queries
+from app.reports import documents, domain, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
 from app.reports.domain.checking import faults
 from app.reports.domain.sheet import Question, Sheet, Sort, touched
@@ -258,3 +259,18 @@ def ask_again(
     if not all(one.unsent for one in own.periods[number:]):
         raise DomainError("report.later_begun")
     _step(session, actor, row, ReportEvent.ASK_AGAIN, "begärde rapporten igen")
+
+
+def move_in(session: Session, initiative: Initiative) -> None:
+    """Let nobody be late with what was due before the initiative came here."""
+    passed = domain.before(queries.schedule(session, initiative).periods, clock.today())
+    if passed:
+        session.add(ProgressReport(initiative_id=initiative.id, answers={}, **asdict(passed)))
+
+
+def move_out(session: Session, initiative: Initiative) -> None:
+    """Remove what :func:`move_in` made."""
+    for row in queries.schedule(session, initiative).rows.values():
+        if row.state is ReportState.BEFORE:
+            session.delete(row)
+    session.flush()

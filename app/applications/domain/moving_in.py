@@ -1,0 +1,56 @@
+"""A grant from before the move to Klubba, and what follows from the little that is known. Pure."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import date
+
+from app.applications.domain.agreeing import Terms, usual_payments, usual_reports
+from app.applications.domain.budget import ASSOCIATION, Budget, Cost
+from app.applications.domain.granting import WHOLE_AMOUNT
+from app.applications.domain.states import Direction
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierGrant:
+    """What an office's own list says of an initiative; ``ore`` is by calendar year."""
+
+    name: str
+    owner: str
+    ore: Mapping[int, int]
+    starts_on: date
+    ends_on: date
+    direction: Direction = Direction.INDIVIDUAL
+    decided_on: date | None = None
+    paragraph: int | None = None
+    delegated: bool = False
+
+    @property
+    def label(self) -> str:
+        """Return what stands where others have their §."""
+        if self.paragraph is not None:
+            return f"§ {self.paragraph}"
+        return "Delegationsbeslut" if self.delegated else "Tidigare beslut"
+
+    @property
+    def holds_from(self) -> date:
+        """Return the first day that anything can have been paid for it."""
+        return min(self.decided_on or date(self.starts_on.year - 1, 1, 1), self.starts_on)
+
+    @property
+    def terms(self) -> Terms:
+        """Return the whole amount as one line, with the usual reports and payments."""
+        years = dict(sorted(self.ore.items()))
+        amounts = {str(year): ore for year, ore in years.items()}
+        cost = Cost("other", WHOLE_AMOUNT, ASSOCIATION, amounts)
+        return Terms(
+            budget=Budget(tuple(amounts), (cost,), applied=years),
+            reports=usual_reports(self.starts_on, self.ends_on),
+            payments=usual_payments(years, self.starts_on),
+        )
+
+
+def cited(label: str, decided_on: date | None) -> str:
+    """Return "§ 5, 2025-02-14"; an earlier decision may have come without its day."""
+    return f"{label}, {decided_on}" if decided_on else label

@@ -1,0 +1,118 @@
+"""The rows that carry a grant from before the move, so that money and changes work as for any.
+
+They are marked ``moved_in``: no list shows them as an application, a § or a signed agreement.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from app.applications import queries
+from app.applications.domain import (
+    AgreementState,
+    ApplicationState,
+    DecisionKind,
+    Direction,
+    Kind,
+    Outcome,
+    Stage,
+)
+from app.applications.domain.form import LATEST_FORM
+from app.applications.domain.granting import WHOLE_AMOUNT
+from app.applications.domain.moving_in import EarlierGrant
+from app.applications.models import (
+    Agreement,
+    Application,
+    ApplicationDecision,
+    ApplicationSection,
+    GrantLine,
+)
+from app.applications.services.agreeing import write_terms
+from app.kernel import clock, history
+from app.kernel.actor import Actor
+
+
+def carry(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Agreement:
+    """Keep a grant with its amounts and terms; the caller writes the log."""
+    total, by = sum(grant.ore.values()), actor.name if actor else history.SYSTEM
+    carrier = Application(
+        moved_in=True,
+        case_id=case_id,
+        form_version=LATEST_FORM,
+        state=ApplicationState.CLOSED,
+        name=grant.name,
+        organisation=grant.owner,
+        direction=grant.direction,
+        starts_on=grant.starts_on,
+        ends_on=grant.ends_on,
+        created_at=clock.now(),
+        outcome=Outcome.GRANTED,
+        applied_ore=total,
+        granted_ore=total,
+        paragraph_label=grant.label,
+        decided_on=grant.decided_on,
+    )
+    decision = ApplicationDecision(
+        moved_in=True,
+        application=carrier,
+        round=1,
+        stage=Stage.DECISION,
+        kind=DecisionKind.GRANT,
+        written_at=clock.now(),
+        written_by=by,
+        lines=[
+            GrantLine(year=year, position=0, text=WHOLE_AMOUNT, ore=ore)
+            for year, ore in grant.ore.items()
+        ],
+    )
+    agreement = Agreement(
+        moved_in=True,
+        application=carrier,
+        number=1,
+        state=AgreementState.SIGNED,
+        signed_on=grant.holds_from,
+    )
+    write_terms(agreement, grant.terms)
+    session.add_all([decision, agreement])
+    session.flush()
+    about = {
+        "name": grant.name,
+        "kind": str(Kind.NEW),
+        "direction": str(grant.direction),
+        "starts_on": grant.starts_on.isoformat(),
+        "ends_on": grant.ends_on.isoformat(),
+    }
+    _answer(session, by, carrier, "organisation", {"name": grant.owner})
+    _answer(session, by, carrier, "initiative", about)
+    return agreement
+
+
+def describe(
+    session: Session, *, actor: Actor, carrier: Application, direction: Direction, goals: list[Any]
+) -> None:
+    """Keep the direction and the goals where a later change inherits them."""
+    carrier.direction = direction
+    _answer(session, actor.name, carrier, "initiative", {"direction": str(direction)})
+    _answer(session, actor.name, carrier, "goals", {"goals": goals})
+
+
+def _answer(
+    session: Session, by: str, carrier: Application, key: str, answers: dict[str, Any]
+) -> None:
+    row = queries.section_row(session, carrier.id, key)
+    row = row or ApplicationSection(application_id=carrier.id, key=key, content={})
+    row.content, row.saved_at, row.saved_by = row.content | answers, clock.now(), by
+    session.add(row)
+
+
+def drop(session: Session, carrier: Application) -> None:
+    """Remove what :func:`carry` made."""
+    session.execute(delete(ApplicationSection).filter_by(application_id=carrier.id))
+    for model in (Agreement, ApplicationDecision):
+        session.delete(session.scalars(select(model).filter_by(application_id=carrier.id)).one())
+    session.flush()
+    session.delete(carrier)
+    session.flush()

@@ -1,0 +1,42 @@
+"""What the office adds to an initiative that was moved in."""
+
+from __future__ import annotations
+
+import wtforms
+from wtforms import FieldList, FormField, RadioField
+
+from app.applications.domain import DIRECTION_WORDS
+from app.kernel.finding import personal_numbers
+from app.kernel.forms import Form, Text
+
+_ROWS = 6
+
+
+class GoalForm(wtforms.Form):
+    """One goal, as the application's form has it."""
+
+    goal = Text("Mål", limit=500)
+    indicator = Text("Indikator", limit=500)
+    target = Text("Målvärde", limit=200)
+
+    def validate(self, extra_validators: None = None) -> bool:  # type: ignore[override]
+        """Refuse a row without its goal, and one that tells of a person (rule F4)."""
+        super().validate(extra_validators)
+        written = " ".join(filter(None, self.data.values()))
+        if written and not self.goal.data:
+            self.goal.errors = ["Skriv målet, eller töm raden."]
+        elif personal_numbers(written):
+            self.goal.errors = ["Ta bort det som ser ut som ett personnummer."]
+        return not self.errors
+
+
+class DescriptionForm(Form):
+    """The direction, and the goals that reports are written against."""
+
+    direction = RadioField("Inriktning", choices={str(k): w for k, w in DIRECTION_WORDS.items()})
+    goals = FieldList(FormField(GoalForm), min_entries=_ROWS, max_entries=_ROWS)
+
+    @property
+    def stated(self) -> list[dict[str, str]]:
+        """Return the rows that say something."""
+        return [row for row in self.goals.data if row["goal"]]
