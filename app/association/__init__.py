@@ -6,7 +6,7 @@ from flask import Flask
 
 from app.accounts import queries as accounts
 from app.association import cli, queries, routes, services
-from app.association.domain import SENTENCES
+from app.association.domain import SENTENCES, numbers
 from app.association.policies import SEE_ASSOCIATION
 from app.kernel import errors, menu, ui
 from app.kernel.hooks import tasks
@@ -17,7 +17,7 @@ _PEOPLE = ("people", "person", "new_person", "edit_person", "invite", "close_use
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(SENTENCES)
+    errors.add_sentences(SENTENCES | numbers.SENTENCES)
     accounts.seats_of.subscribe(queries.seats_of_person)
     accounts.assignments.subscribe(queries.assignments)
     accounts.login_factor.subscribe(queries.login_factor)

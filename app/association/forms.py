@@ -9,7 +9,7 @@ from enum import StrEnum
 from typing import Any
 
 from wtforms import BooleanField, RadioField, SelectField
-from wtforms.validators import InputRequired, Optional
+from wtforms.validators import InputRequired, NumberRange, Optional, StopValidation
 from wtforms.widgets import TelInput, URLInput
 
 from app.accounts.queries import PersonRow
@@ -25,8 +25,10 @@ from app.association.domain import (
     PartyType,
     as_kept,
 )
+from app.association.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
 from app.association.models import MemberOrganisation
 from app.association.services import AssociationFacts, SeatValues
+from app.kernel import clock, reading
 from app.kernel.actor import Role
 from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, Text, Version, Whole
 from app.kernel.texts import unmarked
@@ -248,8 +250,51 @@ class SetUpMembersForm(Form):
         ]
 
 
+class _Serial(Whole):
+    """The serial of a number, also when it is typed as the papers have it."""
+
+    def __init__(self, label: str, first: Any, year: int | None = None, **kwargs: Any) -> None:
+        within = NumberRange(1, HIGHEST, f"Skriv ett nummer från 1 till {HIGHEST}.")
+        super().__init__(label, [first, within], **kwargs)
+        self.year = year or clock.today().year
+
+    def read(self, text: str) -> int:
+        """Read "57", "§ 57" or "2025-14"."""
+        found = serial_in(text, self.year)
+        if found is None:
+            raise reading.UnreadableError(f"Skriv löpnumret för {self.year}, till exempel 57.")
+        return found
+
+    def pre_validate(self, _form: Form) -> None:
+        """Say one thing only about what could not be read."""
+        if self.process_errors:
+            raise StopValidation
+
+
+class NextNumbersForm(Form):
+    """The next number of each series in a year (rule NUM)."""
+
+    series: Sequence[NumberSeries] = ()
+
+    @classmethod
+    def of(cls, now: Sequence[tuple[NumberSeries, int]], year: int) -> NextNumbersForm:
+        """Return the form with a field for each series, and beside it what was shown there."""
+        fields: dict[str, Any] = {"series": [series for series, _ in now]}
+        for series, number in now:
+            needed = InputRequired("Skriv ett nummer. En ny serie börjar på 1.")
+            fields[series.key] = _Serial(series.asked, needed, year, default=number)
+            fields[f"shown_{series.key}"] = Version(default=number)
+        form: NextNumbersForm = type(cls.__name__, (cls,), fields)()
+        return form
+
+    def changed(self) -> list[tuple[NumberSeries, int]]:
+        """Return what was typed anew; the other series may have gone on since the page came."""
+        typed = [(series, self[series.key].data) for series in self.series]
+        return [(one, number) for one, number in typed if number != self[f"shown_{one.key}"].data]
+
+
 class SetUpBoardForm(Form):
-    """What the board is called."""
+    """What the board is called, and how far its §§ and the register have come this year."""
 
     board_name = Text(
         "Vad kallas styrelsen?",
@@ -257,6 +302,19 @@ class SetUpBoardForm(Form):
         limit=100,
         description="Namnet står i kallelser och protokoll.",
     )
+    next_paragraph = _Serial(
+        "Styrelsens nästa § i år", Optional(), description="Slutade ni på § 56 skriver du 57."
+    )
+    next_case = _Serial(
+        "Nästa löpnummer i diariet i år",
+        Optional(),
+        description="Är ärende 13 årets senaste skriver du 14.",
+    )
+
+    def to_numbers(self) -> dict[Numbered, int]:
+        """Return the numbers that were typed."""
+        typed = {Numbered.PARAGRAPHS: self.next_paragraph, Numbered.CASES: self.next_case}
+        return {numbered: field.data for numbered, field in typed.items() if field.data}
 
 
 class SetUpDirectorForm(Form):

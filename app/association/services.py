@@ -31,6 +31,7 @@ from app.association.domain import (
     renumbered,
 )
 from app.association.domain.charter import Series, fields_in
+from app.association.domain.numbers import Numbered, NumberSeries, check_next
 from app.association.models import (
     Association,
     Body,
@@ -40,7 +41,7 @@ from app.association.models import (
     Seat,
     Setting,
 )
-from app.kernel import clock, editing, history
+from app.kernel import clock, counters, editing, history
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.db import Base
 from app.kernel.errors import DomainError
@@ -370,6 +371,36 @@ def _numbering_words(row: ParagraphPattern) -> str:
     return f"mönstret {filled(row.pattern, '1', row.from_year)} från {row.from_year}"
 
 
+number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook("association.number_series")
+"""Answers with the series that a capability takes numbers from in a year."""
+
+
+def series_of_year(session: Session, year: int) -> list[NumberSeries]:
+    """Return every series of a year: §§ with the board's first, cases, then other decisions."""
+    found = [series for answer in number_series(session, year) for series in answer]
+    return sorted(found, key=lambda series: list(Numbered).index(series.numbered))
+
+
+def set_next_numbers(
+    session: Session, *, actor: Actor, wanted: Sequence[tuple[NumberSeries, int]]
+) -> None:
+    """Let series go on with these numbers, lower ones too while nothing bears them (rule NUM).
+
+    Raises:
+        DomainError: on the series' key, ``association.number_used`` or ``number_out_of_range``.
+    """
+    association = queries.get_association(session)
+    for series, number in wanted:
+        counter = counters.locked(session, series.counter)
+        check_next(series, number, used=counter.used)
+        before, counter.said = counter.last + 1, number - 1
+        if number != before:
+            change = f"från {series.written(before)} till {series.written(number)}"
+            sentence = f"ändrade {series.asked[0].lower()}{series.asked[1:]} {change}"
+            facts = {"series": series.counter, "before": before, "after": number}
+            _note(session, actor, association, "next_number", sentence, **facts)
+
+
 settings_changing: Hook[[Charter], None] = Hook("association.settings_changing")
 """Called before settings are kept, so that those who live by one can refuse it (DomainError)."""
 
@@ -408,10 +439,11 @@ def set_up(
     board_name: str,
     director: PersonFacts,
     password: str,
+    next_numbers: Mapping[Numbered, int] | None = None,
 ) -> Association:
     """Make the association, its members, its board and the director's login, all or nothing.
 
-    A digital notice board is made too (rule F7).
+    A digital notice board is made too (rule F7). ``next_numbers`` are this year's.
 
     Raises:
         DomainError: there is an association already, a bad organisation number, the same member
@@ -436,6 +468,9 @@ def set_up(
     )
     values = SeatValues(user.person_id, Role.DIRECTOR, valid_from=clock.today())
     add_seat(session, actor=actor, values=values)
+    said, series = next_numbers or {}, series_of_year(session, clock.today().year)
+    wanted = [(one, said[one.numbered]) for one in series if one.numbered in said]
+    set_next_numbers(session, actor=actor, wanted=wanted)
     return association
 
 

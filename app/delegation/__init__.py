@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import Flask
 
+from app.association.services import number_series
 from app.delegation import domain, routes, services
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
@@ -19,6 +20,7 @@ def init_app(app: Flask) -> None:
     attested.subscribe(services.notified)
     attested.subscribe(services.pass_on)
     attested_immediately.subscribe(services.pass_on)
+    number_series.subscribe(services.decision_series)
     tasks.subscribe(routes.notification_tasks)
     workspace_panels.subscribe(routes.notification_panel)
     case_panels.subscribe(routes.decisions_panel)

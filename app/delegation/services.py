@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from datetime import date
+from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol
 
 from sqlalchemy.orm import Session
@@ -14,14 +15,17 @@ from sqlalchemy.orm import Session
 from app.accounts import queries as accounts
 from app.association import queries as association_queries
 from app.association.domain import BodyKind, whose
+from app.association.domain.numbers import Numbered, NumberSeries
 from app.delegation import queries
 from app.delegation.documents import decision_context
 from app.delegation.domain import (
+    KIND_WORDS,
     SOURCE,
     DecisionFacts,
     DecisionKind,
     check_decision,
     ground_words,
+    label,
     series,
 )
 from app.delegation.models import DelegatedDecision
@@ -246,3 +250,16 @@ def mark_notified(
             made.notified_in, made.notified_on = at.label, attested.meeting_on
             told = f"{made.label} anmäldes i {at.label} den {attested.meeting_on.isoformat()}"
             note(session, actor, made, "notified", told)
+
+
+def decision_series(_session: Session, year: int) -> list[NumberSeries]:
+    """Return the year's series, one for each kind of decision (rule NUM)."""
+    return [
+        NumberSeries(
+            series(kind, year),
+            Numbered.OUTSIDE,
+            f"Nästa {word.lower()}",
+            partial(label, kind, year=year),
+        )
+        for kind, word in KIND_WORDS.items()
+    ]

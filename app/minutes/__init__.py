@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask import Flask
 
-from app.association.services import numbers_given, seat_used
+from app.association.services import number_series, numbers_given, seat_used
 from app.documents.services import register_renderer
 from app.kernel import audit, errors, menu
 from app.kernel.hooks import tasks
@@ -24,7 +24,7 @@ from app.minutes.routes.panel import (
     minutes_tasks,
     treatment_panel,
 )
-from app.minutes.services import access, attestation, immediate, outcomes, writing
+from app.minutes.services import access, attestation, freezing, immediate, outcomes, writing
 from app.registry.services import case_panels, decision_worded, decisions_read
 
 
@@ -48,6 +48,7 @@ def init_app(app: Flask) -> None:
     services.attested_immediately.subscribe(outcomes.bring_back)
     services.paragraph_leaving.subscribe(access.leave)
     numbers_given.subscribe(queries.numbers_given)
+    number_series.subscribe(freezing.paragraph_series)
     seat_used.subscribe(queries.attended_by_seat)
     tasks.subscribe(minutes_tasks)
     audit.verifications.subscribe(attestation.verify_minutes)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from flask import Flask
 
+from app.association.services import number_series
 from app.kernel import audit, errors, worker
 from app.kernel.hooks import tasks
 from app.minutes.services import attested
@@ -18,6 +19,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(ending.notified)
+    number_series.subscribe(ending.decision_series)
     tasks.subscribe(routes.answer_tasks)
     case_panels.subscribe(routes.decisions_panel)
     may_read_pdf.subscribe(routes.may_read_pdf)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from flask import Flask
 
-from app.association.services import settings_changing
+from app.association.services import number_series, settings_changing
 from app.kernel import errors, menu
 from app.registry import domain, exchange, routes, services
 
@@ -22,6 +22,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     errors.add_sentences(exchange.SENTENCES)
     settings_changing.subscribe(services.check_settings)
+    number_series.subscribe(services.case_series)
     app.register_blueprint(routes.pages)
     for order, (label, endpoint, covers) in enumerate(_TABS, start=60):
         menu.add_place(

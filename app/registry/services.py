@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 from app.accounts import queries as accounts
 from app.association import queries as association
 from app.association.domain import Charter
+from app.association.domain.numbers import Numbered, NumberSeries
 from app.documents import services as documents
 from app.kernel import clock, counters, editing, history
 from app.kernel.actor import Actor
@@ -260,6 +261,16 @@ def _next_number(session: Session, year: int) -> str:
         # A number may have come in from another register, or by an earlier pattern.
         if queries.find_case(session, number) is None:
             return number
+
+
+def case_series(session: Session, year: int) -> list[NumberSeries]:
+    """Return the series that the year's cases are numbered in (rule O9)."""
+    pattern = association.charter(session).case_pattern
+
+    def written(serial: int) -> str:
+        return domain.case_number(pattern, year=year, serial=serial)
+
+    return [NumberSeries(f"case:{year}", Numbered.CASES, "Nästa löpnummer för ärenden", written)]
 
 
 def _known_person(session: Session, person_id: int | None) -> int | None:

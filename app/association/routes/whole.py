@@ -28,6 +28,7 @@ from app.association.domain import (
     organisation_number,
     shortcomings,
 )
+from app.association.domain.numbers import Numbered
 from app.association.forms import (
     AssociationForm,
     SettingsForm,
@@ -304,7 +305,9 @@ def set_up_check() -> Answer:
     given["members"] = [(name, PARTY_WORDS[party]) for name, party in given["members"]]
     missing = [MISSING_WORDS[party] for party in PartyType if party not in present]
     steps = _steps("kontrollera")
-    return form.rendered("association/set_up_check.html", steps=steps, missing=missing, **given)
+    return form.rendered(
+        "association/set_up_check.html", steps=steps, missing=missing, numbered=Numbered, **given
+    )
 
 
 def _whole_answer() -> dict[str, Any]:
@@ -313,6 +316,7 @@ def _whole_answer() -> dict[str, Any]:
         "facts": _answered(SetUpAssociationForm, "forbundet").to_facts(),
         "members": _answered(SetUpMembersForm, "medlemmar").to_members(),
         "board_name": _answered(SetUpBoardForm, "styrelsen").board_name.data,
+        "next_numbers": _answered(SetUpBoardForm, "styrelsen").to_numbers(),
         "director": _answered(SetUpDirectorForm, "du").to_facts(),
     }
 

@@ -9,12 +9,14 @@ import hashlib
 import json
 from collections.abc import Mapping, Sequence
 from datetime import date
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
+from app.association.domain.numbers import Numbered, NumberSeries
 from app.documents import services as documents
 from app.documents.engine import Properties, Rendered
 from app.documents.kinds import PROTOKOLL, DocumentKind
@@ -32,7 +34,7 @@ from app.minutes.documents import Context, minutes_context, minutes_properties
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.freezing import SignerFacts, freezing_problems, out_of_order, signers, stops
 from app.minutes.domain.immediate import whole_problems
-from app.minutes.domain.terms import Problem, counter_name, series_of
+from app.minutes.domain.terms import Problem, counter_name, label, series_of
 from app.minutes.models import MinutesVersion, Paragraph, Signer
 from app.minutes.services import access
 from app.registry import services as registry
@@ -279,3 +281,17 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> Rende
     facts = queries.minutes_whole(session, meeting.id)
     rendered = documents.fill(PROTOKOLL, *_document(session, facts))
     return RenderedFile(f"utkast-{filename}", rendered)
+
+
+def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
+    """Return the series of §§ of every body that exists in a year (rule NUM)."""
+    charter = association.charter(session)
+    return [
+        NumberSeries(
+            counter_name(series_of(body.id, year)),
+            Numbered.PARAGRAPHS,
+            f"Nästa § för {body.name}",
+            partial(label, charter.pattern_of(body.id, year), year=year),
+        )
+        for body in association.bodies(session, date(year, 1, 1))
+    ]

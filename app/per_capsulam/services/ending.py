@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from functools import partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.association import queries as association_queries
+from app.association.domain.numbers import Numbered, NumberSeries
 from app.association.queries import SeatRow
 from app.delegation import services as outside
 from app.documents import services as documents
@@ -249,3 +251,10 @@ def _document(place: str, label: str, file: FileVersion) -> Iterator[Finding]:
         documents.content(file)
     except (OSError, ValueError):
         yield Finding(place, f"Beslutet {label} är ändrat eller borta.")
+
+
+def decision_series(session: Session, year: int) -> list[NumberSeries]:
+    """Return the year's series, where the association decides per capsulam (rule NUM)."""
+    asked, written = "Nästa beslut per capsulam", partial(label, year=year)
+    used = association_queries.charter(session).per_capsulam
+    return [NumberSeries(series(year), Numbered.OUTSIDE, asked, written)] if used else []

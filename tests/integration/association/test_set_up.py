@@ -27,6 +27,7 @@ FACTS = {
     "town": "Älvby",
     "postal_address": "Storgatan 1\n999 99 Älvby",
 }
+NUMBERS = {"next_paragraph": "§ 57", "next_case": "2017-14"}
 MEMBERS = {
     "employment": "Arbetsförmedlingen",
     "insurance": "Försäkringskassan",
@@ -78,7 +79,7 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     for name, values, following in (
         ("forbundet", FACTS, "medlemmar"),
         ("medlemmar", MEMBERS, "styrelsen"),
-        ("styrelsen", {"board_name": "Förbundsstyrelsen"}, "du"),
+        ("styrelsen", {"board_name": "Förbundsstyrelsen", **NUMBERS}, "du"),
         ("du", DIRECTOR, "kontrollera"),
     ):
         assert client.get(f"/kom-igang/{name}").status_code == 200
@@ -98,6 +99,9 @@ def test_one_thing_per_page_and_everything_is_made_at_the_end(
     assert queries.notice_boards(db_session)[0].digital
     [director] = queries.office_at(db_session, date(2017, 2, 15))
     assert (director.name, director.role) == ("Maj Lindell", Role.DIRECTOR)
+    numbers = client.get("/forbundet/nummer").words
+    assert "Nästa blir § 57." in numbers
+    assert "Nästa blir 2017/0014." in numbers
 
 
 def test_what_was_typed_is_kept_between_the_steps(client: HtmlClient) -> None:

@@ -1,0 +1,78 @@
+"""The page where the office says which number comes next in each series (rule NUM)."""
+
+from __future__ import annotations
+
+from itertools import groupby
+
+from flask import request, url_for
+
+from app.association import queries, services
+from app.association.forms import NextNumbersForm
+from app.association.policies import MANAGE_ASSOCIATION, SEE_ASSOCIATION
+from app.association.routes.whole import pages
+from app.kernel import clock, counters, db, history
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
+from app.kernel.web import Answer, see_done
+
+_PAGE = "/forbundet/nummer"
+
+
+@pages.get(_PAGE)
+@requires(SEE_ASSOCIATION)
+def next_numbers() -> Answer:
+    """Show the next number of every series in a year."""
+    return _page(_form())
+
+
+@pages.post(_PAGE)
+@requires(MANAGE_ASSOCIATION)
+def set_next_numbers() -> Answer:
+    """Keep the numbers that were changed."""
+    form = _form()
+    if form.validate_on_submit() and form.does(
+        services.set_next_numbers, actor=acting(), wanted=form.changed()
+    ):
+        now = [series.written(number) for series, number in form.changed()]
+        told = f"Nästa nummer blir {', '.join(now)}." if now else "Inget nummer är ändrat."
+        return see_done(told, "association.next_numbers", ar=_year())
+    return _page(form)
+
+
+def _years() -> range:
+    """Last year's minutes may still be unwritten, and a series may go on over New Year."""
+    return range(clock.today().year - 1, clock.today().year + 2)
+
+
+def _year() -> int:
+    year = request.args.get("ar", clock.today().year, type=int)
+    if year not in _years():
+        raise NotFound
+    return year
+
+
+def _form() -> NextNumbersForm:
+    session = db.session()
+    found = services.series_of_year(session, _year())
+    return NextNumbersForm.of(
+        [(series, counters.last(session, series.counter) + 1) for series in found], _year()
+    )
+
+
+def _page(form: NextNumbersForm) -> Answer:
+    session, year = db.session(), _year()
+    logged = history.events(session, queries.get_association(session))
+    return form.rendered(
+        "association/next_numbers.html",
+        year=year,
+        years=[
+            {"label": one, "href": url_for(".next_numbers", ar=one), "current": one == year}
+            for one in _years()
+        ],
+        groups=[
+            (heading, [(series, counters.read(session, series.counter)) for series in found])
+            for heading, found in groupby(form.series, key=lambda series: series.numbered)
+        ],
+        entries=[one for one in logged if one.action == "association.next_number"],
+        may_manage=acting().may(MANAGE_ASSOCIATION),
+    )
