@@ -15,6 +15,7 @@ from markupsafe import Markup
 from app.kernel import assets, clock, money
 from app.kernel.authz import csrf_token, current_actor, way
 from app.kernel.clock import STOCKHOLM
+from app.kernel.components import Components
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 from app.kernel.occasion import told_apart
@@ -137,6 +138,8 @@ def part(name: str, /, **facts: Any) -> Markup:
 def init_app(app: Flask) -> None:
     """Register filters and what every template can name."""
     app.jinja_env.filters.update(FILTERS)
+    app.jinja_env.add_extension(Components)
+    app.jinja_env.add_extension("jinja2.ext.do")
     app.jinja_env.trim_blocks = True
     app.jinja_env.lstrip_blocks = True
     assets.init_app(app)

@@ -35,6 +35,7 @@ from app.documents.kinds import (
     UPPDRAGSLISTA,
 )
 from app.documents.kinds.reports import INSATSRAPPORT, LAGET
+from app.kernel.components import Components
 from tests.support.page_lint import problems, text_of
 
 ROOT = Path(__file__).parents[3]
@@ -66,6 +67,7 @@ every_page = pytest.mark.parametrize(
 
 def page(name: str, data: dict[str, Any]) -> str:
     environment = Environment(
+        extensions=[Components, "jinja2.ext.do"],
         loader=FileSystemLoader(ROOT / "templates"),
         autoescape=True,
         trim_blocks=True,
