@@ -16,7 +16,8 @@ from app.registry.services import decisions_published
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    routes.init_app(app)
+    app.register_blueprint(routes.front)
+    app.register_blueprint(routes.pages)
     read_at.subscribe(reading.read_at)
     decided_at.subscribe(reading.decided_at)
     decided_in.subscribe(reading.decided_in)

@@ -20,7 +20,8 @@ from app.registry.services import decisions_published
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    routes.init_app(app)
+    app.register_blueprint(routes.public)
+    app.register_blueprint(routes.pages)
     worker.now_and_then.subscribe(services.unpublish_ended)
     worker.now_and_then.subscribe(services.seal_published)
     audit.verifications.subscribe(services.verify_published)

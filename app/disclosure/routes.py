@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, Any
 
 from flask import (
     Blueprint,
-    Flask,
     Response,
     current_app,
     flash,
@@ -62,6 +61,9 @@ if TYPE_CHECKING:
     from app.disclosure.services import Treatment
     from app.meetings.models import Meeting
 
+public = Blueprint("published", __name__, url_prefix="/protokoll")
+pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
+
 _MASK = re.compile(r"\[maskat: [^\]<>]+\]")
 
 
@@ -84,16 +86,7 @@ _VERSION = f"{_ONE}/version/<int:number>"
 _GONE = 410
 
 
-def archive_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("", view_func=index)
-    pages.add_url_rule(f"/<{_YEAR}:year>", view_func=of_year)
-    pages.add_url_rule(_ONE, view_func=newest)
-    pages.add_url_rule(_VERSION, view_func=version)
-    pages.add_url_rule(f"{_VERSION}/protokoll.docx", view_func=word)
-    pages.add_url_rule(f"{_VERSION}/protokoll.pdf", view_func=pdf)
-
-
+@public.get("")
 @requires(PUBLIC)
 def index() -> Answer:
     """Show the newest year, or the §§ that hold what somebody searches for."""
@@ -104,6 +97,7 @@ def index() -> Answer:
     return _year(years[0] if years else clock.today().year, years)
 
 
+@public.get(f"/<{_YEAR}:year>")
 @requires(PUBLIC)
 def of_year(year: int) -> Answer:
     """Show the minutes of a year."""
@@ -146,6 +140,7 @@ def _found(wanted: str) -> Answer:
     )
 
 
+@public.get(_ONE)
 @requires(PUBLIC)
 def newest(year: int, day: date) -> Answer:
     """Show the newest published version of a day's minutes."""
@@ -153,6 +148,7 @@ def newest(year: int, day: date) -> Answer:
     return _page(day, found, found[0])
 
 
+@public.get(_VERSION)
 @requires(PUBLIC)
 def version(year: int, day: date, number: int) -> Answer:
     """Show one version at its own address, which it keeps."""
@@ -226,6 +222,7 @@ def _unlisted(response: Response) -> Response:
     return response
 
 
+@public.get(f"{_VERSION}/protokoll.docx")
 @requires(PUBLIC)
 def word(year: int, day: date, number: int) -> Answer:
     """Give the masked minutes as Word, without metadata."""
@@ -236,6 +233,7 @@ def word(year: int, day: date, number: int) -> Answer:
     return download(documents.content(file), filename=file.filename, media_type=file.media_type)
 
 
+@public.get(f"{_VERSION}/protokoll.pdf")
 @requires(PUBLIC)
 def pdf(year: int, day: date, number: int) -> Answer:
     """Give the masked minutes as an accessible PDF; 404 until the worker has made it."""
@@ -252,16 +250,6 @@ def pdf(year: int, day: date, number: int) -> Answer:
 _MARK = "string(length=12)"
 
 
-def office_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("", view_func=show)
-    pages.add_url_rule(f"/fynd/<{_MARK}:mark>", view_func=decide, methods=["POST"])
-    pages.add_url_rule("/maska", view_func=mask, methods=["POST"])
-    pages.add_url_rule(f"/angra/<{_MARK}:mark>", view_func=undo, methods=["POST"])
-    pages.add_url_rule("/forhandsgranska", view_func=preview, methods=["GET", "POST"])
-    pages.add_url_rule("/avpublicera", view_func=unpublish, methods=["GET", "POST"])
-
-
 def _meeting(day: date) -> Meeting:
     """Return the meeting of a day with attested minutes; 404 before that (rule O5)."""
     found = meetings.meeting_on(db.session(), day)
@@ -271,12 +259,14 @@ def _meeting(day: date) -> Meeting:
     return found
 
 
+@pages.get("")
 @requires(PUBLISH_MINUTES)
 def show(day: date) -> Answer:
     """Show what was found in the minutes, what is decided, and what is published."""
     return _office_page(_meeting(day))
 
 
+@pages.post(f"/fynd/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
 def decide(day: date, mark: str) -> Answer:
     """Mask one finding, or let it stand with a reason."""
@@ -304,6 +294,7 @@ def _finding(treatment: Treatment, mark: str) -> Finding:
     raise NotFound
 
 
+@pages.post("/maska")
 @requires(PUBLISH_MINUTES)
 def mask(day: date) -> Answer:
     """Mask a passage that a person has chosen."""
@@ -325,6 +316,7 @@ def mask(day: date) -> Answer:
     return _office_page(meeting, hand=form)
 
 
+@pages.post(f"/angra/<{_MARK}:mark>")
 @requires(PUBLISH_MINUTES)
 def undo(day: date, mark: str) -> Answer:
     """Take back a decision."""
@@ -408,6 +400,7 @@ def _decision(place: str, one: Decision) -> dict[str, Any]:
     }
 
 
+@pages.route("/forhandsgranska", methods=["GET", "POST"])
 @requires(PUBLISH_MINUTES)
 def preview(day: date) -> Answer:
     """Show the minutes as the public will read them, and publish them."""
@@ -448,6 +441,7 @@ def _published(meeting: Meeting, form: PublishForm) -> Answer | None:
     )
 
 
+@pages.route("/avpublicera", methods=["GET", "POST"])
 @requires(PUBLISH_MINUTES)
 def unpublish(day: date) -> Answer:
     """Ask for the reason, and take the published minutes away."""
@@ -458,19 +452,6 @@ def unpublish(day: date) -> Answer:
     ):
         return see_done("Protokollet är inte längre publicerat.", "disclosure.show", day=day)
     return form.rendered("disclosure/unpublish.html", meeting=meeting)
-
-
-public = Blueprint("published", __name__, url_prefix="/protokoll")
-pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
-
-archive_pages(public)
-office_pages(pages)
-
-
-def init_app(app: Flask) -> None:
-    """Add the pages."""
-    for blueprint in (public, pages):
-        app.register_blueprint(blueprint)
 
 
 _ASKED_FOR = timedelta(days=60)

@@ -17,7 +17,7 @@ from app.registry.services import case_panels
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    routes.init_app(app)
+    app.register_blueprint(routes.pages)
     attested.subscribe(services.list_recipients)
     attested_immediately.subscribe(services.list_recipients)
     workspace_panels.subscribe(dispatch_panel)

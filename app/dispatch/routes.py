@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import Blueprint, Flask, flash, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.dispatch import queries, services
@@ -48,6 +48,8 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
     from app.minutes.models import Paragraph
     from app.registry.models import Case
+
+pages = Blueprint("dispatch", __name__, url_prefix="/sammantraden/<day:day>/expediering")
 
 
 @dataclass(frozen=True, slots=True)
@@ -156,12 +158,7 @@ def open_lines(found: Sequence[Section]) -> list[tuple[str, list[int], list[str]
     return [(name, ids, labels) for name, (ids, labels) in names.items()]
 
 
-def overview_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("", view_func=index)
-    pages.add_url_rule("/<int:dispatch_id>/utdrag.docx", view_func=extract_file)
-
-
+@pages.get("")
 @requires(READ_DISPATCHES)
 def index(day: date) -> Answer:
     """Show each § that goes to somebody, with each recipient and how it went."""
@@ -178,6 +175,7 @@ def index(day: date) -> Answer:
     )
 
 
+@pages.get("/<int:dispatch_id>/utdrag.docx")
 @requires(READ_DISPATCHES)
 def extract_file(day: date, dispatch_id: int) -> Answer:
     """Give the extract as it was sent, to be printed for a letter for instance."""
@@ -187,14 +185,13 @@ def extract_file(day: date, dispatch_id: int) -> Answer:
     return download(documents.content(file), filename=file.filename, media_type=file.media_type)
 
 
-def sending_pages(pages: Blueprint) -> None:
-    """Add the page; the §§ stand in its address, ?p=62&p=63."""
-    pages.add_url_rule("/skicka", view_func=send, methods=["GET", "POST"])
-
-
+@pages.route("/skicka", methods=["GET", "POST"])
 @requires(SEND_EXTRACTS)
 def send(day: date) -> Answer:
-    """Ask how each recipient gets the extract, with what the register suggests, and send it."""
+    """Ask how each recipient gets the extract, with what the register suggests, and send it.
+
+    The §§ stand in the address: ?p=62&p=63.
+    """
     meeting = attested_meeting(day, SEND_EXTRACTS)
     chosen = [one for one in sections(db.session(), meeting) if _number(one) in _wanted()]
     lines = open_lines(chosen)
@@ -268,17 +265,7 @@ def _counted(number: int, one: str, many: str) -> str:
     return f"{words} {one}" if number == 1 else f"{number} {many}"
 
 
-_ONE = "/<int:dispatch_id>"
-_BOTH = ["GET", "POST"]
-
-
-def following_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(f"{_ONE}/igen", view_func=again, methods=_BOTH)
-    pages.add_url_rule(f"{_ONE}/postat", view_func=posted, methods=_BOTH)
-    pages.add_url_rule("/mottagare/<int:recipient_id>/oppna", view_func=reopen, methods=["POST"])
-
-
+@pages.route("/<int:dispatch_id>/igen", methods=["GET", "POST"])
 @requires(SEND_EXTRACTS)
 def again(day: date, dispatch_id: int) -> Answer:
     """Ask before the same extract goes to the same address once more, then send it."""
@@ -302,6 +289,7 @@ def again(day: date, dispatch_id: int) -> Answer:
     )
 
 
+@pages.route("/<int:dispatch_id>/postat", methods=["GET", "POST"])
 @requires(SEND_EXTRACTS)
 def posted(day: date, dispatch_id: int) -> Answer:
     """Register the day when a letter was posted."""
@@ -321,6 +309,7 @@ def posted(day: date, dispatch_id: int) -> Answer:
     return form.rendered("dispatch/posted.html", meeting=meeting, dispatch=found)
 
 
+@pages.post("/mottagare/<int:recipient_id>/oppna")
 @requires(SEND_EXTRACTS)
 def reopen(day: date, recipient_id: int) -> Answer:
     """Let a recipient be sent to anew, and go to the page that sends."""
@@ -330,18 +319,6 @@ def reopen(day: date, recipient_id: int) -> Answer:
             session, actor=acting(), meeting_id=meeting.id, recipient_id=recipient_id
         )
     return see_other("dispatch.send", day=day, p=number)
-
-
-pages = Blueprint("dispatch", __name__, url_prefix="/sammantraden/<day:day>/expediering")
-
-overview_pages(pages)
-sending_pages(pages)
-following_pages(pages)
-
-
-def init_app(app: Flask) -> None:
-    """Add the pages."""
-    app.register_blueprint(pages)
 
 
 _WORDS = {

@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import re
 import unicodedata
+from collections.abc import Callable
 from http import HTTPStatus
 from typing import Any, cast
 from urllib.parse import quote
@@ -41,6 +42,7 @@ from app.kernel.settings import settings
 log = logging.getLogger(__name__)
 
 Answer = Response | str | tuple[str | Response, int]
+View = Callable[..., Answer]
 
 _YEAR = 365 * 24 * 3600
 _CSP = (

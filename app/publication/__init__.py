@@ -20,7 +20,9 @@ from app.registry.services import appeal_ends
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    routes.init_app(app)
+    app.register_blueprint(routes.site)
+    app.register_blueprint(routes.notices)
+    app.register_blueprint(routes.pages)
     attested.subscribe(services.announce)
     attested_immediately.subscribe(services.announce)
     notice_sentence.subscribe(services.announced_sentence)

@@ -20,7 +20,7 @@ def init_app(app: Flask) -> None:
     if isinstance(found, Settings):
         services.read(found)
     errors.add_sentences(SENTENCES)
-    routes.init_app(app)
+    app.register_blueprint(routes.pages)
     attested.subscribe(services.make_attested_document)
     signed_files.subscribe(services.attested_document)
     signed_copies.subscribe(queries.signed_copies)

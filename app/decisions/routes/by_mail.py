@@ -5,26 +5,19 @@ from __future__ import annotations
 from collections.abc import Callable
 from http import HTTPStatus
 
-from flask import Blueprint, render_template, request
+from flask import render_template, request
 
 from app.association import queries as association
 from app.decisions import queries, services
 from app.decisions.forms import AnswerForm, AskForm
+from app.decisions.routes.reading import pages
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.web import Answer, see_done, see_other
 
 
-def mail_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("/med-e-post", view_func=ask, methods=["GET", "POST"])
-    pages.add_url_rule("/med-e-post/brevet", view_func=asked)
-    pages.add_url_rule("/med-e-post/<key>", view_func=answer)
-    pages.add_url_rule("/med-e-post/<key>/bekrafta", view_func=confirm, methods=["POST"])
-    pages.add_url_rule("/med-e-post/<key>/sluta", view_func=leave, methods=["POST"])
-
-
+@pages.route("/med-e-post", methods=["GET", "POST"])
 @requires(PUBLIC)
 def ask() -> Answer:
     """Take an address; the answer is the same whoever has asked before."""
@@ -45,12 +38,14 @@ def ask() -> Answer:
     return page, refused if form.summary_errors else HTTPStatus.OK
 
 
+@pages.get("/med-e-post/brevet")
 @requires(PUBLIC)
 def asked() -> Answer:
     """Say that a letter is on its way."""
     return render_template("decisions/asked.html")
 
 
+@pages.get("/med-e-post/<key>")
 @requires(PUBLIC)
 def answer(key: str) -> Answer:
     """Ask before anything happens: mail scanners open the link too."""
@@ -59,6 +54,7 @@ def answer(key: str) -> Answer:
     return page, HTTPStatus.OK if found else HTTPStatus.GONE
 
 
+@pages.post("/med-e-post/<key>/bekrafta")
 @requires(PUBLIC)
 def confirm(key: str) -> Answer:
     """Begin to send the letters."""
@@ -67,6 +63,7 @@ def confirm(key: str) -> Answer:
     )
 
 
+@pages.post("/med-e-post/<key>/sluta")
 @requires(PUBLIC)
 def leave(key: str) -> Answer:
     """Forget the address."""

@@ -33,19 +33,17 @@ from app.publication import queries as publication
 from app.publication.domain import DecisionLine
 from app.registry.domain import DecisionCited
 
+# Two, so that the menu does not mark "Beslut" on the start page.
+front = Blueprint("front", __name__)
+pages = Blueprint("decisions", __name__, url_prefix="/beslut")
+
 _OVERVIEW = "/oversikt"
 _LATEST = 6  # lines on the start page
 _MEETINGS = 4  # that they are taken from
 _YEAR = "int(fixed_digits=4)"
 
 
-def decision_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("", view_func=index)
-    pages.add_url_rule(f"/<{_YEAR}:year>", view_func=of_year)
-    pages.add_url_rule("/<day:day>/<place>", view_func=show)
-
-
+@front.get("/")
 @requires(PUBLIC)
 def start() -> Answer:
     """Show the association and its latest decisions; who is signed in goes on to the overview."""
@@ -58,6 +56,7 @@ def start() -> Answer:
     return render_template("decisions/start.html", lines=found[:_LATEST], **_beside(session, today))
 
 
+@pages.get("")
 @requires(PUBLIC)
 def index() -> Answer:
     """Show what has been decided in the newest year that has anything to show."""
@@ -66,6 +65,7 @@ def index() -> Answer:
     return _year(session, today, years[0], years)
 
 
+@pages.get(f"/<{_YEAR}:year>")
 @requires(PUBLIC)
 def of_year(year: int) -> Answer:
     """Show what was decided in a year."""
@@ -114,6 +114,7 @@ def _beside(session: Session, today: date) -> dict[str, Any]:
     }
 
 
+@pages.get("/<day:day>/<place>")
 @requires(PUBLIC)
 def show(day: date, place: str) -> Answer:
     """Show one decision: what, who got it, until when and how it can be appealed."""

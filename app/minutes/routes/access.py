@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import request, url_for
+from flask import Blueprint, request, url_for
 
 from app.kernel import db
 from app.kernel.actor import Permission
@@ -20,6 +20,8 @@ from app.minutes.policies import READ_MINUTES
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
+
+pages = Blueprint("minutes", __name__, url_prefix="/sammantraden")
 
 
 def meeting_with_minutes(day: date, needed: Permission) -> Meeting:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, render_template, request, url_for
+from flask import render_template, request, url_for
 
 from app.accounts import queries as accounts_queries
 from app.kernel import clock, db
@@ -34,41 +34,23 @@ from app.minutes.forms.attendance import (
     RosterForm,
 )
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes, origin
+from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes, origin, pages
 from app.minutes.routes.outcomes import substitute_words
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 _PAGE = "/<day:day>/narvaro"
-_BOTH = ["GET", "POST"]
+_PERSON = f"{_PAGE}/<int:attendance_id>"
 _ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
 _ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
-
-
-def attendance_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    person = f"{_PAGE}/<int:attendance_id>"
-    pages.add_url_rule(_PAGE, view_func=attendance, methods=_BOTH)
-    pages.add_url_rule(f"{_PAGE}/oppna", view_func=open_meeting, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}/avsluta", view_func=close_meeting, methods=_BOTH)
-    pages.add_url_rule(f"{_PAGE}/ny", view_func=add_person, methods=_BOTH)
-    pages.add_url_rule(f"{_PAGE}/uppdrag", view_func=duties, methods=_BOTH)
-    pages.add_url_rule(person, view_func=exceptions, methods=_BOTH)
-    pages.add_url_rule(f"{person}/uppgifter", view_func=details, methods=["POST"])
-    pages.add_url_rule(f"{person}/ta-bort", view_func=remove_person, methods=["POST"])
-    pages.add_url_rule(
-        f"{person}/<int:change_id>/ta-bort", view_func=remove_change, methods=["POST"]
-    )
-    pages.add_url_rule("/<day:day>/narvaro/distans", view_func=distance, methods=["GET", "POST"])
-    pages.add_url_rule(_ROLL_CALL_PAGE, view_func=roll_call)
-    pages.add_url_rule(_ONE, view_func=call, methods=["GET", "POST"])
 
 
 def _opened(meeting: Meeting) -> MinutesFacts:
     return queries.minutes_whole(db.session(), meeting.id)
 
 
+@pages.route(_PAGE, methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def attendance(day: date) -> Answer:
     """Show the roster and save it; before the opening, show the button that opens the meeting."""
@@ -166,6 +148,7 @@ def _duties(facts: MinutesFacts) -> list[tuple[str, str]]:
     return [("Ordförande", chair), ("Sekreterare", secretary)]
 
 
+@pages.post(f"{_PAGE}/oppna")
 @requires(WRITE_MINUTES)
 def open_meeting(day: date) -> Answer:
     """Open the meeting; a second click finds it open and changes nothing."""
@@ -184,6 +167,7 @@ def open_meeting(day: date) -> Answer:
     )
 
 
+@pages.route(f"{_PAGE}/avsluta", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def close_meeting(day: date) -> Answer:
     """Ask when the meeting ended, and close it."""
@@ -213,6 +197,7 @@ def close_meeting(day: date) -> Answer:
     )
 
 
+@pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def add_person(day: date) -> Answer:
     """Put somebody from outside the board on the roster."""
@@ -230,6 +215,7 @@ def add_person(day: date) -> Answer:
     return form.rendered("minutes/attendance_guest.html", meeting=meeting)
 
 
+@pages.route(f"{_PAGE}/uppdrag", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def duties(day: date) -> Answer:
     """Say who leads, takes the minutes and attests, and when the meeting really was."""
@@ -251,6 +237,7 @@ def _attendee(facts: MinutesFacts, attendance_id: int) -> Attendee:
     return db.required(facts.attendee(attendance_id))
 
 
+@pages.route(_PERSON, methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def exceptions(day: date, attendance_id: int) -> Answer:
     """Show one person's exceptions and add one."""
@@ -310,6 +297,7 @@ def _person_page(
     return page, 422 if form.summary_errors or about.summary_errors else 200
 
 
+@pages.post(f"{_PERSON}/uppgifter")
 @requires(WRITE_MINUTES)
 def details(day: date, attendance_id: int) -> Answer:
     """Save what is printed after a person's name."""
@@ -337,6 +325,7 @@ def details(day: date, attendance_id: int) -> Answer:
     return _person_page(meeting, facts, person, _exception_form(facts, person), form)
 
 
+@pages.post(f"{_PERSON}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_person(day: date, attendance_id: int) -> Answer:
     """Take somebody from outside off the roster."""
@@ -348,6 +337,7 @@ def remove_person(day: date, attendance_id: int) -> Answer:
     return see_done("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
 
 
+@pages.post(f"{_PERSON}/<int:change_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_change(day: date, attendance_id: int, change_id: int) -> Answer:
     """Remove an exception."""
@@ -365,6 +355,7 @@ def remove_change(day: date, attendance_id: int, change_id: int) -> Answer:
     )
 
 
+@pages.route("/<day:day>/narvaro/distans", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def distance(day: date) -> Answer:
     """Show and save the decision and everybody's way of taking part."""
@@ -404,6 +395,7 @@ def _called(facts: MinutesFacts) -> list[Attendee]:
     return seats + sorted((p for p in facts.attendees if p.substitute), key=lambda p: p.position)
 
 
+@pages.get(_ROLL_CALL_PAGE)
 @requires(WRITE_MINUTES)
 def roll_call(day: date) -> Answer:
     """Begin with the first seat."""
@@ -414,6 +406,7 @@ def roll_call(day: date) -> Answer:
     return see_other("minutes.call", day=day, attendance_id=people[0].id)
 
 
+@pages.route(_ONE, methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def call(day: date, attendance_id: int) -> Answer:
     """Call one person; for a regular who is away, ask who serves."""

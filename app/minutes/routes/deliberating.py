@@ -7,13 +7,13 @@ from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, flash, request, url_for
+from flask import flash, request, url_for
 
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_other
+from app.kernel.web import Answer, View, see_other
 from app.meetings.domain import MeetingState
 from app.minutes import queries, services
 from app.minutes.domain.acts import (
@@ -46,6 +46,7 @@ from app.minutes.routes.access import (
     back_to_paragraph,
     meeting_with_minutes,
     origin,
+    pages,
     paragraph_address,
 )
 
@@ -69,29 +70,16 @@ _ENDPOINTS = {
 }
 ONE = "/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>"
 ROW = "<int:row_id>"
+_ACT = f"{ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
 SECTION = "hande"  # the section's id on the page of the §
-_BOTH = ["GET", "POST"]
 
 
-def deliberating_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    act_pages(pages, motion, ActKind.MOTION)
-    act_pages(pages, proposition, ActKind.PROPOSITION)
-    act_pages(pages, ballot, ActKind.BALLOT)
-    act_pages(pages, dissent, ActKind.DISSENT)
-    act_pages(pages, statement, ActKind.STATEMENT)
-    pages.add_url_rule(f"{ONE}/deltar-inte", view_func=not_taking_part, methods=_BOTH)
-    act = f"{ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
-    pages.add_url_rule(f"{act}/ta-bort", view_func=remove_act, methods=["POST"])
-    pages.add_url_rule(f"{act}/flytta", view_func=move_act, methods=["POST"])
-
-
-def act_pages(pages: Blueprint, view: Any, part: ActKind) -> None:
-    """Add the page of something new and that of something written."""
-    pages.add_url_rule(
-        f"{ONE}/{PATHS[part]}", view_func=view, methods=_BOTH, defaults={"row_id": 0}
-    )
-    pages.add_url_rule(f"{ONE}/{PATHS[part]}/{ROW}", view_func=view, methods=_BOTH)
+def _act_page(part: ActKind) -> Callable[[View], View]:
+    """Give a view the address of something new and that of something written."""
+    rule, methods = f"{ONE}/{PATHS[part]}", ["GET", "POST"]
+    new = pages.route(rule, methods=methods, defaults={"row_id": 0})
+    stored = pages.route(f"{rule}/{ROW}", methods=methods)
+    return lambda view: stored(new(view))
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,6 +154,7 @@ def back_to(at: Here, part: ActKind, sentence: str) -> Answer:
     return back_to_paragraph(day, place, SECTION)
 
 
+@_act_page(ActKind.MOTION)
 @requires(WRITE_MINUTES)
 def motion(day: date, place: int, row_id: int) -> Answer:
     """Write in who moves what."""
@@ -183,6 +172,7 @@ def motion(day: date, place: int, row_id: int) -> Answer:
     return act_page("minutes/act_motion.html", at, ActKind.MOTION, stored, form)
 
 
+@_act_page(ActKind.PROPOSITION)
 @requires(WRITE_MINUTES)
 def proposition(day: date, place: int, row_id: int) -> Answer:
     """Write in how the chair put the question, and what the chair found."""
@@ -197,6 +187,7 @@ def proposition(day: date, place: int, row_id: int) -> Answer:
     return act_page("minutes/act_proposition.html", at, ActKind.PROPOSITION, stored, form)
 
 
+@_act_page(ActKind.DISSENT)
 @requires(WRITE_MINUTES)
 def dissent(day: date, place: int, row_id: int) -> Answer:
     """Write in who dissents from the decision, and why."""
@@ -217,6 +208,7 @@ def dissent(day: date, place: int, row_id: int) -> Answer:
     return act_page("minutes/act_dissent.html", at, ActKind.DISSENT, stored, form)
 
 
+@_act_page(ActKind.STATEMENT)
 @requires(WRITE_MINUTES)
 def statement(day: date, place: int, row_id: int) -> Answer:
     """Write in a särskilt yttrande or a note for the minutes."""
@@ -231,6 +223,7 @@ def statement(day: date, place: int, row_id: int) -> Answer:
     return act_page("minutes/act_statement.html", at, ActKind.STATEMENT, stored, form)
 
 
+@pages.route(f"{ONE}/deltar-inte", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def not_taking_part(day: date, place: int) -> Answer:
     """Mark who takes no part in the decision."""
@@ -253,6 +246,7 @@ def not_taking_part(day: date, place: int) -> Answer:
     )
 
 
+@pages.post(f"{_ACT}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Remove something; what it said stays in the log, where it can be read."""
@@ -270,6 +264,7 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
     return back_to_paragraph(day, at.one.place, SECTION)
 
 
+@pages.post(f"{_ACT}/flytta")
 @requires(WRITE_MINUTES)
 def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Move something one place up or down among its kind."""
@@ -332,6 +327,7 @@ def _act(one: ParagraphFacts, act: Act, at: dict[str, Any]) -> dict[str, Any]:
     }
 
 
+@_act_page(ActKind.BALLOT)
 @requires(WRITE_MINUTES)
 def ballot(day: date, place: int, row_id: int) -> Answer:
     """Write in a whole ballot; a tie asks for the casting vote, or for the lot (rule F14)."""

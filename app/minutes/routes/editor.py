@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, flash, jsonify, render_template, request, url_for
+from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel import db
@@ -25,7 +25,7 @@ from app.minutes.domain.wall import first_unfinished, mark_of
 from app.minutes.forms.editor import NewParagraphForm, ParagraphForm
 from app.minutes.models import Paragraph
 from app.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
-from app.minutes.routes.access import meeting_with_minutes
+from app.minutes.routes.access import meeting_with_minutes, pages
 from app.minutes.routes.deliberating import SECTION, deliberation_section
 from app.minutes.routes.immediate import immediate_panel
 from app.minutes.routes.outcomes import course_panel, recusal_panel
@@ -144,18 +144,6 @@ def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[
 
 _PAGE = "/<day:day>/protokoll/skriv"
 _ONE = f"{_PAGE}/<int(min=1, max=9999):place>"
-_BOTH = ["GET", "POST"]
-
-
-def editor_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_PAGE, view_func=edit, defaults={"place": 0})
-    pages.add_url_rule(_ONE, view_func=edit)
-    pages.add_url_rule(_ONE, view_func=save, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}/ny", view_func=add_paragraph, methods=_BOTH)
-    pages.add_url_rule(f"{_PAGE}/tillagg", view_func=name_additions, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/flytta", view_func=move_paragraph, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/ta-bort", view_func=remove_paragraph, methods=_BOTH)
 
 
 def _facts(meeting: Meeting) -> MinutesFacts:
@@ -168,6 +156,8 @@ def _at(facts: MinutesFacts, place: int) -> ParagraphFacts:
     return facts.at(place)
 
 
+@pages.get(_ONE)
+@pages.get(_PAGE, defaults={"place": 0})
 @requires(WRITE_MINUTES)
 def edit(day: date, place: int) -> Answer:
     """Show one § for writing; without a place the first one that is not done."""
@@ -181,6 +171,7 @@ def edit(day: date, place: int) -> Answer:
     return _page(meeting, facts, paragraph, ParagraphForm.of(paragraph))
 
 
+@pages.post(_ONE)
 @requires(WRITE_MINUTES)
 def save(day: date, place: int) -> Answer:
     """Save one §, for a person or for autosave; the form says which § it is."""
@@ -378,6 +369,7 @@ def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     return agenda_clause(added, facts.paragraphs)
 
 
+@pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def add_paragraph(day: date) -> Answer:
     """Add a § for something that came up at the meeting."""
@@ -399,6 +391,7 @@ def add_paragraph(day: date) -> Answer:
     return form.rendered("minutes/editor_new.html", meeting=meeting)
 
 
+@pages.post(f"{_PAGE}/tillagg")
 @requires(WRITE_MINUTES)
 def name_additions(day: date) -> Answer:
     """Let the decision on the agenda name what was added at the meeting."""
@@ -413,6 +406,7 @@ def name_additions(day: date) -> Answer:
     )
 
 
+@pages.post(f"{_ONE}/flytta")
 @requires(WRITE_MINUTES)
 def move_paragraph(day: date, place: int) -> Answer:
     """Move a § one place up or down."""
@@ -427,6 +421,7 @@ def move_paragraph(day: date, place: int) -> Answer:
     return see_other("minutes.edit", day=day, place=now.place if now else place)
 
 
+@pages.route(f"{_ONE}/ta-bort", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def remove_paragraph(day: date, place: int) -> Answer:
     """Ask, then remove a § that has no number yet."""

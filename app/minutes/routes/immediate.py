@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, render_template, url_for
+from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association.domain import Charter
@@ -37,6 +37,7 @@ from app.minutes.policies import (
     WRITE_MINUTES,
 )
 from app.minutes.queries import WaitingRow
+from app.minutes.routes.access import pages
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -45,16 +46,6 @@ if TYPE_CHECKING:
 _PAGE = "/<day:day>/paragraf/<int(max=999999):number>/omedelbar"
 _RULE = "omedelbar justering"
 _PAGES = {Place.ATTENDANCE: "minutes.attendance", Place.DUTIES: "minutes.duties"}
-
-
-def immediate_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_PAGE, view_func=immediate)
-    pages.add_url_rule(_PAGE, view_func=freeze_at_once, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}.docx", view_func=immediate_word)
-    pages.add_url_rule(f"{_PAGE}/las-upp", view_func=unlock_at_once, methods=["POST"])
-    pages.add_url_rule("/<day:day>/lydelse/<int:version_id>", view_func=voided)
-    pages.add_url_rule("/<day:day>/lydelse/<int:version_id>.docx", view_func=voided_word)
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,6 +165,7 @@ def _found(
     return meeting, facts, one, version
 
 
+@pages.get(_PAGE)
 @requires(READ_IMMEDIATE)
 def immediate(day: date, number: int) -> Answer:
     """Show the § as its own document, what is missing or who has signed."""
@@ -181,6 +173,7 @@ def immediate(day: date, number: int) -> Answer:
     return _page(meeting, facts, one, version)
 
 
+@pages.get(f"{_PAGE}.docx")
 @requires(READ_IMMEDIATE)
 def immediate_word(day: date, number: int) -> Answer:
     """Give the Word document: signed, or as it was frozen."""
@@ -190,6 +183,7 @@ def immediate_word(day: date, number: int) -> Answer:
     return _file(services.file_to_read(db.session(), version))
 
 
+@pages.post(_PAGE)
 @requires(FREEZE_MINUTES)
 def freeze_at_once(day: date, number: int) -> Answer:
     """Freeze the § by itself; a second click finds it frozen and changes nothing."""
@@ -209,6 +203,7 @@ def freeze_at_once(day: date, number: int) -> Answer:
     return _page(meeting, facts, one, version, wrong=form)
 
 
+@pages.post(f"{_PAGE}/las-upp")
 @requires(FREEZE_MINUTES)
 def unlock_at_once(day: date, number: int) -> Answer:
     """Open the § again; the signatures given no longer hold (rule UNL)."""
@@ -314,6 +309,7 @@ def _earlier(meeting: Meeting, one: ParagraphFacts) -> list[MinutesVersion]:
     return [row for row in reversed(rows) if row.voided_at is not None]
 
 
+@pages.get("/<day:day>/lydelse/<int:version_id>")
 @requires(READ_VOIDED)
 def voided(day: date, version_id: int) -> Answer:
     """Show a version that was unlocked, as it was frozen, and say that it does not hold (UNL)."""
@@ -329,6 +325,7 @@ def voided(day: date, version_id: int) -> Answer:
     )
 
 
+@pages.get("/<day:day>/lydelse/<int:version_id>.docx")
 @requires(READ_VOIDED)
 def voided_word(day: date, version_id: int) -> Answer:
     """Give the Word document that no longer holds."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, Response, flash, render_template, request
+from flask import Response, flash, render_template, request
 
 from app.kernel import db
 from app.kernel.authz import acting, requires
@@ -18,7 +18,7 @@ from app.minutes.domain.leading import Consequence, Side, may_undo, to_say, unwr
 from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import undecided, wall_of
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes
+from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes, pages
 from app.minutes.routes.room import Room, target_of
 from app.minutes.routes.wall import news, seen, tag_of
 from app.minutes.services import leading
@@ -29,13 +29,7 @@ if TYPE_CHECKING:
 _PAGE = "/<day:day>/motet/led"
 
 
-def leading_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_PAGE, view_func=lead)
-    pages.add_url_rule(_PAGE, view_func=lead_on, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}.json", view_func=lead_state)
-
-
+@pages.get(_PAGE)
 @requires(WRITE_MINUTES)
 def lead(day: date) -> Answer:
     """Show the chair the § that is dealt with: the proposal, the motions, the words to say."""
@@ -47,6 +41,7 @@ def lead(day: date) -> Answer:
     )
 
 
+@pages.get(f"{_PAGE}.json")
 @requires(WRITE_MINUTES)
 def lead_state(day: date) -> Response:
     """Say whether the chair's page has something new, and what."""
@@ -79,6 +74,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
     }
 
 
+@pages.post(_PAGE)
 @requires(WRITE_MINUTES)
 def lead_on(day: date) -> Answer:
     """Write in what the chair found, or go to another §."""

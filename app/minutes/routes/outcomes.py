@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, flash, render_template, request, url_for
+from flask import flash, render_template, request, url_for
 
 from app.kernel import db
 from app.kernel.authz import acting, requires
@@ -26,7 +26,12 @@ from app.minutes.domain.terms import ChangeKind, Ruling
 from app.minutes.forms.attendance import RecusalForm
 from app.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import back_to_paragraph, meeting_with_minutes, paragraph_address
+from app.minutes.routes.access import (
+    back_to_paragraph,
+    meeting_with_minutes,
+    pages,
+    paragraph_address,
+)
 from app.registry import services as registry
 from app.registry.domain import RecusalHint
 
@@ -34,22 +39,6 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 _ONE = "/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>"
-_BOTH = ["GET", "POST"]
-
-
-def outcome_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(f"{_ONE}/utfall", view_func=outcome, methods=_BOTH)
-    pages.add_url_rule(f"{_ONE}/ajournering", view_func=adjourn, methods=_BOTH)
-    pages.add_url_rule(
-        f"{_ONE}/ajournering/<int:adjournment_id>/ta-bort",
-        view_func=remove_adjournment,
-        methods=["POST"],
-    )
-    pages.add_url_rule(f"{_ONE}/dorrar", view_func=closed_doors, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/omedelbart", view_func=at_once, methods=_BOTH)
-    pages.add_url_rule(f"{_ONE}/val", view_func=election, methods=_BOTH)
-    pages.add_url_rule("/<day:day>/narvaro/jav", view_func=recusal, methods=["GET", "POST"])
 
 
 def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -87,6 +76,7 @@ def _back(facts: MinutesFacts, paragraph: ParagraphFacts) -> Answer:
     return back_to_paragraph(facts.held_on, paragraph.place)
 
 
+@pages.route(f"{_ONE}/utfall", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def outcome(day: date, place: int) -> Answer:
     """Say what becomes of the matter; its att-sats is written into the decision."""
@@ -124,6 +114,7 @@ def _coming(meeting: Meeting) -> Sequence[date]:
     ]
 
 
+@pages.route(f"{_ONE}/ajournering", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def adjourn(day: date, place: int) -> Answer:
     """Tell when the meeting was adjourned at a §."""
@@ -146,6 +137,7 @@ def adjourn(day: date, place: int) -> Answer:
     return form.rendered("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
 
 
+@pages.post(f"{_ONE}/ajournering/<int:adjournment_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     """Take an adjournment out of the minutes."""
@@ -158,6 +150,7 @@ def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     return _back(facts, _chosen(facts, place))
 
 
+@pages.post(f"{_ONE}/dorrar")
 @requires(WRITE_MINUTES)
 def closed_doors(day: date, place: int) -> Answer:
     """Say whether the matter was dealt with behind closed doors."""
@@ -172,6 +165,7 @@ def closed_doors(day: date, place: int) -> Answer:
     return _back(facts, one)
 
 
+@pages.route(f"{_ONE}/omedelbart", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def at_once(day: date, place: int) -> Answer:
     """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
@@ -191,6 +185,7 @@ def at_once(day: date, place: int) -> Answer:
     return render_template("minutes/at_once.html", meeting=meeting, paragraph=one, span=span)
 
 
+@pages.route(f"{_ONE}/val", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def election(day: date, place: int) -> Answer:
     """Compose the att-sats of an election and add it to the decision."""
@@ -220,6 +215,7 @@ def election(day: date, place: int) -> Answer:
 _LONG_GROUND = 200  # characters; as long as the form takes
 
 
+@pages.route("/<day:day>/narvaro/jav", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> Answer:
     """Write down a matter of recusal with who serves instead; links fill in person and ground."""

@@ -8,7 +8,7 @@ from functools import lru_cache, partial
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any, cast
 
-from flask import Blueprint, render_template, url_for
+from flask import render_template, url_for
 from markupsafe import Markup
 
 from app.association import queries as association
@@ -42,7 +42,7 @@ from app.minutes.policies import (
     TAKE_EXTRACTS,
 )
 from app.minutes.queries import DecisionRow
-from app.minutes.routes.access import meeting_with_minutes
+from app.minutes.routes.access import meeting_with_minutes, pages
 from app.minutes.routes.editor import listed
 
 if TYPE_CHECKING:
@@ -54,25 +54,7 @@ _CLAUSE = 160  # letters of a decision in the list
 _EXTRACTS = "/<day:day>/utdrag"
 
 
-def reading_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("/<day:day>/protokoll", view_func=read)
-    pages.add_url_rule("/<day:day>/protokoll.docx", view_func=word)
-    pages.add_url_rule("/beslut", view_func=latest_decisions)
-    pages.add_url_rule("/beslut/<int(fixed_digits=4):year>", view_func=decisions)
-    pages.add_url_rule("/<day:day>/las", view_func=freeze)
-    pages.add_url_rule("/<day:day>/las", view_func=do_freeze, methods=["POST"])
-    pages.add_url_rule(
-        "/<day:day>/osparat/<int:number>",
-        view_func=dismiss_unsaved,
-        methods=["POST"],
-    )
-    pages.add_url_rule(_EXTRACTS, view_func=extracts)
-    pages.add_url_rule(_EXTRACTS, view_func=make_extract, methods=["POST"])
-    pages.add_url_rule(f"{_EXTRACTS}/<int:number>", view_func=extract)
-    pages.add_url_rule(f"{_EXTRACTS}/fil/<int:extract_id>.docx", view_func=extract_file)
-
-
+@pages.get("/<day:day>/protokoll")
 @requires(READ_MINUTES)
 def read(day: date) -> Answer:
     """Show the minutes: as they were frozen, or as they stand to those who write them."""
@@ -126,6 +108,7 @@ def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
     ]
 
 
+@pages.get("/<day:day>/protokoll.docx")
 @requires(READ_MINUTES)
 def word(day: date) -> Answer:
     """Give the Word document: signed, as it was frozen, or as it would be made now."""
@@ -138,6 +121,7 @@ def word(day: date) -> Answer:
     return download(made.rendered.content, filename=made.filename, media_type=DOCX)
 
 
+@pages.get("/beslut")
 @requires(READ_DECISIONS)
 def latest_decisions() -> Answer:
     """Show the list of the newest year that has decisions."""
@@ -145,6 +129,7 @@ def latest_decisions() -> Answer:
     return decisions(years[0] if years else clock.today().year)
 
 
+@pages.get("/beslut/<int(fixed_digits=4):year>")
 @requires(READ_DECISIONS)
 def decisions(year: int) -> Answer:
     """Show every § of the year with its decision (Beslutsförteckning)."""
@@ -242,6 +227,7 @@ def shorten(text: str) -> str:
     return text[:_CLAUSE].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
 
 
+@pages.get("/<day:day>/las")
 @requires(FREEZE_MINUTES)
 def freeze(day: date) -> Answer:
     """Show what is missing, or the button."""
@@ -251,6 +237,7 @@ def freeze(day: date) -> Answer:
     return _page(meeting, FreezeForm())
 
 
+@pages.post("/<day:day>/las")
 @requires(FREEZE_MINUTES)
 def do_freeze(day: date) -> Answer:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
@@ -268,6 +255,7 @@ def do_freeze(day: date) -> Answer:
     return _page(meeting, form)
 
 
+@pages.post("/<day:day>/osparat/<int:number>")
 @requires(FREEZE_MINUTES)
 def dismiss_unsaved(day: date, number: int) -> Answer:
     """Take away a text that was never saved and that nobody needs."""
@@ -296,6 +284,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
     )
 
 
+@pages.get(_EXTRACTS)
 @requires(TAKE_EXTRACTS)
 def extracts(day: date) -> Answer:
     """Show the §§ to choose from and the extracts that have been taken."""
@@ -303,6 +292,7 @@ def extracts(day: date) -> Answer:
     return _extracts_page(meeting, _form(meeting, ExtractForm(formdata=None)))
 
 
+@pages.get(f"{_EXTRACTS}/<int:number>")
 @requires(TAKE_EXTRACTS)
 def extract(day: date, number: int) -> Answer:
     """Show the extract of one § as it will read, with the button that makes it."""
@@ -315,6 +305,7 @@ def extract(day: date, number: int) -> Answer:
     return render_template("minutes/extract.html", meeting=meeting, number=number, d=context)
 
 
+@pages.post(_EXTRACTS)
 @requires(TAKE_EXTRACTS)
 def make_extract(day: date) -> Answer:
     """Make the extract as a Word document and register it."""
@@ -333,6 +324,7 @@ def make_extract(day: date) -> Answer:
     return _extracts_page(meeting, form)
 
 
+@pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
 @requires(TAKE_EXTRACTS)
 def extract_file(day: date, extract_id: int) -> Answer:
     """Give an extract that has been taken."""

@@ -7,7 +7,6 @@ from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from flask import (
-    Blueprint,
     jsonify,
     render_template,
     request,
@@ -28,7 +27,7 @@ from app.minutes.domain.wall import mark_of, recused_at
 from app.minutes.forms.editor import ParagraphForm
 from app.minutes.policies import WRITE_MINUTES
 from app.minutes.queries.writing import RoomRow, planned_minutes, room_of
-from app.minutes.routes.access import FROM_ROOM, meeting_with_minutes
+from app.minutes.routes.access import FROM_ROOM, meeting_with_minutes, pages
 from app.minutes.routes.editor import gone, save_typed
 from app.minutes.routes.immediate import immediate_panel
 
@@ -39,14 +38,6 @@ if TYPE_CHECKING:
 
 _PAGE = "/<day:day>/motet"
 _BY_HAND = {"save", "next"}  # somebody has read the decision and pressed the button
-
-
-def room_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_PAGE, view_func=room)
-    pages.add_url_rule(_PAGE, view_func=room_save, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}/ga", view_func=room_go, methods=["POST"])
-    pages.add_url_rule(f"{_PAGE}/paragrafer.json", view_func=room_sheets)
 
 
 class Room:
@@ -141,6 +132,7 @@ def _stored(paragraph: ParagraphFacts) -> ParagraphForm:
     return ParagraphForm(formdata=None, obj=paragraph, data={"paragraph": paragraph.id})
 
 
+@pages.get(_PAGE)
 @requires(WRITE_MINUTES)
 def room(day: date) -> Answer:
     """Show the § that is dealt with."""
@@ -165,6 +157,7 @@ def _page(here: Room, paragraph: ParagraphFacts, form: ParagraphForm | None = No
     return page, 422 if errors else 200
 
 
+@pages.post(_PAGE)
 @requires(WRITE_MINUTES)
 def room_save(day: date) -> Answer:
     """Save the § and go where the button says; autosave only saves."""
@@ -212,6 +205,7 @@ def target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int |
     return facts.at(place).id if step and 1 <= place <= len(facts.paragraphs) else None
 
 
+@pages.post(f"{_PAGE}/ga")
 @requires(WRITE_MINUTES)
 def room_go(day: date) -> Answer:
     """Take up a §; a script gets it back as it stands now, with the list of §§."""
@@ -227,6 +221,7 @@ def room_go(day: date) -> Answer:
     return jsonify(sheets=_sheets(here, paragraphs), rows=rows)
 
 
+@pages.get(f"{_PAGE}/paragrafer.json")
 @requires(WRITE_MINUTES)
 def room_sheets(day: date) -> Answer:
     """Give a script every §, so that one can go on writing when the network has gone."""

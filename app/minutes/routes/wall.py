@@ -7,7 +7,7 @@ from collections.abc import Callable
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, Response, jsonify, make_response, render_template, request
+from flask import Response, jsonify, make_response, render_template, request
 
 from app.kernel import clock, db, ui
 from app.kernel.authz import acting, authorize, requires
@@ -19,6 +19,7 @@ from app.minutes import queries
 from app.minutes.domain.sentences import clock_words
 from app.minutes.domain.wall import Wall, wall_of
 from app.minutes.queries.writing import room_of, wall_stamp
+from app.minutes.routes.access import pages
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -28,18 +29,13 @@ _FRESH = 20  # seconds that an answer may at most be given as unchanged, whateve
 _BEFORE = frozenset({MeetingState.PLANNED, MeetingState.DRAFTING, MeetingState.SUMMONED})
 
 
-def wall_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule(_WALL_PAGE, view_func=wall)
-    pages.add_url_rule(f"{_WALL_PAGE}.json", view_func=wall_state)
-
-
 def _meeting(day: date) -> Meeting:
     meeting = meetings.meeting_on(db.session(), day)
     authorize(READ_MEETINGS, meeting)
     return meeting
 
 
+@pages.get(_WALL_PAGE)
 @requires(READ_MEETINGS)
 def wall(day: date) -> Answer:
     """Show the § that is dealt with, for everybody in the room."""
@@ -49,6 +45,7 @@ def wall(day: date) -> Answer:
     )
 
 
+@pages.get(f"{_WALL_PAGE}.json")
 @requires(READ_MEETINGS)
 def wall_state(day: date) -> Response:
     """Say whether the screen has something new, and what: asked every other second by each."""

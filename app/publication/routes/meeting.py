@@ -39,26 +39,9 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
     from app.meetings.models import Meeting
 
+pages = Blueprint("publication", __name__, url_prefix="/sammantraden/<day:day>/anslag")
+
 _ONE = "/<int:posting_id>"
-
-
-def meeting_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    pages.add_url_rule("", view_func=board)
-    pages.add_url_rule("/tavla/<int:board_id>", view_func=put_up, methods=["POST"])
-    pages.add_url_rule(
-        "/tavla/<int:board_id>/paragraf/<int:paragraph_id>",
-        view_func=put_up,
-        methods=["POST"],
-    )
-    pages.add_url_rule(f"{_ONE}/visades", view_func=was_shown, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/pa-nytt", view_func=put_up_anew, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/nedtaget", view_func=taken_down, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/brutet", view_func=broken, methods=["POST"])
-    pages.add_url_rule(f"{_ONE}/bevis", view_func=proof)
-    pages.add_url_rule(f"{_ONE}/bevis.docx", view_func=proof_file)
-    pages.add_url_rule(f"{_ONE}/anslagstid", view_func=closing)
-    pages.add_url_rule(f"{_ONE}/anslagstid.docx", view_func=closing_file)
 
 
 def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinutes]]:
@@ -72,12 +55,15 @@ def _meeting(day: date, needed: Permission) -> tuple[Meeting, list[AttestedMinut
     return found, [minutes_services.attested_version(session, one) for one in versions]
 
 
+@pages.get("")
 @requires(READ_POSTINGS)
 def board(day: date) -> Answer:
     """Show every board that the charter names, with its notice or what is left to do."""
     return _page(*_meeting(day, READ_POSTINGS), {})
 
 
+@pages.post("/tavla/<int:board_id>/paragraf/<int:paragraph_id>")
+@pages.post("/tavla/<int:board_id>")
 @requires(POST_NOTICES)
 def put_up(day: date, board_id: int, paragraph_id: int | None = None) -> Answer:
     """Register that the notice was put up on a physical board; of one § alone, or of the whole."""
@@ -96,6 +82,7 @@ def _missing_name(board_id: int, paragraph_id: int | None) -> str:
     return f"tavla-{board_id}" + (f"-paragraf-{paragraph_id}" if paragraph_id else "")
 
 
+@pages.post(f"{_ONE}/pa-nytt")
 @requires(POST_NOTICES)
 def put_up_anew(day: date, posting_id: int) -> Answer:
     """Put a broken notice up anew."""
@@ -105,6 +92,7 @@ def put_up_anew(day: date, posting_id: int) -> Answer:
     return _do(day, form, f"anslag-{posting_id}", act, words)
 
 
+@pages.post(f"{_ONE}/visades")
 @requires(POST_NOTICES)
 def was_shown(day: date, posting_id: int) -> Answer:
     """Take the office's answer to whether a notice was shown all the time (rule K20)."""
@@ -119,6 +107,7 @@ def was_shown(day: date, posting_id: int) -> Answer:
     return _do(day, form, f"visades-{posting_id}", act, words)
 
 
+@pages.post(f"{_ONE}/nedtaget")
 @requires(POST_NOTICES)
 def taken_down(day: date, posting_id: int) -> Answer:
     """Register that the notice was taken down from a physical board."""
@@ -128,6 +117,7 @@ def taken_down(day: date, posting_id: int) -> Answer:
     return _do(day, form, f"ned-{posting_id}", act, "Det är noterat att anslaget är nedtaget.")
 
 
+@pages.post(f"{_ONE}/brutet")
 @requires(POST_NOTICES)
 def broken(day: date, posting_id: int) -> Answer:
     """Note that a notice was not shown for the whole time."""
@@ -148,6 +138,7 @@ def _do(day: date, form: Form, name: str, act: Callable[..., object], done: str)
     return _page(meeting, attested, {name: form})
 
 
+@pages.get(f"{_ONE}/bevis")
 @requires(READ_POSTINGS)
 def proof(day: date, posting_id: int) -> Answer:
     """Show the proof of posting for one board."""
@@ -157,6 +148,7 @@ def proof(day: date, posting_id: int) -> Answer:
     )
 
 
+@pages.get(f"{_ONE}/anslagstid")
 @requires(READ_POSTINGS)
 def closing(day: date, posting_id: int) -> Answer:
     """Show the proof of how long the notice was up on one board."""
@@ -166,12 +158,14 @@ def closing(day: date, posting_id: int) -> Answer:
     )
 
 
+@pages.get(f"{_ONE}/bevis.docx")
 @requires(READ_POSTINGS)
 def proof_file(day: date, posting_id: int) -> Answer:
     """Give the proof of posting as it was made."""
     return _file(_proof(day, posting_id, "proof")[2])
 
 
+@pages.get(f"{_ONE}/anslagstid.docx")
 @requires(READ_POSTINGS)
 def closing_file(day: date, posting_id: int) -> Answer:
     """Give the proof of how long the notice was up as it was made."""

@@ -43,6 +43,10 @@ from app.publication.services import Window
 if TYPE_CHECKING:
     from app.association.models import Association
 
+# Two, so that the menu marks the notice board only on the notice board.
+site = Blueprint("site", __name__)
+notices = Blueprint("notices", __name__, url_prefix="/anslagstavla")
+
 
 def lead_of(posting: NoticeRow) -> str:
     """Return what has been announced, a sentence."""
@@ -221,18 +225,7 @@ def _go_on(app: Flask, listening: socket.socket | None) -> None:
         time.sleep(EVERY.total_seconds())
 
 
-def site_pages(pages: Blueprint) -> None:
-    """Add what the law wants on every site."""
-    pages.add_url_rule("/tillganglighet", view_func=accessibility)
-
-
-def notice_pages(pages: Blueprint) -> None:
-    """Add the notice board."""
-    pages.add_url_rule("", view_func=index)
-    pages.add_url_rule("/flode.xml", view_func=feed)
-    pages.add_url_rule("/<int:posting_id>", view_func=show)
-
-
+@notices.get("")
 @requires(PUBLIC)
 def index() -> Answer:
     """Show the notices that are up, and the meetings that the board is summoned to (rule K18)."""
@@ -269,6 +262,7 @@ def _readable(session: Session, postings: Collection[int]) -> tuple[tuple[int, P
     return tuple(pair for found in answers for pair in found.items())
 
 
+@notices.get("/flode.xml")
 @requires(PUBLIC)
 def feed() -> Answer:
     """Give the same notices as an Atom feed (RFC 4287)."""
@@ -284,6 +278,7 @@ def feed() -> Answer:
     return answer
 
 
+@notices.get("/<int:posting_id>")
 @requires(PUBLIC)
 def show(posting_id: int) -> Answer:
     """Show one notice as long as it is up, and then what it was about when that is published."""
@@ -304,6 +299,7 @@ def show(posting_id: int) -> Answer:
     )
 
 
+@site.get("/tillganglighet")
 @requires(PUBLIC)
 def accessibility() -> Answer:
     """Show how accessible the pages are and where to complain (rule DOS)."""

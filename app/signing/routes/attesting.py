@@ -14,7 +14,7 @@ from app.kernel import clock, db
 from app.kernel.authz import acting, authorize, current_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, View, download, see_done, see_other
 from app.meetings import queries as meetings
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
@@ -28,22 +28,21 @@ from app.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, U
 from app.signing.policies import HANDLE_SIGNING, READ_SIGNING, is_signer
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Sequence
 
     from app.meetings.models import Meeting
     from app.minutes.models import MinutesVersion, Signer
+
+pages = Blueprint("signing", __name__, url_prefix="/sammantraden")
 
 WHOLE = "/<day:day>/justering"
 IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
 
 
-def both(
-    pages: Blueprint, view: Callable[..., Answer], *, below: str = "", posts: bool = False
-) -> None:
-    """Add a view for the whole minutes and for a § attested at once (rule IMM)."""
-    methods = ["POST"] if posts else ["GET"]
-    pages.add_url_rule(WHOLE + below, view_func=view, methods=methods)
-    pages.add_url_rule(IMMEDIATE + below, view_func=view, methods=methods)
+def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
+    """Give a view its address for the whole minutes and for a § attested at once (rule IMM)."""
+    whole, immediate = (pages.route(rule + below, methods=methods) for rule in (WHOLE, IMMEDIATE))
+    return lambda view: immediate(whole(view))
 
 
 def frozen_version(day: date, number: int | None) -> MinutesVersion:
@@ -202,27 +201,14 @@ def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
     ]
 
 
-def attesting_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    both(pages, attestation)
-    both(pages, approve, posts=True)
-    both(pages, register_paper, below="/papper", posts=True)
-    both(pages, ask_for_pdf, below="/pdf", posts=True)
-    both(pages, scan, below="/underskrift/<int:person_id>")
-    for add in (WHOLE, IMMEDIATE):
-        rule = f"{add}/underskrift/<int:person_id>/byt"
-        pages.add_url_rule(rule, view_func=replace_scan, methods=["GET", "POST"])
-    both(pages, frozen_word, below="/last.docx")
-    both(pages, word, below="/justerat.docx")
-    pages.add_url_rule(f"{WHOLE}/las-upp", view_func=unlock, methods=["POST"])
-
-
+@both()
 @requires(READ_SIGNING)
 def attestation(day: date, number: int | None = None) -> Answer:
     """Show who has signed, and the form to the one who is to sign."""
     return page(frozen_version(day, number), number)
 
 
+@both(methods=["POST"])
 @requires(ATTEST_MINUTES)
 def approve(day: date, number: int | None = None) -> Answer:
     """Sign in the tool."""
@@ -248,6 +234,7 @@ def _signed_text(version: MinutesVersion) -> str:
     return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
 
 
+@both("/papper", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def register_paper(day: date, number: int | None = None) -> Answer:
     """Register what one or several have signed on paper."""
@@ -286,6 +273,7 @@ def _registered(count: int) -> str:
     return "Underskriften är registrerad." if count == 1 else many
 
 
+@both("/pdf", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def ask_for_pdf(day: date, number: int | None = None) -> Answer:
     """Have a PDF made of the frozen document, to print and sign."""
@@ -297,6 +285,7 @@ def ask_for_pdf(day: date, number: int | None = None) -> Answer:
     return see_other("signing.attestation", **where(day, number), _anchor=anchor)
 
 
+@pages.post(f"{WHOLE}/las-upp")
 @requires(FREEZE_MINUTES)
 def unlock(day: date) -> Answer:
     """Open the minutes again; the signatures given no longer hold (rule UNL)."""
@@ -315,6 +304,7 @@ def unlock(day: date) -> Answer:
     return page(version, None, form)
 
 
+@both("/underskrift/<int:person_id>")
 @requires(READ_SIGNING)
 def scan(day: date, person_id: int, number: int | None = None) -> Answer:
     """Give the file that shows a signature: the scanned page, or what a service returned."""
@@ -331,6 +321,7 @@ def scan(day: date, person_id: int, number: int | None = None) -> Answer:
     return download(documents.content(file), filename=file.filename, media_type=file.media_type)
 
 
+@both("/underskrift/<int:person_id>/byt", methods=["GET", "POST"])
 @requires(HANDLE_SIGNING)
 def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer:
     """Ask for another scan of what was signed on paper, and keep it beside the first."""
@@ -358,6 +349,7 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer
     )
 
 
+@both("/last.docx")
 @requires(READ_SIGNING)
 def frozen_word(day: date, number: int | None = None) -> Answer:
     """Give the very file that everybody signs."""
@@ -365,6 +357,7 @@ def frozen_word(day: date, number: int | None = None) -> Answer:
     return download(documents.content(file), filename=file.filename, media_type=file.media_type)
 
 
+@both("/justerat.docx")
 @requires(READ_SIGNING)
 def word(day: date, number: int | None = None) -> Answer:
     """Give the Word document with the signatures filled in."""

@@ -6,7 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from flask import Blueprint, flash, make_response, render_template, request, url_for
+from flask import flash, make_response, render_template, request, url_for
 
 from app.documents import services as documents
 from app.kernel import clock, db
@@ -19,7 +19,7 @@ from app.signing import queries, services
 from app.signing.domain import SigningState, sha256_groups
 from app.signing.forms import AcceptForm, SignedForm
 from app.signing.policies import HANDLE_SIGNING, READ_SIGNING
-from app.signing.routes.attesting import both, frozen_version, page, where
+from app.signing.routes.attesting import both, frozen_version, page, pages, where
 
 if TYPE_CHECKING:
     from app.minutes.models import MinutesVersion
@@ -31,15 +31,8 @@ _CSP = (
 )
 
 
-def outside_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    both(pages, no_longer_begun, below="/underskriftstjanst", posts=True)
-    both(pages, go_to_remote, below="/underskriftstjanst/<int:request_id>")
-    both(pages, no_longer_begun, below="/signeringstjanst", posts=True)
-    both(pages, take_back, below="/begaran/<int:request_id>/ta-tillbaka", posts=True)
-    pages.add_url_rule("/underskrift/svar/<reference>", view_func=remote_answered, methods=["POST"])
-
-
+@both("/underskriftstjanst", methods=["POST"])
+@both("/signeringstjanst", methods=["POST"])
 @requires(READ_SIGNING)
 def no_longer_begun(day: date, number: int | None = None) -> Answer:
     """Lead a page from before an upgrade to the ways that there are now."""
@@ -47,6 +40,7 @@ def no_longer_begun(day: date, number: int | None = None) -> Answer:
     return see_other("signing.attestation", **where(day, number))
 
 
+@both("/underskriftstjanst/<int:request_id>")
 @requires(ATTEST_MINUTES)
 def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answer:
     """Say what is sent to the service, and the button that goes there."""
@@ -79,6 +73,7 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answe
     return answer
 
 
+@pages.post("/underskrift/svar/<reference>")
 @requires(PUBLIC)
 @from_outside
 def remote_answered(reference: str) -> Answer:
@@ -94,6 +89,7 @@ def remote_answered(reference: str) -> Answer:
     return see_other("signing.attestation", **where(day, number))
 
 
+@both("/begaran/<int:request_id>/ta-tillbaka", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def take_back(day: date, request_id: int, number: int | None = None) -> Answer:
     """Take back what a service was asked."""
@@ -112,14 +108,7 @@ def take_back(day: date, request_id: int, number: int | None = None) -> Answer:
 _FILES = "/undertecknad"
 
 
-def returned_pages(pages: Blueprint) -> None:
-    """Add the pages."""
-    both(pages, receive_signed, below=_FILES, posts=True)
-    both(pages, signed_file, below=f"{_FILES}/<int:file_id>")
-    both(pages, accept_signed, below=f"{_FILES}/<int:file_id>", posts=True)
-    both(pages, signed_pdf, below=f"{_FILES}/<int:file_id>/fil.pdf")
-
-
+@both(_FILES, methods=["POST"])
 @requires(HANDLE_SIGNING)
 def receive_signed(day: date, number: int | None = None) -> Answer:
     """Take in the signed PDF, and lead to what it shows."""
@@ -139,12 +128,14 @@ def receive_signed(day: date, number: int | None = None) -> Answer:
     return page(frozen_version(day, number), number, form)
 
 
+@both(f"{_FILES}/<int:file_id>")
 @requires(READ_SIGNING)
 def signed_file(day: date, file_id: int, number: int | None = None) -> Answer:
     """Show what was confirmed of a signed PDF, and what a person must look at."""
     return _shown(frozen_version(day, number), number, file_id)
 
 
+@both(f"{_FILES}/<int:file_id>/fil.pdf")
 @requires(READ_SIGNING)
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> Answer:
     """Give the signed PDF as it came."""
@@ -152,6 +143,7 @@ def signed_pdf(day: date, file_id: int, number: int | None = None) -> Answer:
     return download(documents.content(file), filename=file.filename, media_type=file.media_type)
 
 
+@both(f"{_FILES}/<int:file_id>", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def accept_signed(day: date, file_id: int, number: int | None = None) -> Answer:
     """Register whose signatures the PDF shows."""
