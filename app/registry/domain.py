@@ -73,6 +73,10 @@ SENTENCES = {
     ),
     "registry.authority_missing": "Ange vilken myndighet som har gjort anteckningen.",
     "registry.number_taken": "Ärendenumret {number} finns redan i diariet.",
+    "registry.built_on": (
+        "Ärendet {number} har använts sedan det flyttades in: det har nya handlingar, eller står "
+        "på en dagordning, i ett beslut eller i en insats. Därför går det inte att ta tillbaka."
+    ),
     "registry.pattern_fields": (
         "Mönstret ska innehålla {{år}} och {{nummer}} en gång var, "
         "till exempel {{år}}/{{nummer:4}} eller SF-{{år}}-{{nummer}}."
@@ -123,6 +127,46 @@ def read_case_number(pattern: str, number: str) -> tuple[int, int] | None:
     )
     found = re.fullmatch(written, number)
     return (int(found["year"]), int(found["serial"])) if found else None
+
+
+def series(year: int) -> str:
+    """Return the name of the locked counter behind a year's case numbers."""
+    return f"case:{year}"
+
+
+class OthersNumber(NamedTuple):
+    """A number of another register, and the pattern that gives the following ones."""
+
+    year: int
+    serial: int
+    pattern: str
+
+
+_TWO_NUMBERS = re.compile(r"([^\W\d]*[ .:/-]?)(\d{1,6})( ?[/:. -] ?)(\d{1,6})([ /-]?[^\W\d]*)")
+_YEARS, _CENTURY = range(1990, 2100), 2000
+
+
+def read_others_number(number: str, near: int) -> OthersNumber | None:
+    """Read "2025-07", "SF 2025:7", "7/2025" or "7/25"; None when it is no year and serial.
+
+    Where both could be the year it is the one nearest to ``near``, the year of the case's papers.
+    """
+    found = _TWO_NUMBERS.fullmatch(number)
+    if found is None:
+        return None
+    before, first, between, second, after = found.groups()
+    ways = []
+    for year, serial, order in (
+        (first, second, "{{year}}{}{{serial{}}}"),
+        (second, first, "{{serial{1}}}{0}{{year}}"),
+    ):
+        whole = int(year) + (_CENTURY if len(year) == len("25") else 0)
+        if whole in _YEARS:
+            digits = f":0{len(serial)}d" if serial.startswith("0") else ""
+            pattern = before + order.format(between, digits) + after
+            ways.append((len(year) != len("2025"), OthersNumber(whole, int(serial), pattern)))
+    ways.sort(key=lambda way: (way[0], abs(way[1].year - near)))
+    return ways[0][1] if ways else None
 
 
 _DNR = re.compile(r"^(?:dnr|diarienr|diarienummer|ärende(?:nr|nummer)?)\b[.:]?\s*", re.IGNORECASE)

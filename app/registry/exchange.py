@@ -45,6 +45,7 @@ WORDS: Json = {"$ref": "#/$defs/words"}
 
 _MARKED = Left("an authority marks its own register")
 
+_STRUCK = Left("what is struck is in no file")
 _SORTED = Left("made from the name")
 _OWN = Left("told by the person where the file is read")
 PERSON = Part(model=Person, left={"sort_key": _SORTED})
@@ -53,6 +54,7 @@ CASE = Part(
     model=Case,
     left={
         "responsible_id": Left("whoever has the case where the file is read"),
+        "struck_at": _STRUCK,
         "state": Left("the case is open where the file is read"),
         "confidentiality_provision": _MARKED,
         "confidentiality_authority": _MARKED,
@@ -63,6 +65,8 @@ RECORD = Part(
     model=Record,
     parent="case_id",
     left={
+        "struck_at": _STRUCK,
+        "moved_in": Left("told by the register where the file is read"),
         "serial": Left("given by the register where the file is read"),
         "registered_at": Left("given by the register where the file is read"),
         "registered_by": Left("given by the register where the file is read"),

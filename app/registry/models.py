@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import cast
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, Table, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
@@ -18,6 +18,7 @@ _O3 = (
     "(confidentiality_provision = '') = (confidentiality_authority = '') AND "
     "(confidentiality_provision = '') = (confidentiality_marked_on IS NULL)"
 )
+_STANDS = text("struck_at IS NULL")
 
 
 class Case(Base):
@@ -28,10 +29,17 @@ class Case(Base):
         in_enum("state", CaseState),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint(_O3, name="confidentiality_whole"),  # rule O3
+        Index(
+            "uq_case_file_standing",
+            "number",
+            unique=True,
+            sqlite_where=_STANDS,
+            postgresql_where=_STANDS,
+        ),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    number: Mapped[str] = mapped_column(unique=True)  # by the association's own pattern (O9)
+    number: Mapped[str] = mapped_column(index=True)  # by the association's own pattern (O9)
     heading: Mapped[str]
     counterpart: Mapped[str] = mapped_column(default="")
     responsible_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
@@ -40,6 +48,7 @@ class Case(Base):
     confidentiality_provision: Mapped[str] = mapped_column(default="")
     confidentiality_authority: Mapped[str] = mapped_column(default="")
     confidentiality_marked_on: Mapped[date | None]
+    struck_at: Mapped[datetime | None]  # it was moved in by mistake, and only the log tells of it
     version_id: Mapped[int] = mapped_column()
 
     responsible: Mapped[Person | None] = relationship()
@@ -72,6 +81,8 @@ class Record(Base):
     confidentiality_provision: Mapped[str] = mapped_column(default="")
     confidentiality_authority: Mapped[str] = mapped_column(default="")
     confidentiality_marked_on: Mapped[date | None]
+    moved_in: Mapped[bool] = mapped_column(default=False)  # first registered elsewhere: never late
+    struck_at: Mapped[datetime | None]  # as a case's
 
     case: Mapped[Case] = relationship()
     files: Mapped[list[RecordFile]] = relationship(order_by="RecordFile.id")
@@ -101,11 +112,12 @@ append_only(
         "responsible_id",
         "state",
         "opened_on",
+        "struck_at",
         "version_id",
     ),
 )
 append_only(
     cast("Table", Record.__table__),
-    mutable=(*_MARK, "direction", "dated", "counterpart", "content"),
+    mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at"),
 )
 append_only(cast("Table", RecordFile.__table__))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any, NamedTuple
@@ -17,7 +17,7 @@ from app.documents.domain import size_words
 from app.documents.models import FileVersion
 from app.kernel import clock, db, searching
 from app.kernel.clock import STOCKHOLM
-from app.kernel.db import Statement, prepared
+from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 from app.registry import domain
@@ -25,6 +25,7 @@ from app.registry.domain import CaseState, Direction, days_late
 from app.registry.models import Case, Record, RecordFile
 
 PAGE = 50
+_CASE_STANDS, _RECORD_STANDS = Case.struck_at.is_(None), Record.struck_at.is_(None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,11 +84,12 @@ class RecordRow:
     authority: str
     marked_on: date | None
     files: tuple[FileRow, ...]
+    moved_in: bool = False
 
     @property
     def days_late(self) -> int:
         """Return how many working days too late the record was registered (rule O1)."""
-        return _days_late(self.direction, self.dated, self.registered_at)
+        return 0 if self.moved_in else _days_late(self.direction, self.dated, self.registered_at)
 
 
 def _days_late(direction: Direction, dated: date, registered_at: datetime) -> int:
@@ -98,14 +100,14 @@ def _days_late(direction: Direction, dated: date, registered_at: datetime) -> in
 def case(session: Session, case_id: int) -> Case:
     """Return one case with the person responsible; raises NotFound."""
     found = session.get(Case, case_id, options=[joinedload(Case.responsible)])
-    if found is None:
+    if found is None or found.struck_at is not None:
         raise NotFound
     return found
 
 
 def find_case(session: Session, number: str) -> Case | None:
     """Return the case with a number, or None."""
-    return session.scalar(select(Case).where(Case.number == number))
+    return session.scalar(select(Case).where(Case.number == number, _CASE_STANDS))
 
 
 def case_by_number(session: Session, number: str) -> Case:
@@ -160,11 +162,12 @@ def _listed(year: int | None, state: CaseState | None, start: int, number: int) 
             Case.confidentiality_provision.label("provision"),
             func.coalesce(Person.name, "").label("responsible"),
             select(func.count(Record.id))
-            .where(Record.case_id == Case.id)
+            .where(Record.case_id == Case.id, _RECORD_STANDS)
             .scalar_subquery()
             .label("records"),
         )
         .outerjoin(Person, Person.id == Case.responsible_id)
+        .where(_CASE_STANDS)
         .order_by(Case.opened_on.desc(), Case.id.desc())
         .offset(start)
         .limit(number)
@@ -179,7 +182,7 @@ def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[b
         in_record = searching.holds_anyhow(session, word, Record.content, Record.counterpart)
         yield or_(
             searching.holds_anyhow(session, word, Case.number, Case.heading, Case.counterpart),
-            select(Record.id).where(Record.case_id == Case.id, in_record).exists(),
+            select(Record.id).where(Record.case_id == Case.id, _RECORD_STANDS, in_record).exists(),
         )
     if wanted.late:  # which the database cannot see by itself
         yield Case.id.in_(_late_in(session))
@@ -208,39 +211,29 @@ def _registered_after(*, case_ids: Sequence[int] | None = None) -> Statement:
         Record.case_id, Record.direction, Record.dated, Record.registered_at
     ).where(  # the database sorts out what cannot be late; working days are counted here
         Record.direction != Direction.INTERNAL,
+        ~Record.moved_in,
         func.date(Record.registered_at, type_=Date) > Record.dated,
     )
     return statement if case_ids is None else statement.where(Record.case_id.in_(case_ids))
 
 
 def records(session: Session, case_id: int) -> list[RecordRow]:
-    """Return a case's records with their files, in the order of registration; two statements."""
-    files = _files_in(session, case_id)
-    rows = session.scalars(
-        select(Record).where(Record.case_id == case_id).order_by(Record.serial)
-    ).all()
-    return [_record_row(row, files.get(row.id, ())) for row in rows]
-
-
-def _files_in(session: Session, case_id: int) -> dict[int, tuple[FileRow, ...]]:
+    """Return a case's records with their files, in the order of registration; one statement."""
     rows = session.execute(
         select(
-            RecordFile.record_id,
-            FileVersion.id,
-            FileVersion.filename,
-            FileVersion.size,
-            FileVersion.media_type,
+            Record, FileVersion.id, FileVersion.filename, FileVersion.size, FileVersion.media_type
         )
-        .join(FileVersion, FileVersion.id == RecordFile.file_version_id)
-        .join(Record, Record.id == RecordFile.record_id)
-        .where(Record.case_id == case_id)
-        .order_by(RecordFile.id)
+        .outerjoin(Record.files)
+        .outerjoin(RecordFile.file_version)
+        .where(Record.case_id == case_id, _RECORD_STANDS)
+        .order_by(Record.serial, RecordFile.id)
     )
-    files: dict[int, tuple[FileRow, ...]] = {}
-    for record_id, *columns in rows:
-        file = FileRow(*columns)  # type: ignore[arg-type]  # mypy loses the types in the rest
-        files[record_id] = (*files.get(record_id, ()), file)
-    return files
+    files: dict[Record, list[FileRow]] = {}
+    for row, file_id, filename, size, media_type in rows:
+        own = files.setdefault(row, [])
+        if file_id is not None:
+            own.append(FileRow(file_id, filename, size, media_type))
+    return [_record_row(row, tuple(own)) for row, own in files.items()]
 
 
 def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
@@ -257,6 +250,7 @@ def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
         authority=row.confidentiality_authority,
         marked_on=row.confidentiality_marked_on,
         files=files,
+        moved_in=row.moved_in,
     )
 
 
@@ -264,7 +258,7 @@ def record(session: Session, *, case_id: int, serial: int) -> Record:
     """Return one record with its case; raises NotFound, also for another case's record."""
     found = session.scalar(
         select(Record)
-        .where(Record.case_id == case_id, Record.serial == serial)
+        .where(Record.case_id == case_id, Record.serial == serial, _RECORD_STANDS)
         .options(joinedload(Record.case))
     )
     if found is None:
@@ -281,12 +275,48 @@ def record_file(
         .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
         .join(Record, Record.id == RecordFile.record_id)
         .where(
-            Record.case_id == case_id, Record.serial == serial, FileVersion.id == file_version_id
+            Record.case_id == case_id,
+            Record.serial == serial,
+            FileVersion.id == file_version_id,
+            _RECORD_STANDS,
         )
     )
     if found is None:
         raise NotFound
     return found
+
+
+def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
+    """Return the cases that are not struck."""
+    return session.scalars(select(Case).where(_CASE_STANDS, *among).order_by(Case.id)).all()
+
+
+def records_among(session: Session, ids: Collection[int]) -> Sequence[Record]:
+    """Return those of some records that are not struck, with their cases."""
+    asked = select(Record).where(Record.id.in_(ids), _RECORD_STANDS).order_by(Record.id)
+    return session.scalars(asked.options(joinedload(Record.case))).all()
+
+
+def built_on(
+    session: Session, case_ids: Collection[int], record_ids: Collection[int]
+) -> Case | None:
+    """Return a case that holds other records than these, or that anything else points at."""
+    others = select(Record.case_id).where(_RECORD_STANDS, Record.id.not_in(record_ids))
+    used = [others, *_pointing_at(Case)]
+    cited = select(Record.case_id).where(
+        Record.id.in_(record_ids), or_(*map(Record.id.in_, _pointing_at(Record)))
+    )
+    found = standing(session, (Case.id.in_(case_ids) & one_of(used)) | Case.id.in_(cited))
+    return found[0] if found else None
+
+
+def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
+    """Ask every table outside the register, so that one that is added later is not forgotten."""
+    for table in Base.metadata.tables.values():
+        if table not in (Record.__table__, RecordFile.__table__):
+            for key in table.foreign_keys:
+                if key.column.table is model.__table__:
+                    yield select(key.parent)
 
 
 def log(session: Session, *, year: int) -> Sequence[AuditEntry]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import date
+from functools import partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy import Select
@@ -222,7 +223,7 @@ def adopt_case(
     read = domain.read_case_number(pattern, number)
     if read is not None:
         year, serial = read
-        counters.continue_from(session, f"case:{year}", serial)
+        counters.continue_from(session, domain.series(year), serial)
     found = Case(
         number=number,
         heading=heading,
@@ -256,7 +257,7 @@ def _next_number(session: Session, year: int) -> str:
     """Take numbers from the year's locked counter until one is free (rule O9)."""
     pattern = association.charter(session).case_pattern
     while True:
-        serial = counters.take(session, f"case:{year}")
+        serial = counters.take(session, domain.series(year))
         number = domain.case_number(pattern, year=year, serial=serial)
         # A number may have come in from another register, or by an earlier pattern.
         if queries.find_case(session, number) is None:
@@ -270,7 +271,9 @@ def case_series(session: Session, year: int) -> list[NumberSeries]:
     def written(serial: int) -> str:
         return domain.case_number(pattern, year=year, serial=serial)
 
-    return [NumberSeries(f"case:{year}", Numbered.CASES, "Nästa löpnummer för ärenden", written)]
+    return [
+        NumberSeries(domain.series(year), Numbered.CASES, "Nästa löpnummer för ärenden", written)
+    ]
 
 
 def _known_person(session: Session, person_id: int | None) -> int | None:
@@ -371,8 +374,11 @@ def register_record(
     dated: date | None = None,
     counterpart: str = "",
     file_version_ids: Sequence[int] = (),
+    moved_in: bool = False,
 ) -> Record:
     """Register a record in a case with its statutory facts and files (rule O2); dated today.
+
+    What is ``moved_in`` was registered elsewhere first, and is not late here.
 
     Raises:
         DomainError: on ``dated``, ``counterpart`` or ``content``.
@@ -381,7 +387,9 @@ def register_record(
     today = clock.today()
     facts = RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
-    return _register(session, actor, queries.case(session, case_id), facts, file_version_ids)
+    return _register(
+        session, actor, queries.case(session, case_id), facts, file_version_ids, moved_in=moved_in
+    )
 
 
 def register_document(
@@ -425,7 +433,13 @@ def register_document(
 
 
 def _register(
-    session: Session, actor: Actor | None, case: Case, facts: RecordFacts, files: Sequence[int]
+    session: Session,
+    actor: Actor | None,
+    case: Case,
+    facts: RecordFacts,
+    files: Sequence[int],
+    *,
+    moved_in: bool = False,
 ) -> Record:
     made = Record(
         case_id=case.id,
@@ -436,6 +450,7 @@ def _register(
         content=facts.content,
         registered_at=clock.now(),
         registered_by=actor.name if actor else history.SYSTEM,
+        moved_in=moved_in,
         files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(files)],
     )
     made.case = case
@@ -482,6 +497,49 @@ def record_decision(
     )
     decision_recorded(session, actor, decision)
     return made
+
+
+def strike(
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_ids: Collection[int] = (),
+    record_ids: Collection[int] = (),
+) -> None:
+    """Strike what was moved in by mistake: the rows and the log stay, the numbers are free (O7).
+
+    Raises:
+        DomainError: when a case has other records, or anything points at what is to be struck.
+    """
+    used = queries.built_on(session, case_ids, record_ids)
+    if used is not None:
+        raise DomainError("registry.built_on", number=used.number)
+    note = partial(history.note, session, actor=actor, action="registry.strike")
+    for record in queries.records_among(session, record_ids):
+        record.struck_at = clock.now()
+        name = f"{record.case.number}-{record.serial}"
+        note(subject=record.case, sentence=f"makulerade den inflyttade handlingen {name}")
+    cases = queries.standing(session, Case.id.in_(case_ids))
+    for case in cases:
+        case.struck_at, case.state = clock.now(), CaseState.CLOSED
+        note(subject=case, sentence=f"makulerade det inflyttade ärendet {case.number}")
+    for year in sorted({year for year, _ in _serials(session, cases)}):
+        counters.fall_back(session, domain.series(year), partial(_highest, session, year))
+
+
+def _serials(session: Session, cases: Sequence[Case]) -> list[tuple[int, int]]:
+    pattern = association.charter(session).case_pattern
+    read = (
+        domain.read_case_number(pattern, case.number)
+        or domain.read_others_number(case.number, case.opened_on.year)
+        for case in cases
+    )
+    return [(one[0], one[1]) for one in read if one]
+
+
+def _highest(session: Session, year: int) -> int:
+    left = _serials(session, queries.standing(session))
+    return max((serial for its_year, serial in left if its_year == year), default=0)
 
 
 def mark_case(

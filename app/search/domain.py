@@ -24,6 +24,8 @@ class Kind(StrEnum):
     CALL = "call"
     PERSON = "person"
     PUBLISHED = "published"
+    EARLIER_MEETING = "earliermeeting"  # from before Klubba
+    EARLIER_PARAGRAPH = "earlierparagraph"
 
 
 class Group(NamedTuple):
@@ -36,8 +38,13 @@ class Group(NamedTuple):
 
 
 GROUPS = (
-    Group("moten", "Möte", "Möten", (Kind.MEETING,)),
-    Group("beslut", "Beslut", "Beslut", (Kind.PARAGRAPH, Kind.DELEGATED, Kind.PER_CAPSULAM)),
+    Group("moten", "Möte", "Möten", (Kind.MEETING, Kind.EARLIER_MEETING)),
+    Group(
+        "beslut",
+        "Beslut",
+        "Beslut",
+        (Kind.PARAGRAPH, Kind.EARLIER_PARAGRAPH, Kind.DELEGATED, Kind.PER_CAPSULAM),
+    ),
     Group("dagordning", "Dagordning", "Dagordningar", (Kind.ITEM, Kind.SUMMONS)),
     Group("arenden", "Ärende", "Ärenden", (Kind.CASE,)),
     Group("handlingar", "Handling", "Handlingar", (Kind.RECORD,)),

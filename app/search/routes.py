@@ -124,6 +124,10 @@ def _agenda(told: Told) -> str:
 _ADDRESSES: Mapping[Kind, Callable[[Told], str]] = {
     Kind.MEETING: lambda told: url_for("meetings.workspace", day=told.place[0]),
     Kind.PARAGRAPH: _minutes,
+    Kind.EARLIER_MEETING: lambda told: url_for("earlier.read", minutes_id=told.id),
+    Kind.EARLIER_PARAGRAPH: lambda told: url_for(
+        "earlier.read", minutes_id=told.place[0], _anchor=f"p{told.place[1]}"
+    ),
     Kind.DELEGATED: lambda told: url_for("delegation.decision", decision_id=told.id),
     Kind.PER_CAPSULAM: lambda told: url_for("per_capsulam.decision", decision_id=told.id),
     Kind.ITEM: _agenda,

@@ -262,6 +262,7 @@ def _is_name(column: Column[Any]) -> bool:
         for constraint in column.table.constraints
         if isinstance(constraint, UniqueConstraint)
     ]
+    alone += [index.columns.keys() for index in column.table.indexes if index.unique]
     return python_type(column) is str and (bool(column.unique) or [column.name] in alone)
 
 

@@ -49,10 +49,13 @@ def index() -> Answer:
     upcoming = queries.next_meeting(session, today) if year == today.year else None
     upcoming = upcoming if upcoming and may(upcoming) else None
     others = [row for row in rows if row != upcoming]
+    earlier = [one for answer in services.held_earlier(session, acting()) for one in answer]
+    other_years = {today.year, *dict(earlier)} if earlier else ()
     return render_template(
         "meetings/index.html",
         year=year,
-        years=queries.years(session),
+        years=tuple(sorted({*queries.years(session), *other_years}, reverse=True)),
+        earlier=tuple(link for held_in, link in earlier if held_in == year),
         upcoming=listed(upcoming) if upcoming else None,
         is_today=upcoming is not None and upcoming.held_on <= today,
         groups=listed_meetings(others, today),

@@ -3,7 +3,7 @@
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
-from app.kernel.hooks import Hook
+from app.kernel.hooks import Hook, PanelLink
 from app.meetings.documents import SinceSent, since_sent
 from app.meetings.domain import Panel, PaperPanel
 from app.meetings.models import Meeting
@@ -48,6 +48,9 @@ from app.meetings.services.waiting import (
 
 own_notes: Hook[[Session, int, int], list[tuple[int | None, str]]] = Hook("meetings.own_notes")
 """Answers with a person's own notes on a meeting: the agenda item's id, and the text."""
+
+held_earlier: Hook[[Session, Actor], list[tuple[int, PanelLink]]] = Hook("meetings.held_earlier")
+"""Answers with the meetings from before Klubba that somebody may read of, each with its year."""
 
 workspace_panels: Hook[[Session, Meeting, Actor], Panel] = Hook("meetings.workspace_panels")
 """Answers with what minutes and publication show on the meeting's page."""

@@ -15,6 +15,7 @@ from app.association import queries as association
 from app.association.domain import Charter
 from app.documents import services as documents
 from app.documents.domain import DOCX
+from app.earlier import queries as earlier
 from app.kernel import clock, db, ui
 from app.kernel.authz import acting, requires, way
 from app.kernel.errors import NotFound
@@ -125,8 +126,13 @@ def word(day: date) -> Answer:
 @requires(READ_DECISIONS)
 def latest_decisions() -> Answer:
     """Show the list of the newest year that has decisions."""
-    years = queries.decision_years(db.session(), attested_only=_attested_only())
+    years = _years()
     return decisions(years[0] if years else clock.today().year)
+
+
+def _years() -> tuple[int, ...]:
+    own = queries.decision_years(db.session(), attested_only=_attested_only())
+    return tuple(sorted({*own, *earlier.years(db.session())}, reverse=True))
 
 
 @pages.get("/beslut/<int(fixed_digits=4):year>")
@@ -136,28 +142,29 @@ def decisions(year: int) -> Answer:
     if not date.min.year < year <= date.max.year:
         raise NotFound
     session, attested_only = db.session(), _attested_only()
-    years = queries.decision_years(session, attested_only=attested_only)
     may = partial(acting().may, READ_MEETINGS)  # of a committee's, its own members read
     rows = [*filter(may, queries.decisions(session, year=year, attested_only=attested_only))]
     missing = queries.unlisted_numbers(session, year=year, attested_only=attested_only)
+    before = [*filter(may, earlier.decisions(session, year))]
     return render_template(
         "minutes/decisions.html",
         year=year,
-        years=tuple(years),
-        number=len(rows),
-        rows=_listed(rows, [*filter(may, missing)], association.charter(session), year),
+        years=_years(),
+        number=len(rows) + len(before),
+        rows=_listed(rows, before, [*filter(may, missing)], association.charter(session), year),
     )
 
 
 def _listed(
     rows: Sequence[DecisionRow],
+    before: Sequence[earlier.DecisionRow],
     missing: Sequence[UnlistedNumber],
     charter: Charter,
     year: int,
 ) -> list[Markup]:
     """Return the rows of the list with the gaps among them, each where its number would stand."""
     notes = services.notes_of(db.session(), [row.paragraph_id for row in rows])
-    several = len({row.body_name for row in rows}) > 1
+    several = len({row.body_id for row in rows} | {row.body_id for row in before}) > 1
     register = bool(way("registry.index"))
     places = [
         (
@@ -171,6 +178,10 @@ def _listed(
             ),
         )
         for row in rows
+    ]
+    places += [
+        ((row.body_id, row.number), _earlier_part(row, several=several, register=register))
+        for row in before
     ]
     for gap in gaps([place for place, _ in places], missing):
         name = span_label(charter.pattern_of(gap.body_id, year), gap.first, gap.last, year)
@@ -201,6 +212,7 @@ def _decision_part(
         row=row,
         label=name,
         place=anchor(name),
+        earlier="",
         register=register,
         clauses=[shorten(clause) for clause in row.clauses],
         body=row.body_name if several else "",
@@ -208,6 +220,21 @@ def _decision_part(
             (note, url_for("correction.correction", day=row.held_on, number=note.number))
             for note in notes
         ],
+    )
+
+
+@lru_cache(maxsize=4096)
+def _earlier_part(row: earlier.DecisionRow, *, several: bool, register: bool) -> Markup:
+    """Return a row of the list for a § from before Klubba."""
+    return ui.part(
+        "minutes/_decision_row.html",
+        row=row,
+        label=f"§ {row.number}",
+        earlier=url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}"),
+        register=register,
+        clauses=[shorten(clause) for clause in row.clauses],
+        body=row.body_name if several else "",
+        notes=(),
     )
 
 

@@ -21,6 +21,8 @@ from app.applications.queries import applicant, applications
 from app.delegation.domain import READ_DELEGATED
 from app.disclosure import queries as disclosure
 from app.disclosure.models import PublishedParagraph, PublishedVersion
+from app.earlier.models import EarlierMinutes, EarlierParagraph
+from app.earlier.policies import READ_EARLIER
 from app.followup import queries as followup
 from app.followup.domain import READ_INITIATIVE, InitiativeAccess
 from app.followup.models import Initiative
@@ -69,6 +71,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     found[Kind.MEETING] = select(Meeting.id).where(_meetings(READ_MEETINGS, actor, bodies))
     found[Kind.PARAGRAPH] = select(Paragraph.id).where(Paragraph.meeting_id.in_(read))
     found |= _agendas(actor, _meetings(READ_AGENDA, actor, bodies), read)
+    found |= _earlier(actor, bodies)
     found[Kind.APPLICATION] = select(Application.id).where(applications.visible(actor))
     found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
     found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))
@@ -115,6 +118,13 @@ def _agendas(actor: Actor, agenda: ColumnElement[bool], read: Ids) -> dict[Kind,
         .where(agenda, not_(unsent), Summons.id.in_(newest), Meeting.id.not_in(opened))
     )
     return {Kind.ITEM: items, Kind.SUMMONS: sent}
+
+
+def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
+    read = [one for one in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=one))]
+    minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(read))
+    paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
+    return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 
 def _initiatives(actor: Actor) -> ColumnElement[bool]:

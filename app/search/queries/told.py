@@ -19,6 +19,7 @@ from app.delegation.domain import label as delegated_label
 from app.delegation.models import DelegatedDecision
 from app.disclosure.models import PublishedParagraph, PublishedVersion
 from app.documents.models import FileVersion
+from app.earlier.models import EarlierMinutes, EarlierParagraph
 from app.followup.models import Initiative
 from app.kernel import clock
 from app.kernel.db import Base
@@ -100,6 +101,21 @@ def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
         yield Told(one.id, one.heading, held_on, name, note, text, (day, name), draft)
 
 
+def _earlier_meetings(session: Session, ids: Ids) -> Iterator[Told]:
+    for one in session.scalars(select(EarlierMinutes).where(EarlierMinutes.id.in_(ids))):
+        heading = f"{whose(one.body.name)} sammanträde {one.held_on.isoformat()}"
+        text = _texts(one.place, *(person["name"] for person in one.attendance))
+        yield Told(one.id, heading[:1].upper() + heading[1:], one.held_on, text=text)
+
+
+def _earlier_paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
+    for one in session.scalars(select(EarlierParagraph).where(EarlierParagraph.id.in_(ids))):
+        day, place = one.minutes.held_on, (one.minutes_id, one.number)
+        text = _texts(*one.clauses, one.background, *_strings(one.tables), one.case_number)
+        note = f"{one.minutes.body.name} {day.isoformat()}"
+        yield Told(one.id, one.heading, day, f"§ {one.number}", note, text, place)
+
+
 def _items(session: Session, ids: Ids) -> Iterator[Told]:
     clauses = _clauses(session, ProposalClause.agenda_item_id, ProposalClause.text, ids)
     rows = (
@@ -171,13 +187,13 @@ def _per_capsulam(session: Session, ids: Ids) -> Iterator[Told]:
 
 
 def _cases(session: Session, ids: Ids) -> Iterator[Told]:
-    for one in session.scalars(select(Case).where(Case.id.in_(ids))):
+    for one in session.scalars(select(Case).where(Case.id.in_(ids), Case.struck_at.is_(None))):
         yield Told(one.id, one.heading, one.opened_on, one.number, one.counterpart)
 
 
 def _records(session: Session, ids: Ids) -> Iterator[Told]:
     rows = select(Record, Case.number).join(Record.case).where(Record.id.in_(ids))
-    for one, number in session.execute(rows):
+    for one, number in session.execute(rows.where(Record.struck_at.is_(None))):
         name, place = f"{number}-{one.serial}", (one.case_id, one.serial)
         yield Told(one.id, one.content, one.dated, name, one.counterpart, place=place)
 
@@ -261,6 +277,12 @@ def _body_of(meeting_id: InstrumentedAttribute[int]) -> Any:
     return select(Meeting.body_id).where(Meeting.id == meeting_id).scalar_subquery()
 
 
+_EARLIER_BODY = (
+    select(EarlierMinutes.body_id)
+    .where(EarlierMinutes.id == EarlierParagraph.minutes_id)
+    .scalar_subquery()
+)
+
 SOURCES: Mapping[Kind, Source] = {
     Kind.MEETING: Source(Meeting, _meetings, {Body: ("id", Meeting.body_id)}),
     Kind.PARAGRAPH: Source(
@@ -272,6 +294,12 @@ SOURCES: Mapping[Kind, Source] = {
             Body: ("id", _body_of(Paragraph.meeting_id)),
             MinutesVersion: ("meeting_id", Paragraph.meeting_id),  # numbers are given then
         },
+    ),
+    Kind.EARLIER_MEETING: Source(
+        EarlierMinutes, _earlier_meetings, {Body: ("id", EarlierMinutes.body_id)}
+    ),
+    Kind.EARLIER_PARAGRAPH: Source(
+        EarlierParagraph, _earlier_paragraphs, {Body: ("id", _EARLIER_BODY)}
     ),
     Kind.ITEM: Source(
         AgendaItem,

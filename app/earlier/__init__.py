@@ -1,0 +1,19 @@
+"""Minutes from before Klubba: the file lies in the register, and what it says is read out here."""
+
+from __future__ import annotations
+
+from flask import Flask
+
+from app.earlier import domain, queries, routes
+from app.kernel import errors
+from app.meetings.services import held_earlier
+from app.registry.services import case_panels, meeting_cases
+
+
+def init_app(app: Flask) -> None:
+    """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    held_earlier.subscribe(routes.listed)
+    case_panels.subscribe(routes.case_panel)
+    meeting_cases.subscribe(queries.own_cases)

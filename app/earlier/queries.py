@@ -1,0 +1,168 @@
+"""Every question about earlier minutes, with a deterministic order."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from datetime import date
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, and_, func, select
+from sqlalchemy.orm import Session
+
+from app.association.models import Body
+from app.documents.models import FileVersion
+from app.earlier.domain import decided
+from app.earlier.models import EarlierMinutes, EarlierParagraph
+from app.kernel import db
+from app.kernel.db import Statement, prepared
+from app.registry.models import Case, Record, RecordFile
+
+
+class MinutesRow(NamedTuple):
+    """One meeting in a list, with its lowest and its highest §."""
+
+    id: int
+    body_id: int
+    body_name: str
+    held_on: date
+    place: str
+    first: int | None
+    last: int | None
+
+
+class DecisionRow(NamedTuple):
+    """One § in a list; ``case_id`` is there when the register has its number."""
+
+    minutes_id: int
+    number: int
+    held_on: date
+    body_id: int
+    body_name: str
+    heading: str
+    case_id: int | None
+    case_number: str
+    clauses: tuple[str, ...]
+
+
+def minutes(session: Session, minutes_id: int) -> EarlierMinutes:
+    """Return one meeting's minutes; raises NotFound."""
+    return db.required(session.get(EarlierMinutes, minutes_id))
+
+
+def of_day(session: Session, body_id: int, day: date) -> Sequence[EarlierMinutes]:
+    """Return a body's minutes of one day."""
+    own = EarlierMinutes.body_id == body_id, EarlierMinutes.held_on == day
+    return session.scalars(select(EarlierMinutes).where(*own).order_by(EarlierMinutes.id)).all()
+
+
+def kept_in(session: Session, case_id: int) -> EarlierMinutes | None:
+    """Return the minutes whose files a case holds."""
+    return session.scalar(select(EarlierMinutes).where(EarlierMinutes.case_id == case_id))
+
+
+def holds(session: Session, case_id: int, content: bytes) -> bool:
+    """Say whether a case has a file with these very bytes."""
+    found = (
+        select(Record.id)
+        .join(Record.files)
+        .join(RecordFile.file_version)
+        .where(Record.case_id == case_id, Record.struck_at.is_(None))
+        .where(FileVersion.sha256 == hashlib.sha256(content).hexdigest())
+    )
+    return session.scalar(found.limit(1)) is not None
+
+
+def cases_named(session: Session, found: EarlierMinutes) -> set[str]:
+    """Return the case numbers in some minutes that the register has."""
+    named = Case.number.in_({one.case_number for one in found.paragraphs})
+    return set(session.scalars(select(Case.number).where(named, Case.struck_at.is_(None))))
+
+
+def own_cases() -> Select[int]:
+    """Ask for the cases that hold the files."""
+    return select(EarlierMinutes.case_id)
+
+
+def listed(session: Session) -> list[MinutesRow]:
+    """Return every meeting, the latest first."""
+    return db.read(session, MinutesRow, _listed())
+
+
+@prepared
+def _listed() -> Statement:
+    return (
+        select(
+            EarlierMinutes.id,
+            EarlierMinutes.body_id,
+            Body.name.label("body_name"),
+            EarlierMinutes.held_on,
+            EarlierMinutes.place,
+            func.min(EarlierParagraph.number).label("first"),
+            func.max(EarlierParagraph.number).label("last"),
+        )
+        .join(EarlierMinutes.body)
+        .outerjoin(EarlierMinutes.paragraphs)
+        .group_by(EarlierMinutes.id, Body.name)
+        .order_by(EarlierMinutes.held_on.desc(), EarlierMinutes.id.desc())
+    )
+
+
+def years(session: Session) -> tuple[int, ...]:
+    """Return the years from the newest minutes to the oldest."""
+    return db.years(session, EarlierMinutes.held_on)
+
+
+def _in(year: int) -> ColumnElement[bool]:
+    return EarlierMinutes.held_on.between(date(year, 1, 1), date(year, 12, 31))
+
+
+def numbers(session: Session, body_id: int, year: int) -> set[int]:
+    """Return the § numbers that a body's earlier minutes of a year bear."""
+    asked = select(EarlierParagraph.number).join(EarlierParagraph.minutes)
+    return set(session.scalars(asked.where(EarlierMinutes.body_id == body_id, _in(year))))
+
+
+def decisions(session: Session, year: int) -> list[DecisionRow]:
+    """Return the §§ of a year."""
+    return _decisions(session, _in(year))
+
+
+def about(session: Session, case_number: str) -> list[DecisionRow]:
+    """Return the §§ that name a case."""
+    return _decisions(session, EarlierParagraph.case_number == case_number)
+
+
+def cited(session: Session, day: date, number: int) -> DecisionRow | None:
+    """Return the § that is cited by its day and number."""
+    found = _decisions(session, EarlierMinutes.held_on == day, EarlierParagraph.number == number)
+    return found[0] if found else None
+
+
+def _decisions(session: Session, *among: ColumnElement[bool]) -> list[DecisionRow]:
+    one = EarlierParagraph
+    rows = session.execute(
+        select(
+            one.minutes_id,
+            one.number,
+            EarlierMinutes.held_on,
+            EarlierMinutes.body_id,
+            Body.name.label("body_name"),
+            one.heading,
+            Case.id.label("case_id"),
+            one.case_number,
+            one.clauses,
+            one.plain,
+        )
+        .join(one.minutes)
+        .join(EarlierMinutes.body)
+        .outerjoin(Case, and_(Case.number == one.case_number, Case.struck_at.is_(None)))
+        .where(*among)
+        .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, one.number, one.id)
+    )
+    found = []
+    for row in rows.mappings():
+        facts = dict(row)
+        facts["clauses"] = decided(row["clauses"], plain=facts.pop("plain"))
+        found.append(DecisionRow(**facts))
+    return found

@@ -1,0 +1,117 @@
+"""The page of earlier minutes, and the ways to it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.documents import services as documents
+from app.earlier import queries
+from app.earlier.domain import OWN_CASE, Attendee, span
+from app.earlier.models import EarlierMinutes
+from app.earlier.policies import READ_EARLIER
+from app.kernel import db
+from app.kernel.actor import Actor
+from app.kernel.authz import acting, authorize, requires
+from app.kernel.errors import NotFound
+from app.kernel.hooks import PanelLink
+from app.kernel.ui import short_date
+from app.kernel.web import Answer, download
+from app.registry import queries as register
+from app.registry.domain import READ_REGISTER, CasePanel
+
+if TYPE_CHECKING:
+    from app.registry.models import Case
+
+pages = Blueprint("earlier", __name__, url_prefix="/tidigare-protokoll")
+
+
+@pages.get("/<int:minutes_id>")
+@requires(READ_EARLIER)
+def read(minutes_id: int) -> Answer:
+    """Show what was read out of the minutes, and their files."""
+    minutes = _minutes(minutes_id)
+    records = register.records(db.session(), minutes.case_id)
+    files = _files(minutes, records)
+    return render_template(
+        "earlier/read.html",
+        minutes=minutes,
+        span=span(one.number for one in minutes.paragraphs),
+        attendance=[Attendee(**one) for one in minutes.attendance],
+        cases=queries.cases_named(db.session(), minutes),
+        files=[file for _, file in files],
+        marked=len(files) < sum(len(record.files) for record in records),
+    )
+
+
+@pages.get("/<int:minutes_id>/fil/<int:file_version_id>")
+@requires(READ_EARLIER)
+def file(minutes_id: int, file_version_id: int) -> Answer:
+    """Hand out a file as it came."""
+    session, minutes = db.session(), _minutes(minutes_id)
+    for serial, row in _files(minutes, register.records(session, minutes.case_id)):
+        if row.id == file_version_id:
+            found = register.record_file(
+                session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
+            )
+            return download(
+                documents.content(found), filename=row.filename, media_type=row.media_type
+            )
+    raise NotFound
+
+
+def _minutes(minutes_id: int) -> EarlierMinutes:
+    found = queries.minutes(db.session(), minutes_id)
+    authorize(READ_EARLIER, found)
+    return found
+
+
+def _files(
+    minutes: EarlierMinutes, records: list[register.RecordRow]
+) -> list[tuple[int, register.FileRow]]:
+    """Return the minutes' own files; marked ones only to those who read the register (rule O3)."""
+    return [
+        (record.serial, file)
+        for record in records
+        if acting().may(READ_REGISTER)
+        or (record.moved_in and not (record.provision or minutes.case.confidentiality_provision))
+        for file in record.files
+    ]
+
+
+def listed(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
+    """Return the meetings that somebody may read of, for the list of meetings."""
+    return [
+        (row.held_on.year, _meeting_link(row))
+        for row in queries.listed(session)
+        if actor.may(READ_EARLIER, row)
+    ]
+
+
+def _meeting_link(row: queries.MinutesRow) -> PanelLink:
+    numbers = span({one for one in (row.first, row.last) if one})
+    return PanelLink(
+        f"{row.body_name} {short_date(row.held_on)}",
+        url_for("earlier.read", minutes_id=row.id),
+        note=", ".join(filter(None, (numbers, row.place))),
+    )
+
+
+def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Return the minutes whose files a case holds, or the earlier §§ that name it."""
+    own = queries.kept_in(session, case.id) if case.number.startswith(OWN_CASE) else None
+    if own is not None and actor.may(READ_EARLIER, own):
+        link = PanelLink("Läs protokollet", url_for("earlier.read", minutes_id=own.id))
+        return CasePanel("Protokoll från tiden före Klubba", (link,))
+    links = tuple(
+        PanelLink(
+            f"{row.body_name} {short_date(row.held_on)}, § {row.number}",
+            url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}"),
+            note=row.heading,
+        )
+        for row in queries.about(session, case.number)
+        if actor.may(READ_EARLIER, row)
+    )
+    return CasePanel("Behandlat före Klubba", links)

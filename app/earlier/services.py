@@ -1,0 +1,161 @@
+"""Keeping earlier minutes, and taking them out again."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import asdict
+from itertools import count
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.association.domain import spoken
+from app.documents import services as documents
+from app.earlier import queries
+from app.earlier.domain import OWN_CASE, WITHHELD, MinutesFacts, masked, span
+from app.earlier.models import EarlierMinutes, EarlierParagraph
+from app.kernel import clock, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.finding import without_numbers
+from app.registry import queries as register
+from app.registry import services as registry
+from app.registry.domain import Confidentiality
+
+
+class Kept(NamedTuple):
+    """What came of a file: None where that was here already."""
+
+    minutes_id: int | None
+    record_id: int | None
+
+
+def same(session: Session, body_id: int, facts: MinutesFacts) -> EarlierMinutes | None:
+    """Return the minutes that are here of the same meeting: that day's, unless no § is shared."""
+    numbers = {one.number for one in facts.paragraphs}
+    for found in queries.of_day(session, body_id, facts.held_on):
+        there = {one.number for one in found.paragraphs}
+        if numbers & there or not (numbers and there):
+            return found
+    return None
+
+
+def check(facts: MinutesFacts) -> None:
+    """Refuse what no minutes can say.
+
+    Raises:
+        DomainError: for a day to come, or a § that stands twice.
+    """
+    if facts.held_on > clock.today():
+        raise DomainError("earlier.not_held", day=facts.held_on)
+    for number, times in Counter(one.number for one in facts.paragraphs).items():
+        if times > 1:
+            raise DomainError("earlier.number_twice", number=number, day=facts.held_on)
+
+
+def keep(
+    session: Session,
+    *,
+    actor: Actor | None,
+    body_id: int,
+    facts: MinutesFacts,
+    filename: str,
+    content: bytes,
+) -> Kept:
+    """Register a file as it came, and keep what it says.
+
+    Another file of the same meeting, such as the signed copy, is laid beside the first.
+
+    Raises:
+        DomainError: as :func:`check`, and for an empty or too large file.
+    """
+    check(facts)
+    found = same(session, body_id, facts)
+    minutes = found or _read_out(session, actor, body_id, facts)
+    record_id = _register(session, actor, minutes, facts, without_numbers(filename), content)
+    return Kept(None if found else minutes.id, record_id)
+
+
+def _read_out(
+    session: Session, actor: Actor | None, body_id: int, facts: MinutesFacts
+) -> EarlierMinutes:
+    # The number is outside the series: the office's own register may come in later.
+    first = f"{OWN_CASE}{facts.held_on}"
+    names = (f"{first} ({number})" if number > 1 else first for number in count(1))
+    case = registry.adopt_case(
+        session,
+        actor=actor,
+        number=next(name for name in names if register.find_case(session, name) is None),
+        heading=f"Sammanträde med {spoken(association.body(session, body_id).name)}",
+        opened_on=facts.held_on,
+    )
+    registry.close_case(session, actor=actor, case_id=case.id)
+    paragraphs = [EarlierParagraph(**masked(asdict(one.kept))) for one in facts.paragraphs]
+    told = masked(asdict(facts)) | {"paragraphs": paragraphs}
+    minutes = EarlierMinutes(body_id=body_id, case_id=case.id, **told)
+    session.add(minutes)
+    sentence = f"flyttade in protokollet från {facts.held_on}"
+    history.note(session, actor=actor, action="earlier.kept", subject=case, sentence=sentence)
+    return minutes
+
+
+def _register(
+    session: Session,
+    actor: Actor | None,
+    minutes: EarlierMinutes,
+    facts: MinutesFacts,
+    filename: str,
+    content: bytes,
+) -> int | None:
+    if queries.holds(session, minutes.case_id, content):
+        return None
+    title = f"Protokoll {facts.held_on} {span(one.number for one in facts.paragraphs)}".strip()
+    file = documents.store(
+        session,
+        actor=actor,
+        kind="handling",
+        title=title,
+        filename=filename,
+        media_type=documents.received_type(filename, content),
+        content=content,
+    )
+    record = registry.register_record(
+        session,
+        actor=actor,
+        case_id=minutes.case_id,
+        content=title,
+        dated=facts.held_on,
+        file_version_ids=[file.id],
+        moved_in=True,
+    )
+    secret = {one.number for one in facts.paragraphs if one.withheld}
+    secret |= {one.number for one in minutes.paragraphs if one.withheld}
+    if secret:
+        provision = f"{WITHHELD} enligt protokollet, § {', '.join(map(str, sorted(secret)))}"
+        mark = Confidentiality(provision, association.get_association(session).name, clock.today())
+        registry.mark_record(
+            session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark
+        )
+    return record.id
+
+
+def take_out(
+    session: Session,
+    *,
+    actor: Actor | None,
+    minutes_ids: Collection[int],
+    record_ids: Collection[int],
+) -> None:
+    """Remove what was read out, and strike the files in the register (rule O7).
+
+    Raises:
+        DomainError: when something else has come to lie in their cases, or points at them.
+    """
+    found = [queries.minutes(session, minutes_id) for minutes_id in minutes_ids]
+    for minutes in found:
+        session.delete(minutes)
+    session.flush()
+    cases = [minutes.case_id for minutes in found]
+    registry.strike(session, actor=actor, case_ids=cases, record_ids=record_ids)
