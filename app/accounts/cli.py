@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import click
-from flask import current_app
 from flask.cli import AppGroup
 from sqlalchemy.orm import Session
 
 from app.accounts import queries, services
 from app.kernel import db
 from app.kernel.errors import DomainError, sentence
+from app.kernel.settings import full_address
 from app.kernel.ui import association_of_page
 
 accounts = AppGroup("accounts", help="Inloggningar.")
@@ -70,5 +70,4 @@ def _addresses(person: queries.PersonRow) -> set[str]:
 
 
 def _link(token: str) -> str:
-    base: str = current_app.extensions["settings"].base_url
-    return f"{base.rstrip('/')}/inbjudan/{token}"
+    return full_address(f"/inbjudan/{token}")

@@ -15,6 +15,7 @@ from app.kernel.audit import AuditCheck
 from app.kernel.authz import requires
 from app.kernel.hooks import Task
 from app.kernel.web import Answer
+from app.kernel.words import counted
 
 pages = Blueprint("archive", __name__, url_prefix="/arkiv")
 
@@ -55,7 +56,7 @@ def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     if last is None or not last.findings:
         return []
     number = len(last.findings)
-    fault = "ett fel" if number == 1 else f"{number} fel"
+    fault = counted(number, "ett fel", "fel")
     # It should never have become so: the task is late already the day it is found.
     due = clock.day_of(last.checked_at) - timedelta(days=1)
     return [

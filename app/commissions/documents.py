@@ -6,8 +6,9 @@ from collections.abc import Iterable
 from datetime import date, datetime
 
 from app.association.domain import Letterhead, letterhead
-from app.commissions.domain import STATE_WORDS, CommissionRow, CommissionState, capital
+from app.commissions.domain import STATE_WORDS, CommissionRow, CommissionState
 from app.documents.engine import Properties, Value
+from app.kernel.words import capfirst, counted
 
 Context = dict[str, Value]
 
@@ -36,8 +37,8 @@ def _summary(left: list[CommissionRow], today: date) -> str:
     late = sum(row.state(today) is CommissionState.LATE for row in left)
     if not left:
         return "Alla uppdrag är redovisade."
-    words = "ett uppdrag är öppet" if len(left) == 1 else f"{len(left)} uppdrag är öppna"
-    return capital(f"{words}, varav {late} försenade." if late > 1 else _few(words, late))
+    words = counted(len(left), "ett uppdrag är öppet", "uppdrag är öppna")
+    return capfirst(f"{words}, varav {late} försenade." if late > 1 else _few(words, late))
 
 
 def _few(words: str, late: int) -> str:
@@ -58,7 +59,7 @@ def _reported(row: CommissionRow) -> Context:
 
 
 def _what(row: CommissionRow) -> Context:
-    return {"uppdrag": capital(row.what), "till": row.whom, "beslut": row.listed_at}
+    return {"uppdrag": capfirst(row.what), "till": row.whom, "beslut": row.listed_at}
 
 
 def list_properties(association: Letterhead, *, created: datetime, today: date) -> Properties:

@@ -7,11 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from enum import StrEnum
-from functools import cache
-
-from babel.dates import format_date
 
 from app.kernel.actor import Actor, auditor, board, office, permission, signed_in
+from app.kernel.words import capfirst, day_words
 
 SENTENCES = {
     "commission.no_what": "Skriv vad som ska göras.",
@@ -95,13 +93,13 @@ class CommissionRow:
     def whom(self) -> str:
         """Return who has it: as the decision says, with the person's name when it says another."""
         if not self.person or self.person == self.to_words:
-            return capital(self.to_words)
-        return f"{capital(self.to_words)} ({self.person})"
+            return capfirst(self.to_words)
+        return f"{capfirst(self.to_words)} ({self.person})"
 
     @property
     def given_at(self) -> str:
         """Return "§ 63, 24 februari 2017", or the meeting before the § has its number."""
-        day = long_date(self.meeting_on)
+        day = day_words(self.meeting_on)
         return f"{self.paragraph}, {day}" if self.paragraph else f"sammanträdet den {day}"
 
     @property
@@ -118,7 +116,7 @@ def task_words(what: str) -> str:
 def commission_clause(to_words: str, what: str, due_on: date | None) -> str:
     """Return "uppdra till förbundschefen att … och återrapportera senast den 31 maj 2017"."""
     clause = f"uppdra till {to_words} att {what}"
-    return f"{clause} och återrapportera senast den {long_date(due_on)}" if due_on else clause
+    return f"{clause} och återrapportera senast den {day_words(due_on)}" if due_on else clause
 
 
 def not_given(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[CommissionRow]:
@@ -142,17 +140,6 @@ def not_given(rows: Sequence[CommissionRow], clauses: Sequence[str]) -> list[Com
 def took_report(clauses: Sequence[str]) -> bool:
     """Say whether a decision takes a report as it is, and does not give more time, for example."""
     return not clauses or any(_TAKEN.match(clause.strip()) for clause in clauses)
-
-
-def capital(words: str) -> str:
-    """Return the words with a capital first."""
-    return words[:1].upper() + words[1:]
-
-
-@cache
-def long_date(day: date) -> str:
-    """Return "31 maj 2017"."""
-    return str(format_date(day, "d MMMM y", locale="sv"))
 
 
 def stands(_actor: Actor | None, obj: object | None) -> bool:

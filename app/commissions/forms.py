@@ -10,15 +10,9 @@ from wtforms import BooleanField, SelectField
 from wtforms.validators import Optional
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import Day, Form, LongText, Text
+from app.kernel.forms import Day, Form, LongText, Text, chosen_id
 
 NOBODY = 0
-
-
-def _number(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nobody chosen."""
-    text = str(value)
-    return int(text) if text.isdigit() else NOBODY
 
 
 class CommissionForm(Form):
@@ -29,7 +23,7 @@ class CommissionForm(Form):
         limit=200,
         description="Som det ska stå i beslutet, till exempel förbundschefen.",
     )
-    person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=_number)
+    person = SelectField("Person som följer upp uppdraget", [Optional()], coerce=chosen_id)
     what = LongText("Att", "Skriv vad som ska göras.", limit=2000)
     due_on = Day("Redovisas senast")
 

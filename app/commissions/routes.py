@@ -20,7 +20,6 @@ from app.commissions.domain import (
     STATE_WORDS,
     CommissionRow,
     CommissionState,
-    capital,
 )
 from app.commissions.forms import CommissionForm, ReportForm
 from app.documents import services as documents
@@ -32,6 +31,7 @@ from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.words import capfirst
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
@@ -143,7 +143,7 @@ def _page(row: CommissionRow, form: ReportForm) -> Answer:
     return form.rendered(
         "commissions/commission.html",
         row=row,
-        heading=capital(row.what),
+        heading=capfirst(row.what),
         state=state,
         word=STATE_WORDS[state],
         mark=STATE_MARKS[state],

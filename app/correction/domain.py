@@ -8,7 +8,7 @@ from datetime import date
 from typing import Any
 
 from app.kernel.errors import DomainError
-from app.minutes.domain.sentences import long_date
+from app.kernel.words import day_words
 
 LAW = "36 § förvaltningslagen (2017:900)"
 APPROVED = "I Klubba, efter ny inloggning i två steg"
@@ -108,6 +108,6 @@ def title(number: int) -> str:
 def sentence(label: str, held_on: date, wanted: Wanted, *, made_by: str, made_on: date) -> str:
     """Return the rättelse in one sentence and by whom and when it was made."""
     return (
-        f"Rättelse av {label} den {long_date(held_on)}: ”{wanted.was}” ska rätteligen vara "
-        f"”{wanted.should_be}”. Rättelsen är gjord av {made_by}, den {long_date(made_on)}."
+        f"Rättelse av {label} den {day_words(held_on)}: ”{wanted.was}” ska rätteligen vara "
+        f"”{wanted.should_be}”. Rättelsen är gjord av {made_by}, den {day_words(made_on)}."
     )

@@ -26,7 +26,7 @@ from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
 from app.kernel.ui import swedish_date
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import Answer, download, download_stored, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
 from app.minutes import queries as minutes
@@ -241,7 +241,7 @@ def sealed_pdf(day: date, number: int) -> Answer:
     if export is None or export.file_version is None:
         raise NotFound
     file = export.file_version
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 def meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:

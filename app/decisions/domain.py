@@ -10,6 +10,7 @@ from app.applications.domain import Outcome
 from app.applications.domain.states import GRANTED
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
+from app.kernel.words import capfirst
 
 ASKING_LASTS = timedelta(days=3)
 """How long the link in the first letter can be used; then the address is forgotten."""
@@ -96,7 +97,7 @@ def _shortened(text: str) -> str:
         text = f"{text[:_NOTE].rpartition(' ')[0].rstrip(',;')} …"
     elif text:
         text += "."
-    return text[:1].upper() + text[1:]
+    return capfirst(text)
 
 
 class Appeal(NamedTuple):

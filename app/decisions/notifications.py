@@ -6,7 +6,7 @@ from sqlalchemy.orm import Session
 
 from app.decisions.models import Subscription
 from app.kernel.outbox import queue_mail
-from app.minutes.domain.sentences import long_date
+from app.kernel.words import day_words
 from app.publication.queries import NoticeRow
 
 _QUESTION = """Hej!
@@ -59,7 +59,7 @@ def send_notice(
     text = _NOTICE.format(
         title=notice.title,
         notice=address,
-        last_day=long_date(notice.last_day),
+        last_day=day_words(notice.last_day),
         association=association,
         link=link,
     )

@@ -19,7 +19,7 @@ from app.decisions.models import Subscription
 from app.kernel import clock, outbox
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.publication import queries as publication
 from app.publication.domain import DecisionLine
 from app.publication.services import board_address
@@ -60,7 +60,7 @@ def ask(session: Session, *, email: str, place: str) -> None:
 
 
 def _link(subscription: Subscription) -> str:
-    return settings().base_url.rstrip("/") + PATH.format(key=subscription.key)
+    return full_address(PATH.format(key=subscription.key))
 
 
 def confirm(session: Session, *, key: str) -> None:

@@ -18,13 +18,13 @@ from app.delegation.domain import (
     DecisionKind,
 )
 from app.delegation.forms import DecisionForm
-from app.documents import services as documents
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.ui import swedish_date
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import Answer, download_stored, see_done
+from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Panel, PanelLack, WaitingReason
 from app.registry.domain import CasePanel
@@ -97,7 +97,7 @@ def decision(decision_id: int) -> Answer:
 def decision_file(decision_id: int) -> Answer:
     """Give the Word document, byte by byte as it was registered."""
     file = queries.decision(db.session(), decision_id).file_version
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
@@ -127,7 +127,7 @@ def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
     number = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
     if not number:
         return Panel()
-    what = "Ett beslut" if number == 1 else f"{number} beslut"
+    what = counted(number, "Ett beslut", "beslut")
     href = url_for("meetings.agenda", day=meeting.day, _anchor="att-ta-upp")
     text = f"{what} utanför sammanträde väntar på att anmälas"
     return Panel(lacks=(PanelLack(text, href, "warning"),))

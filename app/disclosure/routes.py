@@ -49,7 +49,7 @@ from app.kernel.hooks import Task
 from app.kernel.lemmas import stem
 from app.kernel.texts import searched
 from app.kernel.ui import long_date
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLink
 from app.minutes import queries as minutes
@@ -230,7 +230,7 @@ def word(year: int, day: date, number: int) -> Answer:
     if _ended(one) is not None:
         return version(year, day, number)
     file = one.word
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @public.get(f"{_VERSION}/protokoll.pdf")

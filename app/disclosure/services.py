@@ -50,9 +50,9 @@ from app.kernel.audit import Finding as Fault
 from app.kernel.audit import Verified
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
+from app.kernel.words import day_words
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
-from app.minutes.domain.sentences import long_date
 from app.minutes.domain.terms import ATTESTED
 from app.publication.domain import DecisionLine
 from app.sealing import services as sealing
@@ -140,7 +140,7 @@ def _corrections(session: Session, meeting_id: int) -> dict[int, list[str]]:
 
 
 def _correction(row: CorrectionRow) -> str:
-    day = long_date(clock.day_of(row.made_at))
+    day = day_words(clock.day_of(row.made_at))
     return (
         f"Rättelse den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. "
         f"Skäl: {row.reason}"

@@ -9,7 +9,7 @@ from enum import StrEnum
 
 from app.association.domain import in_text
 from app.kernel.actor import auditor, office, permission
-from app.minutes.domain.sentences import long_date
+from app.kernel.words import day_words
 
 SENTENCES = {
     "dispatch.nothing_chosen": "Välj minst en paragraf att expediera.",
@@ -209,14 +209,14 @@ def letter(
 
     ``contact`` is how the office is reached, ``span`` all the §§ as they are called.
     """
-    day = long_date(held_on)
+    day = day_words(held_on)
     board = in_text(body_name)
     refused = any(rejects(one.clauses) for one in paragraphs)
     parts = [
         "Hej",
         _OPENING.format(day=day, board=board, association=association),
         *(_told(one) for one in paragraphs),
-        f"Protokollet justerades den {long_date(attested_on)}.",
+        f"Protokollet justerades den {day_words(attested_on)}.",
         f"Så överklagar du\n{appeal_text}" if refused else "",
         contact,
         f"Med vänlig hälsning\n{association}",

@@ -27,7 +27,6 @@ from app.dispatch.forms import AgainForm, PostedForm, SendForm
 from app.dispatch.models import DispatchRecipient
 from app.dispatch.queries import LetterRow
 from app.dispatch.services import Outcome
-from app.documents import services as documents
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
@@ -36,7 +35,8 @@ from app.kernel.hooks import Task
 from app.kernel.mail_states import SENT, told
 from app.kernel.outbox import OutboxMessage, letter_of
 from app.kernel.ui import long_date
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download_stored, see_done, see_other
+from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLack, PanelLink
 from app.minutes.domain.terms import ATTESTED
@@ -182,7 +182,7 @@ def extract_file(day: date, dispatch_id: int) -> Answer:
     meeting = attested_meeting(day, READ_DISPATCHES)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     file = found.extract.file_version
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @pages.route("/skicka", methods=["GET", "POST"])
@@ -252,17 +252,12 @@ def _told(done: Outcome) -> str:
     parts = []
     if done.mails:
         parts.append(
-            f"Utdraget skickas med e-post till {_counted(done.mails, 'adress', 'adresser')}."
+            f"Utdraget skickas med e-post till {counted(done.mails, 'en adress', 'adresser')}."
         )
     if done.letters:
-        letters = _counted(done.letters, "brev", "brev")
+        letters = counted(done.letters, "ett brev", "brev")
         parts.append(f"{letters.capitalize()} väntar på att skrivas ut och postas.")
     return " ".join(parts) or "Det är noterat vilka som inte behöver något utdrag."
-
-
-def _counted(number: int, one: str, many: str) -> str:
-    words = "ett" if one == "brev" else "en"
-    return f"{words} {one}" if number == 1 else f"{number} {many}"
 
 
 @pages.route("/<int:dispatch_id>/igen", methods=["GET", "POST"])
@@ -333,16 +328,13 @@ def dispatch_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
         return Panel()
     href = url_for("dispatch.index", day=meeting.day)
     left = [one for one in queries.waiting(session) if one.meeting_id == meeting.id]
-    lacks = (PanelLack(f"{_recipients(len(left))} väntar på protokollsutdrag", href, "warning"),)
+    who = counted(len(left), "En mottagare", "mottagare")
+    lacks = (PanelLack(f"{who} väntar på protokollsutdrag", href, "warning"),)
     return Panel(
         heading="Expediering",
         links=(PanelLink("Expediera beslut", href),),
         lacks=lacks if left else (),
     )
-
-
-def _recipients(number: int) -> str:
-    return "En mottagare" if number == 1 else f"{number} mottagare"
 
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:

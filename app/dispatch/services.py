@@ -17,6 +17,7 @@ from app.dispatch.queries import frozen_rows, sent_of
 from app.kernel import clock, history, outbox, reading
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
@@ -110,12 +111,8 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
     session.add_all(made)
     if made:
         meeting = meetings.meeting(session, minutes.meeting_id)
-        told = f"listade {_counted(len(made))} av protokollsutdrag"
+        told = f"listade {counted(len(made), 'en mottagare', 'mottagare')} av protokollsutdrag"
         _note(session, None, meeting, "listed", told)
-
-
-def _counted(number: int) -> str:
-    return "en mottagare" if number == 1 else f"{number} mottagare"
 
 
 @dataclass(frozen=True, slots=True)

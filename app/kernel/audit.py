@@ -27,6 +27,7 @@ from app.kernel import clock, db
 from app.kernel.append_only import SEALED, append_only
 from app.kernel.db import Base
 from app.kernel.hooks import Hook
+from app.kernel.words import counted, moment_words
 
 
 @dataclass(frozen=True, slots=True)
@@ -311,7 +312,7 @@ def verify_chain(session: Session) -> list[Verified]:
 
 
 def _tables(number: int) -> str:
-    return "1 tabell" if number == 1 else f"{number} tabeller"
+    return counted(number, "1 tabell", "tabeller")
 
 
 def _broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
@@ -377,7 +378,7 @@ def _finding(table: Table, row_id: int, what: str) -> Finding:
 
 
 def _day(made: AuditSeal) -> str:
-    return f"{made.sealed_at.astimezone(clock.STOCKHOLM):%Y-%m-%d kl. %H.%M}"
+    return moment_words(made.sealed_at)
 
 
 def keep(session: Session, report: Report) -> AuditCheck:

@@ -12,6 +12,7 @@ from app.kernel.backup import LAST
 from app.kernel.health import Condition, State
 from app.kernel.settings import settings
 from app.kernel.storage import Trouble, trouble
+from app.kernel.words import moment_words
 
 PART = "Säkerhetskopia"
 OLD = timedelta(days=2)
@@ -35,7 +36,7 @@ def last_backup() -> Iterator[Condition]:
     except (ValueError, KeyError, TypeError) as error:
         yield Condition(PART, State.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE)
         return
-    when = f"{taken_at.astimezone(clock.STOCKHOLM):%Y-%m-%d kl. %H.%M}"
+    when = moment_words(taken_at)
     sentence = f"Den senaste togs {when} och ligger i {told['target']}."
     if clock.now() - taken_at > OLD:
         yield Condition(PART, State.WARNING, sentence, _ADVICE)

@@ -34,11 +34,11 @@ from app.kernel.audit import Finding, Report
 from app.kernel.backup import Manifest
 from app.kernel.backup_condition import last_backup
 from app.kernel.backup_database import BackupRefused, refusing
-from app.kernel.clock import STOCKHOLM
 from app.kernel.health import Condition, State
 from app.kernel.mail.mailers import mail
 from app.kernel.schema_state import alembic_config
 from app.kernel.settings import settings
+from app.kernel.words import moment_words
 
 db_commands = AppGroup("db", help="The database and its migrations.")
 
@@ -140,7 +140,7 @@ def show_head() -> None:
 def _head_words(head: audit.Head | None) -> str:
     if head is None:
         return "Ingen försegling finns ännu."
-    moment = f"{head.sealed_at.astimezone(STOCKHOLM):%Y-%m-%d kl. %H.%M}"
+    moment = moment_words(head.sealed_at)
     return f"Försegling {head.number}, {moment}: {head.sha256}"
 
 

@@ -410,7 +410,7 @@ _LONGEST = 4000  # characters of one att-sats
 
 def chosen_id(value: Any) -> int:
     """Read the chosen id; a broken one counts as nothing chosen."""
-    return int(value) if str(value).isdigit() else 0
+    return int(value) if re.fullmatch(r"[0-9]{1,9}", str(value)) else 0
 
 
 def clause_rows() -> Any:

@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from datetime import date
 
-from babel.dates import format_date
 from sqlalchemy import ColumnElement, and_, func, or_
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.kernel import reading
 from app.kernel.texts import HYPHENS, SPACES, folded
+from app.kernel.words import day_words
 
 _AFTER_SECTION = re.compile(r"^§ ?(?=\d)")
 _THOUSAND, _LONGEST_SUM = 4, 12  # digits
@@ -49,7 +49,7 @@ def words(text: str) -> list[str]:
 def spellings(word: str) -> tuple[str, ...]:
     """Return a word as it may stand in a text: 480000 also as 480 000, 22/5 2026 as 22 maj 2026."""
     if day := day_in(word):
-        return format_date(day, "d MMMM y", locale="sv"), day.isoformat()
+        return day_words(day), day.isoformat()
     rounded = re.fullmatch(ROUNDED, word, re.IGNORECASE) and _kronor(word)
     digits = rounded or re.sub(r"[ .]", "", word)
     if not digits.isdecimal() or not _THOUSAND <= len(digits) <= _LONGEST_SUM:

@@ -8,7 +8,6 @@ from datetime import date, datetime, time
 from functools import lru_cache
 from typing import Any
 
-from babel.dates import format_date
 from flask import Flask, current_app
 from markupsafe import Markup
 
@@ -19,6 +18,7 @@ from app.kernel.components import Components
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 from app.kernel.occasion import told_apart
+from app.kernel.words import capfirst, day_words
 
 _REMEMBERED = 1024  # frames of pages, some 2 kB each
 
@@ -27,15 +27,9 @@ association_of_page: Hook[[], Any] = Hook("ui.association")
 """Answers with the association that the page header names; subscribed by ``association``."""
 
 
-@lru_cache(maxsize=2048)
-def _written(day: date, pattern: str) -> str:
-    """Write a day by a CLDR pattern; the same few days are written over and over."""
-    return str(format_date(day, pattern, locale="sv"))
-
-
 def _named(value: date | datetime, pattern: str) -> str:
     """Write a day, and which of its meetings is meant when it is not the first."""
-    return _written(_day(value), pattern) + told_apart(value)
+    return day_words(_day(value), pattern) + told_apart(value)
 
 
 def swedish_date(value: date | datetime | None) -> str:
@@ -55,7 +49,7 @@ def short_date(value: date | datetime | None) -> str:
 
 def day_and_month(value: date | None) -> str:
     """Write "24 feb", for the steps of something; nothing when there is no day."""
-    return _written(value, "d MMM").replace(".", "") if value else ""
+    return day_words(value, "d MMM").replace(".", "") if value else ""
 
 
 def iso(value: date | datetime | None) -> str:
@@ -74,11 +68,6 @@ def clock_time(value: time | datetime | None) -> str:
 def moment(value: datetime | None) -> str:
     """Write "fre 24 feb 2017 kl. 14.02"."""
     return f"{short_date(value)} kl. {clock_time(value)}" if value else "—"
-
-
-def capfirst(text: str) -> str:
-    """Write the first letter large and leave the rest alone."""
-    return text[:1].upper() + text[1:]
 
 
 def lines(text: str | None) -> Markup:

@@ -7,7 +7,7 @@ import re
 import unicodedata
 from collections.abc import Callable
 from http import HTTPStatus
-from typing import Any, cast
+from typing import Any, Protocol, cast
 from urllib.parse import quote
 
 from flask import (
@@ -38,6 +38,7 @@ from app.kernel.errors import DomainError, EditConflict, NotFound, sentences
 from app.kernel.health import stopped
 from app.kernel.partly import wrong_in
 from app.kernel.settings import settings
+from app.kernel.storage import storage
 
 log = logging.getLogger(__name__)
 
@@ -149,6 +150,27 @@ def unsaved(form: Any) -> Answer:
     wrong = {one["name"]: one for one in (*form.left, *wrong_in(form))}
     told = [text for _, text in form.summary_errors]
     return jsonify(error=422, sentences=told, wrong=list(wrong.values())), 422
+
+
+class Stored(Protocol):
+    """A file that is kept under its SHA-256, above all a file version."""
+
+    @property
+    def sha256(self) -> str:
+        """The SHA-256 of the bytes."""
+
+    @property
+    def filename(self) -> str:
+        """What it is called."""
+
+    @property
+    def media_type(self) -> str:
+        """What kind of file it is."""
+
+
+def download_stored(file: Stored) -> Response:
+    """Answer with a stored file, byte by byte and under its own name."""
+    return download(storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
 
 
 def download(content: bytes, *, filename: str, media_type: str) -> Response:

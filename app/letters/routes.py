@@ -13,6 +13,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.hooks import Task
 from app.kernel.outbox import letter_of
 from app.kernel.web import Answer, see_done
+from app.kernel.words import counted
 from app.letters import queries, services
 from app.letters.policies import SEND_AGAIN
 
@@ -59,5 +60,5 @@ def letter_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     number = queries.number_undelivered(session) if actor.may(SEND_AGAIN) else 0
     if not number:
         return []
-    what = "ett brev" if number == 1 else f"{number} brev"
+    what = counted(number, "ett brev", "brev")
     return [Task(f"Skicka om {what} som inte kom fram", url_for("letters.index"))]

@@ -25,6 +25,7 @@ from app.kernel.forms import (
     Text,
     Version,
     Whole,
+    chosen_id,
     clause_rows,
 )
 from app.meetings.domain import ANSWER_WORDS, KIND_WORDS, Answer, InviteePart, ItemDetails, ItemKind
@@ -35,11 +36,6 @@ if TYPE_CHECKING:
     from app.registry.models import Case
 
 _NOBODY = 0
-
-
-def optional_number(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nothing chosen."""
-    return int(value) if str(value).isdigit() else _NOBODY
 
 
 def _secrecy(what: str) -> Text:
@@ -56,7 +52,7 @@ def _secrecy(what: str) -> Text:
 class MeetingForm(Form):
     """When and where, and who calls."""
 
-    body_id = SelectField("Vilka som sammanträder", coerce=optional_number)
+    body_id = SelectField("Vilka som sammanträder", coerce=chosen_id)
     held_on = Day("Dag", "Fyll i vilken dag sammanträdet hålls.")
     starts_at = Clock("Börjar", "Fyll i när sammanträdet börjar.")
     ends_at = Clock("Slutar", "Fyll i när sammanträdet slutar.")
@@ -81,7 +77,7 @@ class MeetingForm(Form):
         widget=URLInput(),
         description="Hela adressen. Den börjar med https.",
     )
-    convener_id = SelectField("Sammankallande", [Optional()], coerce=optional_number)
+    convener_id = SelectField("Sammankallande", [Optional()], coerce=chosen_id)
     version = Version()
 
     @classmethod
@@ -160,7 +156,7 @@ class ItemForm(ClauseForm):
     case_id = SelectField(
         "Ärende i diariet",
         [Optional()],
-        coerce=optional_number,
+        coerce=chosen_id,
         description="Beslutet registreras i ärendet när protokollet är justerat.",
     )
     subordinate = BooleanField(
@@ -236,7 +232,7 @@ class CopyForm(Form):
     """Which item of another meeting is copied, and whether its annexes go along."""
 
     item_id = RadioField(
-        "Ärende", [InputRequired("Välj ett ärende.")], coerce=optional_number, choices={}
+        "Ärende", [InputRequired("Välj ett ärende.")], coerce=chosen_id, choices={}
     )
     with_annexes = BooleanField("Kopiera även bilagorna")
 
@@ -244,7 +240,7 @@ class CopyForm(Form):
 class AuthorsForm(Form):
     """Who may write an item with the office."""
 
-    people = SelectMultipleField("Medförfattare", [Optional()], coerce=optional_number, choices={})
+    people = SelectMultipleField("Medförfattare", [Optional()], coerce=chosen_id, choices={})
 
 
 class AuthorForm(ClauseForm):

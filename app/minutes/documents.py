@@ -6,10 +6,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, datetime, time
 from typing import Any, cast
 
-from babel.dates import format_date
-
 from app.association.domain import Letterhead, in_text, letterhead, whose
 from app.documents.engine import Properties, Value, prose, prose_lines
+from app.kernel.words import capfirst, clock_words, day_words, listed
 from app.meetings.domain import Standing
 from app.minutes.domain.acts import (
     deliberation_data,
@@ -42,13 +41,7 @@ from app.minutes.domain.roster import (
     roster,
     roster_at,
 )
-from app.minutes.domain.sentences import (
-    clock_words,
-    leaving_sentences,
-    listed,
-    long_date,
-    presence_sentences,
-)
+from app.minutes.domain.sentences import leaving_sentences, presence_sentences
 from app.minutes.domain.terms import SIGNER_WORDS, SignerRole, runs, runs_label, signatures_at
 from app.minutes.models import MinutesVersion
 
@@ -147,7 +140,7 @@ def extract_context(
         "paragrafspann": runs_label(pattern, runs(sorted(numbers)), year),
         "beslut_forst": frozen["beslut_forst"],
         **signatures_at(frozen, numbers, attested=attested, pattern=pattern, year=year),
-        "justerat": f"Protokollet justerades den {long_date(last)}.",
+        "justerat": f"Protokollet justerades den {day_words(last)}.",
         "anslaget": posted,
         "bestyrkande": {
             "text": "Utdragets överensstämmelse med protokollet intygas.",
@@ -198,19 +191,15 @@ def _attestation_words(facts: MinutesFacts) -> str:
     """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", or the last day (rule K7)."""
     place = facts.attestation_place
     if facts.attestation_on is None:
-        last = f"senast den {long_date(dates_of(facts).last_day)}"
-        return _capital(f"{place}, {last}" if place else last)
+        last = f"senast den {day_words(dates_of(facts).last_day)}"
+        return capfirst(f"{place}, {last}" if place else last)
     when = _weekday(facts.attestation_on) + _at(facts.attestation_time)
-    return _capital(f"{place}, {when}" if place else when)
-
-
-def _capital(words: str) -> str:
-    return words[:1].upper() + words[1:]
+    return capfirst(f"{place}, {when}" if place else when)
 
 
 def _weekday(day: date) -> str:
-    name = format_date(day, "EEEE", locale="sv")
-    return f"{name}en den {long_date(day)}"
+    name = day_words(day, "EEEE")
+    return f"{name}en den {day_words(day)}"
 
 
 def _at(clock: time | None) -> str:

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association.domain import in_text
 from app.association.services import name_of
 from app.kernel.outbox import queue_mail
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.kernel.ui import swedish_date
 from app.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
 
@@ -96,7 +96,7 @@ def _send(
             body=in_text(found.body.name),
             heading=found.heading,
             deadline=swedish_date(found.deadline),
-            link=f"{settings().base_url.rstrip('/')}/per-capsulam/{found.id}",
+            link=full_address(f"/per-capsulam/{found.id}"),
         ),
         subject_type=PerCapsulamDecision.__tablename__,
         subject_id=found.id,

@@ -5,21 +5,20 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from babel.lists import format_list
 from flask import Blueprint, abort, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.accounts.domain import assurance_words
 from app.association import queries as association_queries
-from app.documents import services as documents
 from app.kernel import db, history
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import DomainError, sentences
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.ui import swedish_date
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download_stored, see_done, see_other
+from app.kernel.words import listed
 from app.meetings import queries as meetings
 from app.per_capsulam import queries
 from app.per_capsulam.domain import (
@@ -65,7 +64,7 @@ def paper(decision_id: int, paper_id: int) -> Answer:
     found = queries.decision(db.session(), decision_id)
     authorize(READ_PER_CAPSULAM, found)
     file = queries.paper(found, paper_id).file_version
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @pages.get(ONE)
@@ -137,7 +136,7 @@ def decision_file(decision_id: int) -> Answer:
     file = found.file_version
     if file is None:
         return see_other("per_capsulam.decision", decision_id=decision_id)
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @pages.route(f"{ONE}/svara", methods=_BOTH)
@@ -344,9 +343,9 @@ def _missing(session: Session, one: PerCapsulamDecision) -> list[Task]:
     names = [voter.name for voter in places.vacant]
     lacking = [seat.name for seat, _ in places.new if queries.lacks(session, seat)]
     if names:
-        text = f"Ordna vem som svarar i stället för {format_list(names, locale='sv')}"
+        text = f"Ordna vem som svarar i stället för {listed(names)}"
     elif lacking:
-        text = f"Ordna så att {format_list(lacking, locale='sv')} kan svara"
+        text = f"Ordna så att {listed(lacking)} kan svara"
     else:
         return []
     return [

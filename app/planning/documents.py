@@ -6,11 +6,10 @@ from collections.abc import Iterable
 from datetime import date, datetime
 from typing import TYPE_CHECKING
 
-from babel.dates import format_date
-
 from app.association.domain import Charter, Letterhead, letterhead, whose
 from app.documents.engine import Properties, Value
 from app.kernel import clock
+from app.kernel.words import day_words
 from app.meetings.domain import MeetingState
 from app.planning.domain import DeadlineKind, Duty, deadlines
 
@@ -78,7 +77,7 @@ def _meeting(day: PlannedMeeting, charter: Charter) -> Context:
 
 def _short(day: date, *, weekday: bool = False) -> str:
     pattern = "EEE d MMM" if weekday else "d MMM"
-    return str(format_date(day, pattern, locale="sv")).replace(".", "")
+    return day_words(day, pattern).replace(".", "")
 
 
 def _duty(duty: Duty) -> Context:

@@ -9,11 +9,10 @@ from datetime import date, timedelta
 from enum import StrEnum
 from itertools import pairwise
 
-from babel.dates import format_date
-
 from app.association.domain import Charter
 from app.kernel.actor import auditor, board, office, permission
 from app.kernel.occasion import is_day_off, is_public_day_off
+from app.kernel.words import day_words
 
 _DAY = timedelta(days=1)
 _POSTING_DAYS = 2  # rule K19
@@ -122,7 +121,7 @@ def _off(day: date) -> str:
     """Return why nobody is expected at work."""
     if is_public_day_off(day):
         return "helgdag eller helgdagsafton"
-    return format_date(day, "EEEE", locale="sv")
+    return day_words(day, "EEEE")
 
 
 def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
@@ -156,7 +155,7 @@ def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
 
 
 def _long(day: date) -> str:
-    return f"den {format_date(day, 'd MMMM', locale='sv')}"
+    return f"den {day_words(day, 'd MMMM')}"
 
 
 class PlanState(StrEnum):

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any
 
-from babel.dates import format_date
 from flask import Blueprint, Response, render_template, request, url_for
 from sqlalchemy.orm import Session
 
@@ -19,6 +18,7 @@ from app.kernel.actor import Actor, office
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.hooks import Task
 from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.words import counted, day_words
 from app.meetings.domain import STATE_WORDS, MeetingState
 from app.meetings.queries import there
 from app.planning import domain, notifications, queries, services
@@ -115,7 +115,7 @@ def _row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
     held_on = meeting.day if meeting else day.held_on
     return {
         "id": day.id,
-        "day": format_date(held_on, "EEE d MMM", locale="sv").replace(".", ""),
+        "day": day_words(held_on, "EEE d MMM").replace(".", ""),
         "held_on": held_on,
         "hours": day.hours.text,
         "place": meeting.place if meeting else day.place,
@@ -173,7 +173,7 @@ def adopt(year: int) -> Answer:
     with db.transaction() as session:
         plan = _opened(session, year)
         made = services.adopt(session, actor=acting(), plan=plan)
-    word = "1 sammanträde är planerat." if made == 1 else f"{made} sammanträden är planerade."
+    word = counted(made, "1 sammanträde är planerat.", "sammanträden är planerade.")
     return see_done(f"Planen är fastställd. {word}", "planning.year", year=year)
 
 

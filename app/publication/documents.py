@@ -9,9 +9,9 @@ from typing import Any
 from app.association.domain import Charter
 from app.documents.engine import Properties
 from app.kernel.history import SYSTEM
+from app.kernel.words import day_words, moment_words
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.sentences import long_date
-from app.publication.domain import NOTABLE, Pause, Shown, duration, moment
+from app.publication.domain import NOTABLE, Pause, Shown, duration
 from app.publication.models import Posting
 
 Context = dict[str, Any]
@@ -121,11 +121,11 @@ def _by(name: str) -> str:
 
 
 def _conclusion(posting: Posting, down_on: date) -> str:
-    first, last = long_date(posting.posted_on), long_date(posting.last_day)
+    first, last = day_words(posting.posted_on), day_words(posting.last_day)
     if posting.broken_at is not None:
         return (
             f"Anslaget sattes upp den {first} men visades inte hela tiden. Det togs ned den "
-            f"{long_date(down_on)} och ersattes av ett nytt anslag."
+            f"{day_words(down_on)} och ersattes av ett nytt anslag."
         )
     return (
         f"Anslaget satt uppe från och med den {first} till och med den {last}, "
@@ -157,8 +157,8 @@ def _told(pause: Pause) -> bool:
 
 def _pause(pause: Pause) -> dict[str, str]:
     return {
-        "fran": moment(pause.begins),
-        "till": moment(pause.ends),
+        "fran": moment_words(pause.begins),
+        "till": moment_words(pause.ends),
         "langd": duration(pause.length),
     }
 

@@ -10,7 +10,7 @@ from app.association.domain import in_text, whose
 from app.kernel import clock
 from app.kernel.clock import STOCKHOLM
 from app.kernel.occasion import working_day_from
-from app.minutes.domain.sentences import long_date
+from app.kernel.words import day_words, moment_words
 
 APPEAL_DAYS = 21
 POSTING_DAYS = 2
@@ -116,7 +116,7 @@ def notice_title(body_name: str, meeting_on: date, *, alone: str = "") -> str:
     ``alone`` is the § of one attested at once: "§ 62 i styrelsens protokoll den … är omedelbart
     justerad" (rule IMM).
     """
-    day = long_date(meeting_on)
+    day = day_words(meeting_on)
     if not alone:
         return f"{whose(body_name)} protokoll den {day} är justerat"
     lower = whose(in_text(body_name))
@@ -215,15 +215,11 @@ def duration(length: timedelta) -> str:
     return " ".join(filter(None, parts)) or "under en minut"
 
 
-def moment(at: datetime) -> str:
-    """Return "2016-12-01 kl. 02.00", Swedish time."""
-    local = at.astimezone(STOCKHOLM)
-    return f"{local:%Y-%m-%d} kl. {local:%H.%M}"
-
-
 def between(pauses: Iterable[Pause]) -> str:
     """Return "mellan 2016-12-01 kl. 02.00 och 2016-12-02 kl. 05.20", and so on for each."""
-    return " samt ".join(f"mellan {moment(one.begins)} och {moment(one.ends)}" for one in pauses)
+    return " samt ".join(
+        f"mellan {moment_words(one.begins)} och {moment_words(one.ends)}" for one in pauses
+    )
 
 
 def _counted(number: int, one: str, many: str) -> str:

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from hashlib import sha256
 
-from app.meetings.domain.changes import listed
+from app.kernel.words import listed
 
 Digests = Mapping[str, Mapping[str, str]]
 """By item id (as text), the digest of each part of the item as it was shown."""

@@ -19,7 +19,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.finding import numbers_shown
 from app.kernel.forms import Form
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.registry import domain, queries, services
 from app.registry.domain import (
     COUNTERPART_WORDS,
@@ -326,7 +326,7 @@ def signed_file(case_id: int, serial: int, file_version_id: int) -> Answer:
 
 
 def _download(file: FileVersion) -> Answer:
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @pages.get("/logg-<int(min=1900, max=2999):year>.csv")

@@ -8,6 +8,7 @@ from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentences
 from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import counted
 from app.reminders import queries, services
 from app.reminders.policies import SEND_REMINDERS
 from app.reminders.queries import Key
@@ -52,7 +53,7 @@ def send() -> Answer:
     except DomainError as error:
         flash(" ".join(sentences(error)), "error")
         return see_other("reminders.index")
-    who = "en person" if number == 1 else f"{number} personer"
+    who = counted(number, "en person", "personer")
     return see_done(f"Påminnelsen är skickad till {who}.", "reminders.index")
 
 

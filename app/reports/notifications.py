@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.applications.domain.differences import day_words
 from app.kernel import clock
 from app.kernel.finding import without_numbers
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.reminders.services import Letter, queue_letter
 from app.reports import queries
 from app.reports.domain import Period
@@ -29,7 +29,7 @@ def _letter(
     session: Session, initiative: Initiative, period: Period, heading: str, text: str
 ) -> Letter:
     name = without_numbers(initiative.name)
-    link = settings().base_url.rstrip("/") + place(initiative, period.number)
+    link = full_address(place(initiative, period.number))
     return Letter(
         people=queries.recipients(session, initiative),
         heading=heading.format(f"{period.name.lower()}en om {name}"),

@@ -11,6 +11,7 @@ from typing import Any
 
 from app.applications.domain.differences import Part, marked
 from app.kernel.clock import STOCKHOLM
+from app.kernel.words import listed
 from app.minutes.domain.freezing import AttestationDates
 
 FRONT = 0  # the place of what is no §: who was there, where and when, who signs
@@ -181,11 +182,6 @@ def changed_words(before: Fingerprints, data: Data) -> str:
     if not found:
         return "inget har ändrats sedan dess"
     return f"{listed(found)} har ändrats sedan dess"
-
-
-def listed(words: Sequence[str]) -> str:
-    """Return "första", "första och andra", "första, andra och tredje"."""
-    return " och ".join(filter(None, [", ".join(words[:-1]), *words[-1:]]))
 
 
 def differences(place: int, before: Data | None, after: Data) -> list[Difference]:

@@ -19,6 +19,7 @@ from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.ui import long_date, moment
 from app.kernel.web import Answer, see_done
+from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState, Panel, PanelLack
 from app.meetings.policies import READ_MEETINGS
@@ -434,7 +435,7 @@ def _sent_back(one: queries.SentBack) -> Task:
 
 
 def _commented(one: queries.Commented) -> Task:
-    many = "en kommentar" if one.comments == 1 else f"{one.comments} kommentarer"
+    many = counted(one.comments, "en kommentar", "kommentarer")
     return Task(
         f"Läs {many} till protokollet från den {long_date(one.held_on)}",
         url_for("review.review", day=one.held_on, version_id=one.version_id),

@@ -14,7 +14,7 @@ from app.association.domain import spoken
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.kernel.ui import long_date
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
@@ -87,8 +87,7 @@ def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Lett
         association=association.get_association(session).name,
         what=f"{alone[0]} i protokollet" if alone else "Protokollet",
         meeting=f"sammanträdet den {long_date(held.day)} ({spoken(held.body.name)})",
-        link=settings().base_url.rstrip("/")
-        + path.format(day=held.day.address, version=version.id),
+        link=full_address(path.format(day=held.day.address, version=version.id)),
         dates=minutes.attestation(session, version.meeting_id),
     )
 

@@ -20,6 +20,7 @@ from app.kernel.hooks import Task
 from app.kernel.machine import UNDER_WAY
 from app.kernel.settings import settings
 from app.kernel.web import Answer, download, see_other
+from app.kernel.words import counted
 from app.sealing import queries, services
 from app.sealing.domain import FOLLOW_PDF, MAKE_PDF_AGAIN, SealCheck
 from app.sealing.forms import CheckForm
@@ -123,7 +124,7 @@ def _waiting(session: Session) -> Iterator[Task]:
     waiting = queries.waiting(session)
     for trouble, number in Counter(one.trouble or "" for one in waiting).items():
         first = next(one.id for one in waiting if one.trouble == trouble)
-        text = "En PDF väntar på servern" if number == 1 else f"{number} PDF:er väntar på servern"
+        text = counted(number, "En PDF väntar på servern", "PDF:er väntar på servern")
         yield Task(text=text, href=url_for("sealing.pdf", export_id=first), rule=trouble)
 
 

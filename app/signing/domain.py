@@ -15,6 +15,7 @@ from urllib.parse import urlsplit
 from app.accounts.domain import assurance_words
 from app.kernel.clock import STOCKHOLM
 from app.kernel.errors import DomainError
+from app.kernel.words import listed
 from app.minutes.domain.terms import METHOD_WORDS, AttestationMethod
 
 if TYPE_CHECKING:
@@ -381,8 +382,7 @@ def in_words(numbers: Sequence[int]) -> str:
         else:
             spans.append([number])
     words = [f"{s[0]}–{s[-1]}" if s[1:] else str(s[0]) for s in spans]
-    listed = " och ".join([", ".join(words[:-1]), words[-1]] if words[1:] else words)
-    return f"sid{'an' if len(numbers) == 1 else 'orna'} {listed}"
+    return f"sid{'an' if len(numbers) == 1 else 'orna'} {listed(words)}"
 
 
 SENTENCES = {

@@ -11,7 +11,7 @@ from app.accounts.routes.signing_in import go, pages
 from app.kernel import clock, db, history
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.forms import Form
-from app.kernel.settings import settings
+from app.kernel.settings import full_address, settings
 from app.kernel.ui import association_of_page
 from app.kernel.web import Answer, see_done
 
@@ -135,7 +135,7 @@ def forgotten() -> Answer:
 def invitation_link(token: str) -> str:
     """Return the whole address of a one-time link."""
     path = url_for("accounts.use_invitation", token=token)
-    return settings().base_url.rstrip("/") + path
+    return full_address(path)
 
 
 def sender_name() -> str:

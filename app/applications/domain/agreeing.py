@@ -15,6 +15,7 @@ from app.applications.domain.granting import inside
 from app.applications.domain.tailoring import Rhythm
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
+from app.kernel.words import capfirst
 
 USUAL_TERMS = """Medlen används till det som ansökan och beslutet säger. Medel som inte har \
 använts betalas tillbaka.
@@ -368,5 +369,5 @@ def conditions_of(attested: Iterable[str], stated: Iterable[str] = ()) -> list[s
         said = _CONDITION.search(text)
         if text and (said or not _NO_CONDITION.match(text)):
             what = said["what"] if said else text
-            found.setdefault(what.casefold(), what[:1].upper() + what[1:])
+            found.setdefault(what.casefold(), capfirst(what))
     return list(found.values())

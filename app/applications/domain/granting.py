@@ -14,8 +14,6 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from types import MappingProxyType
 
-from babel.dates import format_date
-
 from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget, Cost, category_words
 from app.applications.domain.changing import (
     TOPIC_WORDS,
@@ -30,6 +28,7 @@ from app.applications.domain.states import DecisionKind, Kind, Outcome
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.kernel.texts import att_clauses
+from app.kernel.words import day_words
 
 Cell = tuple[int, int]
 """A calendar year and the position of a line."""
@@ -572,7 +571,7 @@ def inside(sentence: str) -> str:
 
 def day(value: date) -> str:
     """Return "24 februari 2017"."""
-    return str(format_date(value, "d MMMM y", locale="sv"))
+    return day_words(value)
 
 
 def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:

@@ -35,7 +35,7 @@ from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.finding import Find, in_data
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.kernel.web import Answer, download
 from app.release import queries as release_queries
 from app.release import services as release
@@ -268,7 +268,7 @@ def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
     actor = acting()
     agreeing.sign_agreement(session, actor=actor, application_id=application_id, **signed)
     initiative = next(filter(None, agreeing.leads_to(session, application_id, actor)))
-    page = settings().base_url.rstrip("/") + initiative.href
+    page = full_address(initiative.href)
     welcome_owner(
         session, actor=actor, application_id=application_id, link_of=login_link, page=page
     )

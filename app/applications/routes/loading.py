@@ -12,13 +12,12 @@ from app.applications import queries
 from app.applications.domain import Access, ApplicationState, Part
 from app.applications.domain.tailoring import FILES
 from app.applications.models import Application
-from app.documents import services as documents
 from app.kernel import db
 from app.kernel.actor import Permission
 from app.kernel.authz import acting
 from app.kernel.errors import DomainError, NotFound, sentences
-from app.kernel.settings import settings
-from app.kernel.web import download, see_other
+from app.kernel.settings import full_address
+from app.kernel.web import download_stored, see_other
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -91,7 +90,7 @@ def stored(file: FileVersion | None) -> Response:
     """Answer with a stored file; raises NotFound when there is none."""
     if file is None:
         raise NotFound
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs) -> bool:
@@ -107,7 +106,7 @@ def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.
 
 def page_address(endpoint: str, **values: object) -> str:
     """Return the whole address of a page."""
-    return settings().base_url.rstrip("/") + url_for(endpoint, **values)  # type: ignore[arg-type]
+    return full_address(url_for(endpoint, **values))  # type: ignore[arg-type]
 
 
 def application_page(application_id: int) -> str:

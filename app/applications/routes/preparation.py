@@ -44,6 +44,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import counted
 
 if TYPE_CHECKING:
     from app.association.models import Body
@@ -107,7 +108,7 @@ def prepare(application_id: int) -> Answer:
         )
     ):
         asked = len(made.opinions)
-        words = "en medlem" if asked == 1 else f"{asked} medlemmar"
+        words = counted(asked, "en medlem", "medlemmar")
         told = f"Ansökan bereds nu, och {words} är ombedda att yttra sig."
         return see_page("applications.preparation", application_id, told)
     session, today = db.session(), clock.today()

@@ -54,6 +54,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.settings import settings
+from app.kernel.words import counted
 from app.registry.domain import Direction
 
 _note = history.Noting("completion")
@@ -148,7 +149,7 @@ def request(
     session.add(made)
     session.flush()
     _send(session, actor, made)
-    parts = "en del" if len(points) == 1 else f"{len(points)} delar"
+    parts = counted(len(points), "en del", "delar")
     sentence = f"begärde komplettering av {parts} senast {due_on.isoformat()}"
     asked = {point.key: point.text for point in made.points}
     _note(session, actor, made, "request", sentence, number=made.number, points=asked)

@@ -60,6 +60,7 @@ from app.kernel.finding import (
     personal_number_spans,
     personal_numbers,
 )
+from app.kernel.words import counted
 from app.release import queries as release_queries
 from app.release import services as release
 
@@ -273,7 +274,7 @@ def _note_vouched(
     reason: str,
 ) -> None:
     _refuse_number(reason)
-    what = "ett nummer" if number == 1 else f"{number} nummer"
+    what = counted(number, "ett nummer", "nummer")
     told = f": {reason}" if reason else ""
     sentence = f"angav att {what} i delen {page.title} inte är personnummer{told}"
     note(session, actor, application, "no_personal_number", sentence)

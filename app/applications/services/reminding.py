@@ -18,7 +18,7 @@ from app.applications.services.completing import letter_of
 from app.applications.services.drafting import masked
 from app.association import queries as association
 from app.kernel import clock
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.reminders.services import Awaited, Letter
 
 _DRAFT_DAYS = (-7, -2)
@@ -41,7 +41,7 @@ def _page(application: Application, path: str = "") -> str:
 
 
 def _link(application: Application, path: str = "") -> str:
-    return settings().base_url.rstrip("/") + _page(application, path)
+    return full_address(_page(application, path))
 
 
 def _name(application: Application) -> str:

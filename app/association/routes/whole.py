@@ -51,6 +51,7 @@ from app.kernel.forms import Form
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.settings import settings as kernel_settings
 from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import counted
 
 pages = Blueprint("association", __name__)
 
@@ -373,7 +374,7 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     if lacking := _shortcomings(session, sitting, today):
-        words = "En sak saknas" if len(lacking) == 1 else f"{len(lacking)} saker saknas"
+        words = counted(len(lacking), "En sak saknas", "saker saknas")
         text = f"{words} bland medlemmar och platser i styrelsen"
         ending.append(Task(text=text, href=url_for("association.index")))
     return ending

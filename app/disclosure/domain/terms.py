@@ -15,7 +15,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
-from app.minutes.domain.sentences import long_date
+from app.kernel.words import day_words
 
 
 class Kind(StrEnum):
@@ -255,7 +255,7 @@ def public_data(
 def signed_sentence(name: str, role: str, spans: str, day: str) -> str:
     """Return "Justerat av Bo Almqvist, ordförande (§§ 57–63), den 28 november 2016."."""
     signed = f"{role} ({spans})" if spans else role
-    return f"Justerat av {name}, {signed}, den {long_date(date.fromisoformat(day))}."
+    return f"Justerat av {name}, {signed}, den {day_words(date.fromisoformat(day))}."
 
 
 def _person(one: Mapping[str, Any]) -> Data:

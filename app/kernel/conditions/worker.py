@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
@@ -14,6 +14,7 @@ from app.kernel.conditions.database import reading
 from app.kernel.health import Condition, State
 from app.kernel.history import AuditEntry
 from app.kernel.signs import Program, Sign
+from app.kernel.words import moment_words
 
 PART = "Bakgrundsarbete"
 _OFTEN = timedelta(seconds=30)
@@ -41,10 +42,6 @@ def told(session: Session, sign: Sign | None) -> Condition:
     if since is None or abs(clock.now() - since) < _SILENT:
         sentence = "Brev, PDF:er och bevakning sköts." if sign else "Inget har behövt göras ännu."
         return Condition(PART, State.RIGHT, sentence)
-    silence = f"har inte hörts av sedan {_moment(since)}" if sign else "har aldrig varit igång"
+    silence = f"har inte hörts av sedan {moment_words(since)}" if sign else "har aldrig varit igång"
     sentence = f"Bakgrundsarbetet {silence}: brev, PDF:er och bevakning står stilla."
     return Condition(PART, State.STOPPED, sentence, f"Starta {COMMAND} worker.")
-
-
-def _moment(at: datetime) -> str:
-    return f"{at.astimezone(clock.STOCKHOLM):%Y-%m-%d kl. %H.%M}"

@@ -6,6 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from app.kernel.words import listed
+
 Context = Mapping[str, Any]
 
 _ITEM_PARTS = (
@@ -96,11 +98,6 @@ def _item_sentences(old: Context, new: Context) -> Iterable[str]:
     kept = [i for i in later if i in earlier]
     if kept != [i for i in earlier if i in later]:
         yield "Ärendena tas upp i en annan ordning."
-
-
-def listed(words: Sequence[str]) -> str:
-    """Return "rubriken, tiden och bilagorna"."""
-    return " och ".join(filter(None, [", ".join(words[:-1]), *words[-1:]]))
 
 
 def _are(parts: Sequence[str]) -> str:

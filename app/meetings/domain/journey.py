@@ -10,6 +10,7 @@ from typing import Any
 
 from app.kernel.finding import Find, in_data, marked
 from app.kernel.hooks import PanelLink
+from app.kernel.words import counted
 from app.meetings.domain.agenda import ItemKind
 from app.meetings.domain.states import (
     AGENDA_OPEN,
@@ -259,7 +260,7 @@ def _regulars(facts: AgendaFacts) -> Iterator[Lack]:
 
 def _on_paper(facts: AgendaFacts) -> Iterator[Lack]:
     if number := len(facts.without_address):
-        who = "En person" if number == 1 else f"{number} personer"
+        who = counted(number, "En person", "personer")
         yield Lack(f"{who} saknar e-postadress och får kallelsen på papper", "invitees")
 
 

@@ -7,11 +7,10 @@ from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from enum import StrEnum
 
-from babel.dates import format_date
-
 from app.kernel.clock import STOCKHOLM
 from app.kernel.errors import DomainError
 from app.kernel.machine import Machine, Transition
+from app.kernel.words import day_words
 
 
 class MeetingState(StrEnum):
@@ -275,12 +274,12 @@ class Hours:
     @property
     def dates_in_words(self) -> str:
         """Return "24 februari 2017", or "24–25 februari 2017" when it goes on for days."""
-        last = str(format_date(self.last_day, "d MMMM y", locale="sv"))
+        last = day_words(self.last_day)
         if not self.several_days:
-            return str(format_date(self.held_on, "d MMMM y", locale="sv"))
+            return day_words(self.held_on)
         same = self.held_on.year == self.last_day.year, self.held_on.month == self.last_day.month
         pattern = "d" if all(same) else "d MMMM" if same[0] else "d MMMM y"
-        return f"{format_date(self.held_on, pattern, locale='sv')}–{last}"
+        return f"{day_words(self.held_on, pattern)}–{last}"
 
     @property
     def minutes(self) -> int:
@@ -317,7 +316,7 @@ class Hours:
     def text(self) -> str:
         """Return "kl. 09.00–15.00", with the day when it ends on another."""
         if self.several_days:
-            day = format_date(self.last_day, "EEEE 'den' d MMMM", locale="sv")
+            day = day_words(self.last_day, "EEEE 'den' d MMMM")
             return f"kl. {self.starts_at:%H.%M} till {day} kl. {self.ends_at:%H.%M}"
         span = f"kl. {self.starts_at:%H.%M}–{self.ends_at:%H.%M}"
         return f"{span} nästa dag" if self.ends_on else span
@@ -325,4 +324,4 @@ class Hours:
 
 def day_in_words(day: date) -> str:
     """Return "fredag den 24 februari 2017"."""
-    return str(format_date(day, "EEEE 'den' d MMMM y", locale="sv"))
+    return day_words(day, "EEEE 'den' d MMMM y")

@@ -10,13 +10,21 @@ from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association import queries as association_queries
-from app.documents import services as documents
 from app.kernel import db, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
-from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
+from app.kernel.web import (
+    Answer,
+    download_stored,
+    saved,
+    see_done,
+    see_other,
+    unsaved,
+    wants_json,
+)
+from app.kernel.words import counted
 from app.meetings import queries, services
 from app.meetings.domain import (
     AGENDA_OPEN,
@@ -34,7 +42,6 @@ from app.meetings.queries import AnnexRow, ItemRow
 from app.meetings.routes.day import BOTH, meeting_for, pages
 from app.meetings.routes.parts import times_of
 from app.meetings.routes.planning import waiting_part
-from app.meetings.routes.words import counted
 from app.registry import services as registry
 
 _AGENDA = "/<day:day>/dagordning"
@@ -265,7 +272,7 @@ def annex(day: date, number: int) -> Answer:
     ``?kallelse=2`` asks for the one that went with that sending.
     """
     found = _readable(day, number, request.args.get("kallelse", type=int))
-    return download(documents.content(found), filename=found.filename, media_type=found.media_type)
+    return download_stored(found)
 
 
 def _readable(day: date, number: int, version: int | None) -> AnnexRow:
@@ -407,7 +414,7 @@ def written_annex(day: date, item_id: int, number: int) -> Answer:
     found = queries.annex_by_number(db.session(), meeting_id=meeting.id, number=number)
     if found.item_id != item.id:
         raise NotFound
-    return download(documents.content(found), filename=found.filename, media_type=found.media_type)
+    return download_stored(found)
 
 
 @pages.route(f"{_AGENDA}/kopiera", methods=BOTH)

@@ -79,9 +79,3 @@ def _finds(actor: Actor | None, meeting: Meeting) -> bool:
     return READ_MEETINGS.allows(actor, meeting) or (
         actor is not None and queries.was_called(db.session(), meeting.id, actor.person_id)
     )
-
-
-def page_address(path: str) -> str:
-    """Return a whole address for a mail, by the installation's own name."""
-    base: str = current_app.extensions["settings"].base_url
-    return base.rstrip("/") + path

@@ -15,11 +15,12 @@ from flask import current_app
 from markupsafe import Markup
 
 from app.kernel import clock, ui
+from app.kernel.words import counted
 from app.meetings import domain
 from app.meetings.domain import KIND_WORDS, SUMMONS_WORDS, Answer, MeetingEvent, MeetingState
 from app.meetings.domain.replying import answer_words
 from app.meetings.queries import Convened, Convenee, ItemRow, StoryRow, SummonsRow
-from app.meetings.routes.words import counted, delivered, delivery
+from app.meetings.routes.words import delivered, delivery
 
 REMEMBERED = 128  # parts of each kind, some 10 to 50 kB each
 

@@ -16,6 +16,7 @@ from app.kernel import clock, db, history, ui
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
 from app.kernel.forms import Form
+from app.kernel.settings import full_address
 from app.kernel.web import Answer, see_done, see_other
 from app.meetings import queries, services
 from app.meetings.domain import (
@@ -29,7 +30,7 @@ from app.meetings.domain import (
 from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
-from app.meetings.routes.day import BOTH, meeting_for, page_address, pages
+from app.meetings.routes.day import BOTH, meeting_for, pages
 from app.meetings.routes.words import listed, listed_meetings
 from app.registry import services as registry
 
@@ -129,7 +130,7 @@ def cancel(day: date) -> Answer:
         actor=acting(),
         meeting=meeting,
         reason=form.reason.data or "",
-        link=page_address(url_for("meetings.workspace", day=day)),
+        link=full_address(url_for("meetings.workspace", day=day)),
     ):
         return see_done("Sammanträdet är inställt.", "meetings.workspace", day=day)
     newest = queries.last_summons(db.session(), meeting.id)

@@ -15,6 +15,7 @@ from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.settings import full_address
 from app.kernel.web import Answer, see_done, see_other
 from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack
@@ -26,7 +27,7 @@ from app.meetings.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.queries import Convened, Convenee, MeetingWhole, ReplyRow
 from app.meetings.queries import replies as meetings_replies
 from app.meetings.queries.replies import called_by_column, is_called, reply_of
-from app.meetings.routes.day import BOTH, meeting_for, page_address, pages
+from app.meetings.routes.day import BOTH, meeting_for, pages
 from app.meetings.services import replying
 
 _COLUMNS = (
@@ -134,7 +135,7 @@ _THANKS = {
 
 def reply_link(token: str) -> str:
     """Return the whole address where the one with the token answers."""
-    return page_address(url_for("meetings.reply", token=token))
+    return full_address(url_for("meetings.reply", token=token))
 
 
 @pages.get(_TOKEN)

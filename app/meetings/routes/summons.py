@@ -9,13 +9,13 @@ from typing import Any
 from flask import render_template, request, url_for
 
 from app.association import queries as association_queries
-from app.documents import services as documents
 from app.documents.domain import DOCX
 from app.kernel import clock, db, ui
 from app.kernel.authz import acting, requires
 from app.kernel.mail_states import REFUSED
-from app.kernel.settings import settings
-from app.kernel.web import Answer, download, see_done
+from app.kernel.settings import full_address, settings
+from app.kernel.web import Answer, download, download_stored, see_done
+from app.kernel.words import counted
 from app.meetings import documents as papers
 from app.meetings import queries, services
 from app.meetings.domain import (
@@ -32,10 +32,10 @@ from app.meetings.forms import SendForm
 from app.meetings.models import Meeting, Summons
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.queries import Convenee, RecipientRow, sending
-from app.meetings.routes.day import meeting_for, page_address, pages
+from app.meetings.routes.day import meeting_for, pages
 from app.meetings.routes.parts import sendings_part
 from app.meetings.routes.replying import reply_link
-from app.meetings.routes.words import counted, facts_of, put_right
+from app.meetings.routes.words import facts_of, put_right
 from app.meetings.services import summoning
 from app.release import queries as release
 
@@ -208,7 +208,7 @@ def send(day: date) -> Answer:
         meeting=meeting,
         after_version=form.after_version.data or 0,
         late_accepted=bool(form.late_accepted.data),
-        link=page_address(url_for("meetings.workspace", day=day)),
+        link=full_address(url_for("meetings.workspace", day=day)),
         reply_link=reply_link,
         release_reason=form.release_reason.data or "",
     ):
@@ -271,4 +271,4 @@ def summons_file(day: date, version: int) -> Answer:
     found = queries.summons(db.session(), meeting_id=meeting.id, version=version)
     opened(found.id)
     file = queries.there(found.file_version)
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)

@@ -161,11 +161,6 @@ def delivery(recipient: RecipientRow) -> tuple[str, str]:
     return (recipient.letter.mark, recipient.letter.word)
 
 
-def counted(number: int, one: str, many: str) -> str:
-    """Return "en person" or "14 personer"."""
-    return one if number == 1 else f"{number} {many}"
-
-
 def delivered(recipients: Sequence[RecipientRow]) -> str:
     """Return "12 av 14 skickade, 2 på papper", in a sentence's words."""
     by_mail = [recipient.letter for recipient in recipients if recipient.email]

@@ -16,6 +16,7 @@ from app.kernel import editing, history
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError
 from app.kernel.occasion import Occasion
+from app.kernel.words import listed
 from app.meetings import queries
 from app.meetings.domain import (
     AGENDA_OPEN,
@@ -27,7 +28,6 @@ from app.meetings.domain import (
     agenda_is_shared,
     check_link,
 )
-from app.meetings.domain.changes import listed
 from app.meetings.models import Invitee, Meeting, WaitingMatter
 from app.meetings.queries.replies import reply_rows
 from app.meetings.services.agenda import add_standing_items, following, remove_item, step

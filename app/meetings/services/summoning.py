@@ -22,7 +22,8 @@ from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.outbox import messages_about
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
+from app.kernel.words import counted
 from app.meetings import documents as papers
 from app.meetings import notifications, queries
 from app.meetings.domain import (
@@ -195,7 +196,7 @@ def _advance(
 ) -> None:
     begin_agenda(session, actor=actor, meeting=meeting)
     what = "reviderad kallelse" if context["reviderad"] else "kallelsen"
-    who = "en person" if letters == 1 else f"{letters} personer"
+    who = counted(letters, "en person", "personer")
     step(
         session,
         actor=actor,
@@ -423,12 +424,12 @@ def _remind(session: Session, meeting: Meeting) -> None:
     sent = queries.last_document(session, meeting.id)
     if sent is None:
         return
-    link = settings().base_url.rstrip("/") + MEETING_PATH.format(day=meeting.day.address)
+    link = full_address(MEETING_PATH.format(day=meeting.day.address))
     people = list(_unopened(session, meeting, sending.deliveries(session, sent.id)))
     for person in people:
         notifications.remind(session, meeting=meeting, sent=sent, person=person, link=link)
     if people:
-        who = "en person" if len(people) == 1 else f"{len(people)} personer"
+        who = counted(len(people), "en person", "personer")
         sentence = f"påminde {who} som inte hade öppnat kallelsen"
         _note(session, None, meeting, "reminded", sentence)
 

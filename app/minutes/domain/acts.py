@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import time
 from typing import Any
 
+from app.kernel.words import listed
 from app.meetings.domain.states import minutes_after
 from app.minutes.domain.ballots import (
     abstention_sentences,
@@ -48,7 +49,6 @@ from app.minutes.domain.motions import (
 )
 from app.minutes.domain.outcomes import RETURNS
 from app.minutes.domain.presence import Attendee, PresenceTable
-from app.minutes.domain.sentences import listed
 from app.minutes.domain.terms import BallotKind, MotionKind, Place, Problem, StatementKind, Weight
 
 

@@ -14,9 +14,9 @@ from fractions import Fraction
 from math import ceil
 
 from app.association.domain import spoken
+from app.kernel.words import listed
 from app.minutes.domain.facts import BallotFacts, MinutesFacts, about
 from app.minutes.domain.presence import Attendee
-from app.minutes.domain.sentences import listed
 from app.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
 
 CHOICE_WORDS = {Choice.YES: "Ja", Choice.NO: "Nej", Choice.ABSTAINS: "Avstår"}

@@ -7,13 +7,13 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from app.association.domain import Charter
+from app.kernel.words import day_words
 from app.meetings.domain import MeetingState, Standing
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.attending import duties_at, roster_problems
 from app.minutes.domain.facts import NOTHING, MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.outcomes import break_problems, outcome_problems
 from app.minutes.domain.presence import Attendee, PresenceTable, recused
-from app.minutes.domain.sentences import long_date
 from app.minutes.domain.terms import Outcome, Place, Problem, SignerRole, Weight, runs
 from app.minutes.domain.wall import ASKS_FOR_DECISION, decides, lacks_decision
 
@@ -63,7 +63,7 @@ def _not_frozen(day: date) -> Problem:
     return Problem(
         "freeze.earlier_not_frozen",
         1,
-        f"Protokollet från den {long_date(day)} är inte låst. Lås det först, annars får "
+        f"Protokollet från den {day_words(day)} är inte låst. Lås det först, annars får "
         "det sammanträdet högre paragrafnummer än det här.",
         Place.PARAGRAPH,
         Weight.WARNING,
@@ -75,7 +75,7 @@ def _not_held(day: date) -> Problem:
     return Problem(
         "freeze.earlier_not_held",
         None,
-        f"Sammanträdet den {long_date(day)} har inte hållits. Ställ in det om det inte blev av, så "
+        f"Sammanträdet den {day_words(day)} har inte hållits. Ställ in det om det inte blev av, så "
         "att paragrafen om föregående protokoll nämner rätt sammanträde.",
         Place.MEETING,
         Weight.WARNING,
@@ -394,7 +394,7 @@ def gaps(listed: Iterable[tuple[int, int]], unlisted: Iterable[UnlistedNumber]) 
 
 
 def _reason(one: UnlistedNumber) -> str:
-    when = f"Protokollet från den {long_date(one.held_on)}"
+    when = f"Protokollet från den {day_words(one.held_on)}"
     if one.state is MeetingState.FROZEN:
         return f"{when} är låst men inte justerat."
     if one.unlocked:

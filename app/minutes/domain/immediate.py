@@ -8,11 +8,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
+from app.kernel.words import clock_words
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import SignerFacts, paragraph_problems
 from app.minutes.domain.presence import Attendee, recused
 from app.minutes.domain.roster import out_at
-from app.minutes.domain.sentences import clock_words
 from app.minutes.domain.terms import (
     CAPACITY_WORDS,
     SIGNER_WORDS,

@@ -13,9 +13,9 @@ from datetime import date
 
 from app.association.domain import in_text
 from app.kernel.errors import DomainError
+from app.kernel.words import day_words, listed
 from app.minutes.domain.facts import BallotFacts, MinutesFacts, MotionFacts, PropositionFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable
-from app.minutes.domain.sentences import listed, long_date
 from app.minutes.domain.terms import MotionKind
 
 MOTION_WORDS = {
@@ -319,5 +319,5 @@ def _term(first: date | None, last: date | None) -> str:
     if first is None:
         return ""
     if last is None:
-        return f"från och med den {long_date(first)}"
-    return f"för tiden {long_date(first)}–{long_date(last)}"
+        return f"från och med den {day_words(first)}"
+    return f"för tiden {day_words(first)}–{day_words(last)}"

@@ -8,12 +8,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
-from babel.dates import format_date
-
+from app.kernel.words import clock_words, day_words, listed
 from app.meetings.domain import Hours
 from app.meetings.domain.states import minutes_after
 from app.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
-from app.minutes.domain.sentences import clock_words, listed, long_date
 from app.minutes.domain.terms import Outcome, Place, Problem, Weight
 
 OUTCOME_WORDS = {
@@ -43,9 +41,7 @@ _PART = " i den del som gäller att "  # after the usual words: what alone is pu
 _USUAL = re.compile(
     rf"(?:bordlägga ärendet|återremittera ärendet|{_FILED_CLAUSE}|{_NOTED_CLAUSE})", re.IGNORECASE
 )
-_MONTHS = tuple(
-    str(format_date(date(2017, month, 1), "MMMM", locale="sv")) for month in range(1, 13)
-)
+_MONTHS = tuple(day_words(date(2017, month, 1), "MMMM") for month in range(1, 13))
 _DAY = re.compile(rf"\bden (\d{{1,2}}) ({'|'.join(_MONTHS)}) (\d{{4}})\b", re.IGNORECASE)
 
 
@@ -76,7 +72,7 @@ def outcome_clause(ending: Ending) -> str:
 def _until(ending: Ending) -> str:
     if ending.until is None:
         return _NEXT
-    day = f"den {long_date(ending.until)}"
+    day = f"den {day_words(ending.until)}"
     return f"sammanträdet {day}" if ending.at_meeting else day
 
 
@@ -271,7 +267,7 @@ def immediate_sentence(paragraph: ParagraphFacts) -> str:
     said = "Paragrafen justeras omedelbart."
     if paragraph.immediate_version is None or paragraph.immediate_version.attested_on is None:
         return said
-    day = long_date(paragraph.immediate_version.attested_on)
+    day = day_words(paragraph.immediate_version.attested_on)
     return f"{said} Den justerades den {day} {OWN_DOCUMENT}."
 
 
@@ -362,8 +358,7 @@ def sittings(facts: MinutesFacts) -> str:
     days = [hours.held_on + timedelta(days=day) for day in range(len(starts))]
     return listed(
         [
-            f"den {format_date(day, 'd MMMM', locale='sv')} kl. {clock_words(start)}–"
-            f"{clock_words(end)}"
+            f"den {day_words(day, 'd MMMM')} kl. {clock_words(start)}–{clock_words(end)}"
             for day, start, end in zip(days, starts, ends, strict=True)
         ]
     )

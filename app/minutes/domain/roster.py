@@ -6,9 +6,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from app.association.domain import spoken
+from app.kernel.words import listed
 from app.minutes.domain.facts import MinutesFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, Quorum, Service
-from app.minutes.domain.sentences import duty_recused, leading_sentences, listed
+from app.minutes.domain.sentences import duty_recused, leading_sentences
 from app.minutes.domain.terms import (
     CAPACITY_WORDS,
     Capacity,

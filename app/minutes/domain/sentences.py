@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from datetime import date, time
 
-from babel.dates import format_date
-
 from app.association.domain import spoken
+from app.kernel.words import clock_words, day_words, listed
 from app.meetings.domain import ItemKind, Standing
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.presence import (
@@ -19,13 +18,6 @@ from app.minutes.domain.presence import (
     recused_in_part,
 )
 from app.minutes.domain.terms import ChangeKind, Mode, Run, runs
-
-
-def listed(words: Sequence[str]) -> str:
-    """Return "A", "A och B", "A, B och C"."""
-    *most, last = words
-    return f"{', '.join(most)} och {last}" if most else last
-
 
 _BOARD_DECIDES = frozenset({ItemKind.DECISION, ItemKind.ELECTION})
 _MODES = {
@@ -284,7 +276,7 @@ def attestation_sentence(place: str, day: date | None, at: time | None) -> str:
     joint = (
         "" if not place else " " if place.split(maxsplit=1)[0].lower() in _PREPOSITIONS else ", "
     )
-    return f"Justeringen äger rum den {long_date(day)}{clock}{joint}{place}."
+    return f"Justeringen äger rum den {day_words(day)}{clock}{joint}{place}."
 
 
 def closing_sentence(at: time, day: date | None = None) -> str:
@@ -292,7 +284,7 @@ def closing_sentence(at: time, day: date | None = None) -> str:
 
     ``day`` is the last one, of a meeting that is held for several.
     """
-    when = f"den {long_date(day)} " if day else ""
+    when = f"den {day_words(day)} " if day else ""
     return (
         "Ordföranden tackar för visat intresse och avslutar sammanträdet "
         f"{when}kl. {clock_words(at)}."
@@ -323,13 +315,3 @@ def _quoted(paragraphs: Sequence[ParagraphFacts]) -> list[str]:
 def additions(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
     """Return the §§ that were not on the agenda that was sent."""
     return [p for p in paragraphs if p.added and p.standing is Standing.NONE]
-
-
-def clock_words(value: time) -> str:
-    """Return "10.15"."""
-    return value.strftime("%H.%M")
-
-
-def long_date(day: date) -> str:
-    """Return "8 september 2016"."""
-    return str(format_date(day, "d MMMM y", locale="sv"))

@@ -12,7 +12,7 @@ from wtforms import Form as PlainForm
 from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
-from app.kernel.forms import Clock, Day, Form, LongText, Text, Version, Whole
+from app.kernel.forms import Clock, Day, Form, LongText, Text, Version, Whole, chosen_id
 from app.kernel.ui import long_date
 from app.minutes.domain.acts import STATEMENT_WORDS
 from app.minutes.domain.ballots import CHOICE_WORDS, MAJORITY_WORDS
@@ -42,12 +42,6 @@ NOBODY = 0
 _OWN = "egen"
 
 
-def number(value: Any) -> int:
-    """Read the chosen id; a broken one counts as nothing chosen."""
-    text = str(value)
-    return int(text) if text.isdigit() and len(text) < 10 else NOBODY  # noqa: PLR2004 -- an id
-
-
 class People(SelectMultipleField):
     """Several people of the roster, as checkboxes."""
 
@@ -55,7 +49,7 @@ class People(SelectMultipleField):
     option_widget = CheckboxInput()
 
     def __init__(self, label: str, **kwargs: Any) -> None:
-        super().__init__(label, coerce=number, **kwargs)
+        super().__init__(label, coerce=chosen_id, **kwargs)
 
 
 def named(people: Iterable[Attendee]) -> dict[str, str]:
@@ -176,9 +170,9 @@ class DissentForm(ActForm):
     """Who dissents, when it was notified, and why."""
 
     person = RadioField(
-        "Vem reserverar sig", [InputRequired("Välj vem som reserverar sig.")], coerce=number
+        "Vem reserverar sig", [InputRequired("Välj vem som reserverar sig.")], coerce=chosen_id
     )
-    motion = SelectField("Till förmån för", [Optional()], coerce=number)
+    motion = SelectField("Till förmån för", [Optional()], coerce=chosen_id)
     notified_at = Clock(
         "Anmäldes kl.",
         "Skriv när reservationen anmäldes.",
@@ -235,7 +229,7 @@ class StatementForm(ActForm):
         coerce=StatementKind,
         default=StatementKind.PARTICULAR,
     )
-    person = SelectField("Av", [Optional()], coerce=number)
+    person = SelectField("Av", [Optional()], coerce=chosen_id)
     text = LongText(
         "Text", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd."
     )

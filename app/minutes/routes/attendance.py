@@ -12,13 +12,14 @@ from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import listed
 from app.meetings.domain import MeetingState
 from app.minutes import queries, services
 from app.minutes.domain.attending import roster_problems
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, offered, returned
 from app.minutes.domain.roster import quorum_runs
-from app.minutes.domain.sentences import at_distance, change_words, listed, vacant_words
+from app.minutes.domain.sentences import at_distance, change_words, vacant_words
 from app.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode, runs
 from app.minutes.domain.wall import undecided
 from app.minutes.forms.attendance import (

@@ -19,7 +19,7 @@ from app.earlier import queries as earlier
 from app.kernel import clock, db, ui
 from app.kernel.authz import acting, requires, way
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries, services
@@ -358,7 +358,7 @@ def extract_file(day: date, extract_id: int) -> Answer:
     meeting = _attested(day)
     made = queries.extract(db.session(), meeting_id=meeting.id, extract_id=extract_id)
     file = made.file_version
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 def _attested(day: date) -> Meeting:

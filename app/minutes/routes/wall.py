@@ -12,11 +12,11 @@ from flask import Response, jsonify, make_response, render_template, request
 from app.kernel import clock, db, ui
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.web import Answer
+from app.kernel.words import clock_words
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries
-from app.minutes.domain.sentences import clock_words
 from app.minutes.domain.wall import Wall, wall_of
 from app.minutes.queries.writing import room_of, wall_stamp
 from app.minutes.routes.access import pages

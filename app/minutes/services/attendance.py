@@ -13,6 +13,7 @@ from app.accounts import services as accounts
 from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.words import counted
 from app.meetings.domain import Answer
 from app.meetings.queries import ReplyRow
 from app.minutes import queries
@@ -117,7 +118,7 @@ def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list
 
 
 def _attendance_sentence(number: int) -> str:
-    who = "en person" if number == 1 else f"{number} personer"
+    who = counted(number, "en person", "personer")
     return f"ändrade närvaron för {who}"
 
 

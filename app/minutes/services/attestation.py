@@ -23,6 +23,7 @@ from app.kernel.history import HasIdentity
 from app.kernel.hooks import Hook
 from app.kernel.occasion import address_of
 from app.kernel.storage import storage
+from app.kernel.words import day_words
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent
@@ -30,7 +31,6 @@ from app.minutes import queries
 from app.minutes.documents import Context, extract_context, extract_properties
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.sentences import long_date
 from app.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
 from app.minutes.models import Attestation, Extract, MinutesVersion, Signer
 from app.minutes.queries import frozen as minutes_queries
@@ -307,11 +307,11 @@ def extract_data(
         attested=_days(version),
         posted=" ".join(filter(None, notice_sentence(session, version.id))),
         certified_by=_certifier(actor),
-        town_and_day=f"{town} den {long_date(clock.today())}",
+        town_and_day=f"{town} den {day_words(clock.today())}",
     )
     context["rattelser"] = _notes(session, held, numbers)
     if version.paragraph_id is not None:
-        last = long_date(max(_days(version)))
+        last = day_words(max(_days(version)))
         context["justerat"] = f"Paragrafen justerades omedelbart den {last}."
     return version, context
 

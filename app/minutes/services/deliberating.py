@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.words import clock_words, listed
 from app.minutes.domain.acts import in_time, may_dissent
 from app.minutes.domain.ballots import (
     chair_abstains_at_tie,
@@ -36,7 +37,6 @@ from app.minutes.domain.facts import (
 )
 from app.minutes.domain.motions import NEEDS_TEXT, may_move, put_before, voted_before
 from app.minutes.domain.presence import Attendee
-from app.minutes.domain.sentences import clock_words, listed
 from app.minutes.domain.terms import BallotKind, Majority
 from app.minutes.models import (
     Ballot,

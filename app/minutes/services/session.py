@@ -14,6 +14,7 @@ from app.association.queries import SeatRow
 from app.kernel import clock, history
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError, NotFound
+from app.kernel.words import clock_words
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
 from app.meetings.domain import Hours, ItemKind, MeetingEvent, Standing
@@ -25,7 +26,6 @@ from app.minutes.domain.sentences import (
     OPENING,
     attestation_sentence,
     attesters_clause,
-    clock_words,
     closing_sentence,
 )
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind

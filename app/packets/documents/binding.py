@@ -9,13 +9,13 @@ from io import BytesIO
 from pathlib import Path
 from typing import BinaryIO
 
-from babel.dates import format_date
 from reportlab.lib.pagesizes import A4
 from reportlab.lib.utils import simpleSplit
 from reportlab.pdfbase.pdfmetrics import stringWidth
 from reportlab.pdfgen.canvas import Canvas
 
 from app.kernel import clock
+from app.kernel.words import day_words
 from app.packets.documents.joining import About, Joiner, Link, Source, opened
 from app.packets.documents.sheets import BODY, BOLD, MARGIN, block, canvas_on, shown
 from app.packets.domain import Chapter, Contents, Mark, first_pages, marks
@@ -64,7 +64,7 @@ def _head(canvas: Canvas, contents: Contents, made_at: datetime) -> float:
     if contents.summons_version is None:
         y = block(canvas, "Utkast. Kallelsen är inte skickad.", BOLD, 13, y - 8)
     local = made_at.astimezone(clock.STOCKHOLM)
-    day = format_date(local.date(), "d MMMM y", locale="sv")
+    day = day_words(local.date())
     canvas.setFont(BODY, 9)
     canvas.drawString(MARGIN, MARGIN - 18, f"Sammanställt den {day} kl. {local:%H.%M}")
     return block(canvas, "Innehåll", BOLD, 15, y - 22) - 2

@@ -19,7 +19,7 @@ from app.kernel import clock, db, errors
 from app.kernel.machine import JobState
 from app.kernel.making import Jobs, Turn
 from app.kernel.occasion import address_of
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.kernel.storage import folder as folder_for
 from app.kernel.storage import storage
 from app.meetings import queries as meetings
@@ -67,8 +67,7 @@ def part_of(paper: Paper, held_on: date, folder: Path) -> PaperPdf:
         log.exception("Filen till %s gick inte att läsa.", paper.stamp)
         reason = _GONE
     address = ANNEX_PATH.format(day=address_of(held_on), number=paper.number)
-    base: str = settings().base_url
-    sheet = pdf.notice_sheet(paper.name, reason, where=WHERE, address=base.rstrip("/") + address)
+    sheet = pdf.notice_sheet(paper.name, reason, where=WHERE, address=full_address(address))
     return _part(sheet, paper.stamp, path, left_out=True)
 
 

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from babel.lists import format_list
 from sqlalchemy.orm import Session
 
 from app.accounts import services as accounts
@@ -18,6 +17,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
 from app.kernel.texts import att_clauses
+from app.kernel.words import counted, listed
 from app.per_capsulam import notifications, queries
 from app.per_capsulam.domain import (
     FORM_WORDS,
@@ -154,7 +154,7 @@ def lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
 
 def _reasons(facts: AskingFacts) -> list[str]:
     """Return what stops a question: codes, and a whole sentence where people are named."""
-    names = format_list(facts.unreachable, locale="sv")
+    names = listed(facts.unreachable)
     return [
         sentence(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
         for code in per_capsulam_machine.reasons(PcState.DRAFT, PcEvent.SEND, facts)
@@ -338,6 +338,6 @@ def _remind(
     silent = _silent(found, voters)
     for voter in silent:
         notifications.remind(session, found, voter)
-    people = "en ledamot" if len(silent) == 1 else f"{len(silent)} ledamöter"
+    people = counted(len(silent), "en ledamot", "ledamöter")
     if silent:
         _note(session, None, found, "reminded", f"påminde {people} om att svara")

@@ -11,7 +11,6 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.documents import services as documents
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
@@ -20,13 +19,13 @@ from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.occasion import address_of
 from app.kernel.ui import long_date, short_date
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import Answer, download_stored, see_done
+from app.kernel.words import listed, moment_words
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.minutes import services as minutes_services
 from app.minutes.domain import terms
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.sentences import listed
 from app.minutes.domain.terms import ATTESTED
 from app.publication import domain, queries, services
 from app.publication.forms import SHOWN, ConfirmForm, PostingForm, ShownForm, TakenDownForm
@@ -162,18 +161,14 @@ def closing(day: date, posting_id: int) -> Answer:
 @requires(READ_POSTINGS)
 def proof_file(day: date, posting_id: int) -> Answer:
     """Give the proof of posting as it was made."""
-    return _file(_proof(day, posting_id, "proof")[2])
+    return download_stored(_proof(day, posting_id, "proof")[2])
 
 
 @pages.get(f"{_ONE}/anslagstid.docx")
 @requires(READ_POSTINGS)
 def closing_file(day: date, posting_id: int) -> Answer:
     """Give the proof of how long the notice was up as it was made."""
-    return _file(_proof(day, posting_id, "closing_proof")[2])
-
-
-def _file(file: FileVersion) -> Answer:
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(_proof(day, posting_id, "closing_proof")[2])
 
 
 def _proof(day: date, posting_id: int, which: str) -> tuple[Meeting, Posting, FileVersion]:
@@ -413,7 +408,7 @@ def _out_of_reach() -> Iterator[Task]:
     since = public.window().out_of_reach_since
     if since is not None and clock.now() - since >= _A_WHILE:
         text = f"Se efter att anslagstavlan går att läsa på {services.board_address()}"
-        rule = f"servern når inte sidan sedan {domain.moment(since)}"
+        rule = f"servern når inte sidan sedan {moment_words(since)}"
         yield Task(text, url_for("notices.index"), clock.day_of(since), rule)
 
 

@@ -19,13 +19,13 @@ from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook, PanelLink
+from app.kernel.words import day_words
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.sentences import long_date
 from app.publication import domain, queries
 from app.publication.domain import DecisionLine, Pause
 from app.publication.models import Posting
@@ -178,7 +178,7 @@ def announced_sentence(session: Session, version_id: int) -> str:
     if not postings:
         return ""
     first = min(one.posted_on for one in postings)
-    return f"Justeringen tillkännagavs på förbundets anslagstavla den {long_date(first)}."
+    return f"Justeringen tillkännagavs på förbundets anslagstavla den {day_words(first)}."
 
 
 def appeal_ends(session: Session, record_id: int) -> date | None:

@@ -33,12 +33,12 @@ from app.kernel import clock, db, history, pace
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.errors import DomainError
 from app.kernel.outbox import messages_about, queue_mail
-from app.kernel.settings import settings
+from app.kernel.settings import full_address, settings
+from app.kernel.words import day_words, moment_words
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.sentences import long_date
 from app.publication import domain, queries
 from app.publication.documents import (
     closing_context,
@@ -53,7 +53,7 @@ BOARD_PATH = "/anslagstavla"
 
 def board_address() -> str:
     """Return where the digital board is read."""
-    return settings().base_url.rstrip("/") + BOARD_PATH
+    return full_address(BOARD_PATH)
 
 
 def attested_behind(session: Session, posting: Posting) -> AttestedMinutes:
@@ -146,7 +146,7 @@ def prove_closing(
 def _vouched(session: Session, posting: Posting) -> list[str]:
     """Tell who answers for that the notice was shown while nobody noted it."""
     return [
-        f"{row.by} har den {long_date(clock.day_of(row.at))} intygat att "
+        f"{row.by} har den {day_words(clock.day_of(row.at))} intygat att "
         f"anslaget visades {domain.between([domain.Pause(row.begins, row.ends)])}."
         for row in queries.vouched(session, posting.posted_at)
         if row.begins < domain.midnight(posting.take_down_on)
@@ -293,7 +293,7 @@ def queue_warning_when_unseen(session: Session) -> None:
             heading=_HEADING,
             body=_BODY.format(
                 name=name,
-                since=domain.moment(since),
+                since=moment_words(since),
                 link=board_address(),
                 association=association.get_association(session).name,
             ),

@@ -14,6 +14,7 @@ from app.figures.domain import Count, Measure, total
 from app.figures.domain.goals import Outcome, recounted
 from app.followup import queries as followup
 from app.followup.models import Initiative
+from app.kernel.words import counted
 from app.reports.domain import Period, ReportState
 from app.reports.domain.results import Results, results
 from app.reports.models import ReportVersion
@@ -121,7 +122,7 @@ def _reporting(own: Schedule, year: int, today: date) -> Iterator[str]:
     if late := sum(
         one.unsent and one.late(today) for one in own.periods if one.starts_on.year <= year
     ):
-        yield "En rapport är sen." if late == 1 else f"{late} rapporter är sena."
+        yield counted(late, "En rapport är sen.", "rapporter är sena.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,6 +16,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
 from app.kernel.spreadsheets import XLSX, Row, as_xlsx
 from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.words import counted
 from app.reminders import queries as sent_reminders
 from app.reminders import services as reminders
 from app.reports import documents, queries
@@ -113,9 +114,7 @@ def remind() -> Answer:
     except DomainError as error:
         flash(sentence(error), "error")
         return see_other("results.index")
-    return see_done(
-        "Ett brev är skickat." if letters == 1 else f"{letters} brev är skickade.", "results.index"
-    )
+    return see_done(counted(letters, "Ett brev är skickat.", "brev är skickade."), "results.index")
 
 
 def _situation(every: Sequence[Schedule], *, exact: bool = False) -> results.Situation:

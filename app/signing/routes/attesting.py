@@ -9,12 +9,11 @@ from flask import Blueprint, abort, flash, render_template, request
 
 from app.accounts import queries as accounts
 from app.documents import queries as files
-from app.documents import services as documents
 from app.kernel import clock, db
 from app.kernel.authz import acting, authorize, current_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
-from app.kernel.web import Answer, View, download, see_done, see_other
+from app.kernel.web import Answer, View, download_stored, see_done, see_other
 from app.meetings import queries as meetings
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
@@ -318,7 +317,7 @@ def scan(day: date, person_id: int, number: int | None = None) -> Answer:
         file = files.file_version(db.session(), given.evidence_id)
     else:
         raise NotFound
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @both("/underskrift/<int:person_id>/byt", methods=["GET", "POST"])
@@ -354,7 +353,7 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer
 def frozen_word(day: date, number: int | None = None) -> Answer:
     """Give the very file that everybody signs."""
     file = frozen_version(day, number).file_version
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @both("/justerat.docx")
@@ -365,4 +364,4 @@ def word(day: date, number: int | None = None) -> Answer:
     file = services.attested_document(db.session(), version.id)
     if file is None:
         raise NotFound
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)

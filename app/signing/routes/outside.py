@@ -8,12 +8,11 @@ from urllib.parse import urlsplit
 
 from flask import flash, make_response, render_template, request, url_for
 
-from app.documents import services as documents
 from app.kernel import clock, db
 from app.kernel.authz import PUBLIC, acting, authorize, from_outside, requires
 from app.kernel.errors import DomainError, sentence
 from app.kernel.settings import settings
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download_stored, see_done, see_other
 from app.minutes.policies import ATTEST_MINUTES
 from app.signing import queries, services
 from app.signing.domain import SigningState, sha256_groups
@@ -140,7 +139,7 @@ def signed_file(day: date, file_id: int, number: int | None = None) -> Answer:
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> Answer:
     """Give the signed PDF as it came."""
     file, _ = services.received(db.session(), frozen_version(day, number).id, file_id)
-    return download(documents.content(file), filename=file.filename, media_type=file.media_type)
+    return download_stored(file)
 
 
 @both(f"{_FILES}/<int:file_id>", methods=["POST"])

@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import date, time
 
 from app.association.domain import Charter
+from app.kernel.words import listed
 from app.meetings.domain import ItemKind, Standing
 from app.minutes.domain.roster import quorum_runs, recusal_sentences, roster, roster_at, spans_of
 from app.minutes.domain.sentences import (
@@ -16,7 +17,6 @@ from app.minutes.domain.sentences import (
     change_words,
     closing_sentence,
     leaving_sentences,
-    listed,
     presence_sentences,
 )
 from app.minutes.domain.terms import Capacity, ChangeKind, Mode, label, runs_label, span_label

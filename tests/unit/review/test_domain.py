@@ -8,6 +8,7 @@ import pytest
 
 from app.association.domain.charter import Charter
 from app.documents.engine import prose
+from app.kernel.words import listed
 from app.minutes.domain.freezing import attestation_dates
 from app.review.domain import (
     FRONT,
@@ -17,7 +18,6 @@ from app.review.domain import (
     differences,
     fingerprints,
     labels_of,
-    listed,
     parts_of,
     reminder_day,
     texts,
