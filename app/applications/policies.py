@@ -33,6 +33,11 @@ def takes_part(actor: Actor | None, obj: object | None) -> bool:
     return actor is not None and (not isinstance(obj, Access) or actor.person_id in obj.parts)
 
 
+def handed_over(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for somebody who applied for a change of owner that has been signed."""
+    return actor is not None and isinstance(obj, Access) and actor.person_id in obj.former
+
+
 def writes(actor: Actor | None, obj: object | None) -> bool:
     """Hold for a collaborator who may write in this application."""
     if actor is None or not isinstance(obj, Access):
@@ -84,6 +89,7 @@ READ_APPLICATION = permission(
     (office, handed_in),
     (office, on_paper),
     takes_part,
+    handed_over,
     (group_seat, in_its_group, handed_in),
     (board, before_the_board),
     (auditor, handed_in),

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from flask import Flask
 
-from app.applications.services.agreeing import agreement_signed
+from app.applications.queries.deciding import back_already
+from app.applications.services.agreeing import agreement_signed, left_behind
 from app.economy import domain, notifications, policies, queries
 from app.economy.routes import accounts, panels, paying, requesting
 from app.economy.services import adjusting
@@ -24,6 +25,8 @@ def init_app(app: Flask) -> None:
     committed.subscribe(queries.committed)
     released.subscribe(queries.released)
     moved.subscribe(queries.moved)
+    back_already.subscribe(queries.back_already)
+    left_behind.subscribe(panels.former_requests)
     decision_recorded.subscribe(adjusting.follow_decision)
     agreement_signed.subscribe(adjusting.follow_agreement)
     awaited.subscribe(notifications.awaited)

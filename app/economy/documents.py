@@ -11,6 +11,7 @@ from app.association import queries as association
 from app.association.domain import letterhead
 from app.documents.engine import prose
 from app.economy import queries
+from app.economy.domain import AMOUNT_WORDS, RequestState
 from app.economy.domain.account import Account, Key, Line, drawn
 from app.economy.models import Payment, PaymentList, PaymentRequest
 from app.followup import queries as followup
@@ -73,6 +74,7 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
         "datum": clock.today().isoformat(),
         "dnr": found.case.number,
         "rubrik": f"Rekvisition {row.number} för {found.name}",
+        "belopp_rubrik": AMOUNT_WORDS.get(row.state, "Rekvirerat"),
         "mottagare": row.payee,
         "orgnr": row.organisation_number,
         "konto": row.giro,
@@ -87,6 +89,15 @@ def request_context(session: Session, row: PaymentRequest, sent: str = "") -> di
         "granskad": f"{row.checked_on} av {row.checked_by.name}" if row.checked_by else "",
         "attesterad": f"{row.approved_on} av {row.approved_by.name}" if row.approved_by else "",
     }
+
+
+def afterwards(row: PaymentRequest) -> dict[str, Any]:
+    """Return the frozen data of a request that is done with, under what became of it."""
+    paid_on = row.payment.paid_on if row.payment else None
+    ended = {RequestState.PAID: f"utbetald {paid_on}", RequestState.WITHDRAWN: "återtagen"}
+    how = ended.get(row.state, "stoppad" if row.payment else "avslagen")
+    said = {"dokumenttyp": f"Rekvisition, {how}", "belopp_rubrik": AMOUNT_WORDS[row.state]}
+    return row.frozen | said
 
 
 def _persons(row: PaymentRequest | None) -> list[Cell]:
@@ -179,6 +190,12 @@ _YEAR_COLUMNS = {
 }
 
 
+def _sum(lines: Sequence[Line], name: str) -> Cell:
+    if name in {"paid", "free"} and any(one.unknown for one in lines):
+        return "Okänt"
+    return Ore(sum(getattr(one, name) for one in lines))
+
+
 def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[Line]]]) -> bytes:
     """Return a year's money, a row for each initiative."""
     rows: list[list[Cell]] = [
@@ -186,7 +203,7 @@ def year_as_xlsx(title: str, every: Iterable[tuple[Initiative, Sequence[Line]]])
             found.name,
             found.owner,
             found.case.number,
-            *(Ore(sum(getattr(one, name) for one in lines)) for name in _YEAR_COLUMNS.values()),
+            *(_sum(lines, name) for name in _YEAR_COLUMNS.values()),
         ]
         for found, lines in every
     ]

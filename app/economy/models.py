@@ -176,8 +176,12 @@ class Payment(Base):
     list_id: Mapped[int | None] = mapped_column(ForeignKey("payment_list.id"), index=True)
     paid_on: Mapped[date | None] = mapped_column(index=True)
     struck_on: Mapped[date | None]
+    # Who wants it struck, and why; another person does it (rule PAY).
+    doubted_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    doubt: Mapped[str] = mapped_column(default="")
 
     initiative: Mapped[Initiative] = relationship()
+    doubted_by: Mapped[Person | None] = relationship()
     request: Mapped[PaymentRequest | None] = relationship(back_populates="payment")
     listed: Mapped[PaymentList | None] = relationship(back_populates="payments")
     parts: Mapped[list[PaymentPart]] = relationship(order_by="PaymentPart.id", lazy="selectin")
@@ -277,7 +281,10 @@ stay_once_set(
     "giro",
     "reference",
 )
-append_only(cast("Table", Payment.__table__), mutable=("list_id", "paid_on", "struck_on"))
+append_only(
+    cast("Table", Payment.__table__),
+    mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"),
+)
 stay_once_set(cast("Table", Payment.__table__), "list_id")
 append_only(cast("Table", PaymentPart.__table__))
 append_only(cast("Table", PaymentList.__table__))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
 from typing import TYPE_CHECKING
@@ -11,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.applications.domain.differences import day_words
 from app.economy import queries
 from app.economy.domain import NEXT_STEP, STEP_WORDS, RequestState
-from app.economy.models import PaymentRequest, RepaymentClaim
+from app.economy.models import Payment, PaymentRequest, RepaymentClaim
 from app.kernel.finding import without_numbers
 from app.kernel.money import kronor
 from app.kernel.settings import settings
@@ -51,7 +52,9 @@ def tell_owner(session: Session, found: Initiative, heading: str, text: str) -> 
 def _about(session: Session, row: PaymentRequest, what: str, text: str) -> Letter:
     name = f"Rekvisition {row.number}"
     text = f"{name} på {kronor(row.ore)} {what}. {text}"
-    return _to_owner(session, row.initiative, f"{name} {what}", text, row.place)
+    letter = _to_owner(session, row.initiative, f"{name} {what}", text, row.place)
+    former = [(one.name, one.email) for one in queries.former_payees(session, row)]
+    return replace(letter, people=[*letter.people, *former])
 
 
 def tell_of_request(session: Session, row: PaymentRequest, what: str, text: str) -> None:
@@ -76,6 +79,19 @@ def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> 
 def ask_next(session: Session, row: PaymentRequest) -> None:
     """Mail those whose turn it is."""
     queue_letter(session, _turn(session, row), row.initiative)
+
+
+def ask_to_strike(session: Session, row: Payment, wish: str) -> None:
+    """Mail those who can confirm that a payment is struck."""
+    found = row.initiative
+    place = f"{_money_page(found)}/stryk/betalning/{row.id}"
+    letter = Letter(
+        people=[(one.name, one.email) for one in queries.second_persons(session, row)],
+        heading=f"Ta ställning till en strykning: {without_numbers(found.name)}",
+        text=f"{wish}. Skäl: {row.doubt}\n\nTa ställning här: {_link(place)}",
+        why="en betalning stryks av två olika personer",
+    )
+    queue_letter(session, letter, found)
 
 
 def claim_text(claim: RepaymentClaim) -> str:

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
 from sqlalchemy import ColumnElement, exists, func, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
-from app.accounts.models import User
+from app.accounts.models import Person, User
 from app.applications import queries as applications
-from app.applications.domain import ApplicationState
+from app.applications.domain import AgreementState, ApplicationState
 from app.applications.domain.differences import day_words
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.queries import changing, deciding
@@ -82,7 +82,7 @@ def account(session: Session, found: Initiative) -> Account:
         else:
             sums[change.key]["moved"] -= change.ore
             sums[Key(change.target, change.year)]["moved"] += change.ore
-    for line_key, ore in followup.signed_moves(found):
+    for line_key, ore in followup.signed_moves(session, found).items():
         sums[Key(*line_key)]["moved"] -= ore
     parts = []
     for part, paid_on in session.execute(
@@ -95,8 +95,14 @@ def account(session: Session, found: Initiative) -> Account:
         parts.append(Part(part.key, part.application_id, part.ore))
     _cut(sums, _decided_lines(session, unsigned))
     used = reports.used_by_final_report(session, found)
+    last_unknown = clock.today().year if found.payments_missing else 0
     lines = [
-        Line(key, used=None if used is None else used.get(key, 0), **sums[key])
+        Line(
+            key,
+            used=None if used is None else used.get(key, 0),
+            unknown=key.year <= last_unknown,
+            **sums[key],
+        )
         for key in sorted(sums, key=lambda key: key.year)
         if any(sums[key].values())
     ]
@@ -120,11 +126,15 @@ def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[in
 
 def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
     """Count what unsigned changes take; an advance that only is to change lines is not owed."""
+    raised: Counter[int] = Counter()
+    for (_, key), ore in (+decided).items():
+        raised[key.year] += ore
     for (_, key), ore in (-decided).items():
         if line := sums.get(key):  # a cut that names no line is felt in its year
-            of_year = sum(each for (_, one), each in decided.items() if one.year == key.year)
             unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
-            line["cut"] += ore if of_year else min(ore, max(unpaid, 0))
+            follows = min(max(ore - max(unpaid, 0), 0), raised[key.year])
+            raised[key.year] -= follows
+            line["cut"] += ore - follows
 
 
 def _grants(
@@ -153,6 +163,43 @@ def released(session: Session, found: Initiative) -> dict[tuple[str, int], int]:
     """Return what the office has given back to the frame from each line."""
     lines = account(session, found).lines if line_changes(session, found) else ()
     return {one.key: one.released for one in lines}
+
+
+def back_already(
+    session: Session, application_id: int, change: Mapping[tuple[str, int], int]
+) -> dict[int, int]:
+    """Return by year what the frame would get twice, were a change added to what it has back."""
+    found = followup.initiative_of(session, application_id)
+    if found is None or not found.unused:
+        return {}
+    return rules.given_way(
+        account(session, found), {Key(*line): ore for line, ore in change.items()}
+    )
+
+
+def agreement_is_out(session: Session, found: Initiative) -> bool:
+    """Say whether a new budget has been sent to be signed."""
+    changes = changing.under_way(session, followup.application_ids(found))
+    rows = (deciding.agreement(session, one.id) for one in changes if one.topic)
+    return any(one and one.state is AgreementState.OFFERED for one in rows)
+
+
+def unrecorded(session: Session, found: Initiative, money: Account) -> bool:
+    """Say whether money may have been paid that is not entered; the office's own word counts."""
+    if found.payments_missing is not None:
+        return found.payments_missing
+    return rules.unrecorded(money, due_now(session, found, money), clock.today())
+
+
+def payments_missing(session: Session) -> Sequence[Initiative]:
+    """Return the initiatives of which the office has yet to say what was paid before."""
+    missing = select(Initiative).where(Initiative.payments_missing.is_(True))
+    return session.scalars(missing.order_by(Initiative.name, Initiative.id)).all()
+
+
+def doubted(session: Session) -> Sequence[Payment]:
+    """Return the entered payments that somebody wants struck."""
+    return _payments(session, Payment.doubted_by_id.is_not(None), Payment.struck_on.is_(None))
 
 
 def lowered(session: Session, case_id: int | None = None) -> list[Initiative]:
@@ -206,18 +253,23 @@ def of_year(session: Session, year: int) -> list[tuple[Initiative, list[Line]]]:
     return [(one, lines) for one in found if (lines := account(session, one).of(year))]
 
 
-def is_marked(session: Session, row: PaymentRequest) -> bool:
-    """Say whether the case, or a record with some version of the request, is secret (rule O3)."""
-    marked = (
-        select(Record.id)
+def marked() -> ColumnElement[bool]:
+    """Hold when a request's case, or a record with some version of it, is secret (rule O3)."""
+    documents = (
+        select(FileVersion.document_id)
         .join(RecordFile)
-        .join(FileVersion)
-        .where(
-            FileVersion.document_id == (row.file_version.document_id if row.file_version else 0),
-            Record.confidentiality_provision != "",
-        )
+        .join(Record)
+        .where(Record.confidentiality_provision != "")
     )
-    return bool(row.initiative.case.confidentiality_provision or session.scalar(marked.limit(1)))
+    frozen = aliased(FileVersion)
+    versions = select(frozen.id).where(frozen.document_id.in_(documents))
+    return followup.is_marked_case() | PaymentRequest.file_version_id.in_(versions)
+
+
+def is_marked(session: Session, row: PaymentRequest) -> bool:
+    """Say whether one request may be secret (rule O3)."""
+    own = select(PaymentRequest.id).join(Initiative).where(PaymentRequest.id == row.id)
+    return session.scalar(own.where(marked())) is not None
 
 
 def due_now(session: Session, found: Initiative, money: Account) -> Due:
@@ -294,6 +346,12 @@ def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
     return unpayable(money, row.amounts)
 
 
+def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
+    """Return those who sent a request and have since handed the initiative over."""
+    former = followup.former_owners(session, row.initiative) if row.sent_on else ()
+    return [person for owner, person in former if owner == row.payee != row.initiative.owner]
+
+
 def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
     """Return what the machine's guards look at."""
     side = followup.access(session, row.initiative).owner_side
@@ -309,20 +367,29 @@ def presidium(session: Session) -> list[SeatRow]:
 def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
     """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
     side, step = followup.access(session, row.initiative).owner_side, NEXT_STEP[row.state]
+
+    def able(person_id: int) -> bool:
+        facts = Hands(person_id, side, row.written_by_id, row.checked_by_id)
+        return not REQUEST_MACHINE.reasons(row.state, step, facts)
+
+    return _asked(session, able)
+
+
+def second_persons(session: Session, row: Payment) -> list[SeatRow]:
+    """Return who is asked to strike a payment that somebody doubts."""
+    side = followup.access(session, row.initiative).owner_side
+    return _asked(session, lambda person_id: person_id not in {*side, row.doubted_by_id})
+
+
+def _asked(session: Session, able: Callable[[int], bool]) -> list[SeatRow]:
     logins = select(User.person_id).where(User.closed_at.is_(None), User.password_hash.is_not(None))
     present = set(session.scalars(logins))
 
-    def able(seats: list[SeatRow]) -> list[SeatRow]:
-        return [
-            seat
-            for person, seat in {one.person_id: one for one in seats}.items()
-            if person in present
-            and not REQUEST_MACHINE.reasons(
-                row.state, step, Hands(person, side, row.written_by_id, row.checked_by_id)
-            )
-        ]
+    def of(seats: list[SeatRow]) -> list[SeatRow]:
+        each = {one.person_id: one for one in seats}
+        return [seat for person, seat in each.items() if person in present and able(person)]
 
-    return able(association.office_at(session, clock.today())) or able(presidium(session))
+    return of(association.office_at(session, clock.today())) or of(presidium(session))
 
 
 @dataclass(frozen=True, slots=True)

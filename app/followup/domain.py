@@ -104,6 +104,11 @@ STATE_WORDS = {
     InitiativeState.CANCELLED: "Genomförs inte",
 }
 
+HANDED_OVER = (
+    "{owner} har tagit över insatsen {name}. Era ansökningar och rekvisitioner kan ni läsa som "
+    "förut. Kansliet lämnar ut det övriga."
+)
+
 SENTENCES = {
     "initiative.no_agreement": (
         "Insatsen kan börja när överenskommelsen är undertecknad. Registrera underskriften först."

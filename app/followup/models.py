@@ -54,6 +54,9 @@ class Initiative(Base):
     goals: Mapped[list[Any]]  # as the application had them; reports are written against them
     # Öre by calendar year that was granted and never used: the frame has it back (rule FRAME).
     unused: Mapped[dict[str, Any]] = mapped_column(default=dict)
+    # True: it was under way at the upgrade or the move, and what it had been paid is unknown.
+    # False: the office has said what had been paid. None: nobody has been asked.
+    payments_missing: Mapped[bool | None]
     state: Mapped[InitiativeState] = mapped_column(default=InitiativeState.AGREED)
     moved_in: Mapped[bool] = mapped_column(default=False)  # granted before the move to Klubba
     version_id: Mapped[int] = mapped_column()

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -10,10 +11,10 @@ from sqlalchemy import ColumnElement, Subquery, case, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
-from app.applications.domain import agreeing
+from app.applications.domain import Part, agreeing
 from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
 from app.applications.domain.budget import Budget, budget_of
-from app.applications.domain.changing import Grant, Topic
+from app.applications.domain.changing import Grant, Line, Topic
 from app.applications.models import (
     Agreement,
     AgreementPayment,
@@ -24,7 +25,7 @@ from app.applications.models import (
 from app.applications.queries import deciding
 from app.applications.queries.applications import TOPIC
 from app.applications.queries.changing import InForce
-from app.followup.domain import OVER, InitiativeAccess, InitiativeState
+from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock
 from app.kernel.actor import Actor, Permission
@@ -72,9 +73,12 @@ def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence
     return session.scalars(statement.options(joinedload(Initiative.case))).all()
 
 
-def owned_by(person_id: int) -> ColumnElement[bool]:
-    """Hold for the initiatives on whose owner's side somebody is."""
-    own = select(Collaborator.application_id).where(Collaborator.person_id == person_id)
+def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
+    """Hold for the initiatives on whose owner's side somebody is, or is as one who writes."""
+    without = {Part.FORMER, Part.COMMENT} if writing else {Part.FORMER}
+    own = select(Collaborator.application_id).where(
+        Collaborator.person_id == person_id, Collaborator.part.not_in(sorted(without))
+    )
     sides = _sides()
     return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own)))
 
@@ -117,11 +121,29 @@ def owner_side(session: Session, found: Initiative) -> list[Collaborator]:
     rows = session.scalars(
         select(Collaborator)
         .join(sides, sides.c.application_id == Collaborator.application_id)
-        .where(sides.c.initiative_id == found.id)
+        .where(sides.c.initiative_id == found.id, Collaborator.part != Part.FORMER)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     )
     return list({one.person_id: one for one in rows}.values())
+
+
+def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person]]:
+    """Return those who have handed the initiative over, each after the owner's name then."""
+    changes = {one.application_id: one.application.form.change for one in found.extensions}
+    rows = select(Collaborator).where(
+        Collaborator.application_id.in_(changes), Collaborator.part == Part.FORMER
+    )
+    return [
+        (change.before.owner, one.person)
+        for one in session.scalars(rows.order_by(Collaborator.id))
+        if (change := changes[one.application_id])
+    ]
+
+
+def is_marked_case() -> ColumnElement[bool]:
+    """Hold for the initiatives whose case may be secret (rule O3)."""
+    return Initiative.case.has(Case.confidentiality_provision != "")
 
 
 def owners_application(found: Initiative) -> Application:
@@ -176,7 +198,8 @@ def initiative_for(
     """Return the initiative for one who may; raises NotFound also for somebody else's."""
     found = initiative(session, initiative_id)
     if not actor.may(needed, access(session, found)):
-        raise NotFound
+        former = any(one.id == actor.person_id for _, one in former_owners(session, found))
+        raise NotFound(HANDED_OVER.format(name=found.name, owner=found.owner) if former else "")
     return found
 
 
@@ -258,16 +281,25 @@ def in_force(session: Session, application_id: int) -> InForce | None:
     )
 
 
-def signed_moves(found: Initiative) -> list[tuple[tuple[str, int], int]]:
-    """Return the office's moves that later agreements have in their budgets: (line, öre)."""
-    changes = filter(None, (one.application.form.change for one in found.extensions))
-    return [move for change in changes for move in change.moved]
+def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
+    """Return the office's moves that later agreements have in their budgets, by line.
+
+    They are those from before a change was begun, and what its budget has beyond its §.
+    """
+    moves: Counter[Line] = Counter()
+    for one in found.extensions:
+        if change := one.application.form.change:
+            budget = budget_of(session.get_one(Agreement, one.agreement_id).budget)
+            moves.update(dict(change.moved))
+            moves.update({(x.text, x.year): x.ore for x in agreeing.granted_lines([budget])})
+            moves.subtract(deciding.after_change(session, one.application, change).amounts)
+    return moves
 
 
 def moves_signed_until(found: Initiative) -> date:
     """Return the last day whose moves have become part of an agreement."""
-    begun = (one.application.created_at for one in found.extensions if one.application.topic)
-    return max(map(clock.day_of, begun), default=date.min)
+    signed = (one.added_at for one in found.extensions if one.application.topic)
+    return max(map(clock.day_of, signed), default=date.min)
 
 
 def unused(session: Session) -> list[tuple[int, int]]:

@@ -143,7 +143,8 @@ def public_addresses(session: Session) -> dict[int, PanelLink]:
             url_for("initiatives.show", initiative_id=one.id),
             note=STATE_WORDS[one.state]
             if one.state is InitiativeState.CANCELLED
-            else f"{kronor(one.granted_ore)} till och med {one.ends_on}",
+            else f"{kronor(one.granted_ore)} till och med {one.ends_on}, "
+            f"med {without_numbers(one.owner)} som huvudman",
         )
         for application_id, one in queries.open_initiatives(session).items()
     }

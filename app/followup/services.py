@@ -176,6 +176,7 @@ def move_in(
         ends_on=grant.ends_on,
         granted_ore=sum(grant.ore.values()),
         goals=[],
+        payments_missing=True if grant.starts_on <= today else None,
         state=InitiativeState.ENDED if grant.terms.reports[-1].due_on < today else state,
     )
     session.add(made)

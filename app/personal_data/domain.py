@@ -8,6 +8,7 @@ from typing import Any
 
 from app.applications.domain import PART_WORDS
 from app.applications.domain.form import CONTACT_ROLES
+from app.applications.domain.states import FORMER_WORDS
 from app.association.domain import ROLE_WORDS
 from app.kernel.actor import office, permission, signed_in
 from app.meetings.domain import ANSWER_WORDS
@@ -68,7 +69,7 @@ WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
     ("attestation", "method"): METHOD_WORDS,
     ("reply", "answer"): ANSWER_WORDS,
     ("vote", "choice"): CHOICE_WORDS,
-    ("application_collaborator", "part"): PART_WORDS,
+    ("application_collaborator", "part"): PART_WORDS | FORMER_WORDS,
     CONTACT: CONTACT_ROLES,
 }
 _MEETING = ("meeting",)
@@ -202,6 +203,11 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             "voter_id",
             {"statement": "Svar", "answered_at": "Svarade"},
             ("per_capsulam_decision",),
+        ),
+    ),
+    "Betalningar som du har velat stryka": (
+        Held(
+            "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
         ),
     ),
     "Rekvisitioner": tuple(

@@ -21,6 +21,8 @@ class Kind(StrEnum):
     RECORD = "record"
     APPLICATION = "application"
     INITIATIVE = "initiative"
+    REPORT = "report"
+    REQUISITION = "requisition"
     CALL = "call"
     PERSON = "person"
     PUBLISHED = "published"
@@ -50,6 +52,8 @@ GROUPS = (
     Group("handlingar", "Handling", "Handlingar", (Kind.RECORD,)),
     Group("ansokningar", "Ansökan", "Ansökningar", (Kind.APPLICATION,)),
     Group("insatser", "Insats", "Insatser", (Kind.INITIATIVE,)),
+    Group("rapporter", "Rapport", "Rapporter", (Kind.REPORT,)),
+    Group("rekvisitioner", "Rekvisition", "Rekvisitioner", (Kind.REQUISITION,)),
     Group("utlysningar", "Utlysning", "Utlysningar", (Kind.CALL,)),
     Group("personer", "Person", "Personer", (Kind.PERSON,)),
     Group("protokoll", "Protokoll", "Publicerade protokoll", (Kind.PUBLISHED,)),

@@ -138,6 +138,12 @@ _ADDRESSES: Mapping[Kind, Callable[[Told], str]] = {
     ),
     Kind.APPLICATION: lambda told: url_for("applications.workspace", application_id=told.id),
     Kind.INITIATIVE: lambda told: url_for("followup.initiative", initiative_id=told.id),
+    Kind.REPORT: lambda told: url_for(
+        "reports.report", initiative_id=told.place[0], number=told.place[1]
+    ),
+    Kind.REQUISITION: lambda told: url_for(
+        "requisitions.show", initiative_id=told.place[0], number=told.place[1]
+    ),
     Kind.CALL: _call,
     Kind.PERSON: lambda told: url_for("accounts.person", person_id=told.id),
     Kind.PUBLISHED: lambda told: url_for(

@@ -23,6 +23,7 @@ from app import create_app
 from app.accounts.models import User
 from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
+from app.economy.queries import payments_missing
 from app.kernel import audit, backup, backup_database, clock, db
 from app.minutes import exchange as of_minutes
 from app.reports.queries import every_schedule
@@ -83,7 +84,9 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
         report = audit.verify(session)
         # Nobody is late with a report that the release could not take.
         owed = [one for own in every_schedule(session) for one in own.periods]
+        unknown = payments_missing(session)
     assert owed
+    assert unknown  # and no grant from then reads as if nothing had been paid
     assert not [one for one in owed if one.late(date(2026, 1, 1))]
     assert not report.findings
     assert report.head is not None

@@ -312,7 +312,7 @@ def application_context(
     return {
         "forbund": letterhead(association),
         "dokumenttyp": application.about if sending else "Utkast till ansökan",
-        "organ": deciding.matter_of(application).applicant or "Sökande",
+        "organ": application.applicant or "Sökande",
         "datum": day.isoformat(),
         "dnr": application.case.number if application.case else "",
         "rubrik": application.name or "Ansökan utan namn",
@@ -354,7 +354,7 @@ def declining_context(
 ) -> Context:
     """Return the data of the note that an applicant declines, in the vocabulary of ANSOKAN."""
     facts = {
-        "Sökande": deciding.matter_of(application).applicant,
+        "Sökande": application.applicant,
         "Avstår från": f"Beslutet i {application.paragraph_label}, {application.decided_on}",
         "Anmält av": by,
     }
@@ -380,7 +380,7 @@ def _summary(application: Application) -> list[dict[str, str]]:
     """Return the head of the application in a few rows; what is not known is left out."""
     direction = application.direction
     rows = (
-        ("Sökande", deciding.matter_of(application).applicant),
+        ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
         ("Ansökan gäller", application.kind_words),
         ("Inriktning", DIRECTION_WORDS[direction] if direction else ""),

@@ -172,7 +172,7 @@ def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, 
     direction = DIRECTION_WORDS[application.direction] if application.direction else ""
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
-        ("Sökande", deciding.matter_of(application).applicant),
+        ("Sökande", application.applicant),
         ("Huvudman", owner if owner != application.organisation and not application.topic else ""),
         ("Gäller", application.kind_words),
         ("Inriktning", direction),
@@ -377,7 +377,7 @@ def official_letter_context(
     return {
         **_head(session, application, "Tjänsteskrivelse", heading),
         "till": association.board(session).name,
-        "sokande": deciding.matter_of(application).applicant,
+        "sokande": application.applicant,
         "insats": application.name,
         "slag": application.kind_words,
         "period": _period(application),
@@ -482,8 +482,12 @@ def agreement_context(
     application: Application,
     terms: Terms,
     granted: Mapping[int, int],
+    moved: Mapping[tuple[str, int], int],
 ) -> Context:
-    """Return the data of the agreement, in OVERENSKOMMELSE's words; amounts are öre by year."""
+    """Return the data of the agreement, in OVERENSKOMMELSE's words; amounts are öre.
+
+    ``moved`` is what the office has moved between costs since the change was begun.
+    """
     answers = queries.answers(session, application.id)
     organisation = answers.get("organisation", {})
     heading = f"Överenskommelse om insatsen {application.name}"
@@ -504,7 +508,7 @@ def agreement_context(
         "beslutet": _decision(application),
         "beviljat": kronor(sum(granted.values())),
         "beviljat_per_ar": _by_year(granted) or [nothing_new],
-        "forlanger": _follows(session, application),
+        "forlanger": _follows(session, application) + _moves(moved),
         "andring": _compared(table),
         "mal": []
         if cancels
@@ -541,6 +545,18 @@ def _follows(session: Session, application: Application) -> str:
 def _decision(application: Application) -> str:
     label, decided_on = application.paragraph_label, application.decided_on
     return f"{label} den {day(decided_on)}" if decided_on else label
+
+
+def _moves(moved: Mapping[tuple[str, int], int]) -> str:
+    told = join(
+        f"{kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
+        for (text, year), ore in sorted(moved.items(), key=lambda one: (one[0][1], one[1]))
+    )
+    return (
+        f" Budgeten har också med det som kansliet har flyttat under tiden: {told}."
+        if moved
+        else ""
+    )
 
 
 def _goal(answer: Mapping[str, Any]) -> dict[str, str]:

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from enum import StrEnum
+from itertools import product
 from typing import Any
 
 from app.applications.domain.form import (
@@ -378,6 +379,19 @@ def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None)
         if wrong:
             text = f"{what} söks för sig, från insatsens sida. Låt det som gäller nu stå kvar här."
             yield error(page, field, "change.own_form", text)
+
+
+def following(paid: Mapping[Line, int], before: Grant, after: Grant) -> dict[Line, int]:
+    """Return what is paid when advances have followed their money to other costs of the year."""
+    found, new = dict(paid), after.amounts
+    moves = difference(before, after)
+    room = {line: ore for line, ore in moves.items() if ore > 0}
+    for source, target in product([line for line in moves if line not in room], room):
+        ore = min(found.get(source, 0) - new.get(source, 0), room[target])
+        if ore > 0 and source[1] == target[1]:
+            room[target] -= ore
+            found |= {source: found[source] - ore, target: found.get(target, 0) + ore}
+    return found
 
 
 def below_paid(

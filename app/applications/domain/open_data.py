@@ -43,6 +43,7 @@ class Granted:
     record_id: int = 0  # of the decision
     application_id: int = 0
     topic: Topic | None = None
+    applicant: str = ""  # another than ``organisation`` when that one takes over
     declined_on: date | None = None
 
     @property

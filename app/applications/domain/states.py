@@ -308,6 +308,7 @@ class Part(StrEnum):
     SUBMIT = "submit"
     WRITE = "write"
     COMMENT = "comment"
+    FORMER = "former"  # applied for a change of owner that is signed; only reads it
 
 
 PART_WORDS = {
@@ -315,6 +316,7 @@ PART_WORDS = {
     Part.WRITE: "Skriver",
     Part.COMMENT: "Läser och kommenterar",
 }
+FORMER_WORDS = {Part.FORMER: "Har lämnat över insatsen"}
 
 
 class Stance(StrEnum):
@@ -459,6 +461,7 @@ class Access:
     on_paper: bool = False
     completion_open: bool = False
     parts: Mapping[int, Part] = field(default_factory=dict)
+    former: frozenset[int] = frozenset()
     body_ids: frozenset[int] = frozenset()
     asked: frozenset[str] = frozenset()
 

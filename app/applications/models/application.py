@@ -152,6 +152,12 @@ class Application(Base):
         return change.topic if change else None
 
     @property
+    def applicant(self) -> str:
+        """Return who applies: for a change of owner, the one who leaves."""
+        change = self.form.change
+        return change.before.owner if change else self.organisation
+
+    @property
     def kind_words(self) -> str:
         """Return what is applied for, as closely as it is known."""
         return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]

@@ -54,7 +54,7 @@ def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
         .join(Collaborator, Collaborator.application_id == Application.id)
         .where(
             Collaborator.person_id == actor.person_id,
-            Collaborator.part != Part.COMMENT,
+            Collaborator.part.in_([Part.WRITE, Part.SUBMIT]),
             Application.outcome.in_([Outcome.GRANTED, Outcome.GRANTED_IN_PART]),
             Application.declined_on.is_(None),
             or_(Application.ends_on.is_(None), Application.ends_on >= ended),

@@ -103,7 +103,8 @@ def access(session: Session, application: Application) -> Access:
         state=application.state,
         on_paper=application.on_paper,
         completion_open=bool(asked),
-        parts={person_id: Part(part) for person_id, part in parts},
+        parts={person_id: Part(part) for person_id, part in parts if part != Part.FORMER},
+        former=frozenset(person_id for person_id, part in parts if part == Part.FORMER),
         body_ids=frozenset(body_id for (body_id,) in bodies),
         asked=frozenset(key for _, key in asked if key),
     )
@@ -129,14 +130,14 @@ def section_row(session: Session, application_id: int, key: str) -> ApplicationS
 def writers(session: Session, application_id: int) -> frozenset[int]:
     """Return the persons on the applicant's side, by id."""
     rows = session.execute(_parts(application_id)).all()
-    return frozenset(person_id for person_id, _ in rows)
+    return frozenset(person_id for person_id, part in rows if part != Part.FORMER)
 
 
 def collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
     """Return those on the applicant's side, in the order that they came."""
     return session.scalars(
         select(Collaborator)
-        .where(Collaborator.application_id == application_id)
+        .where(Collaborator.application_id == application_id, Collaborator.part != Part.FORMER)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     ).all()

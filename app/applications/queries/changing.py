@@ -40,14 +40,23 @@ class InForce:
     begun: bool
     over: bool
 
-    def least(self, change: Change) -> dict[Line, int]:
+    def moved_since(self, change: Change) -> dict[Line, int]:
+        """Return what the office has moved since a change was begun."""
+        found = Counter(self.moved)
+        found.subtract(dict(change.moved))
+        return {line: ore for line, ore in found.items() if ore}
+
+    def least(self, change: Change, after: Grant) -> dict[Line, int]:
         """Return what each line must keep; moves made since the change was begun come on top."""
-        # Between the costs of one year an advance follows along.
-        found = Counter({} if change.topic is Topic.LINES else self.paid)
-        if change.topic not in {Topic.END, Topic.CANCEL}:  # what the frame has back is not moved
-            found |= Counter(self.released)
-        found.subtract(self.moved)
-        found.update(dict(change.moved))
+        late = self.moved_since(change)
+        advances = Counter(self.paid) - Counter(self.released)
+        found = Counter(changing.following(advances, change.before.plus(late), after.plus(late)))
+        # What the frame has back is not moved; an end takes its place in a year without payments.
+        ends = change.topic in {Topic.END, Topic.CANCEL}
+        found.update(
+            {line: ore for line, ore in self.released.items() if line in self.paid or not ends}
+        )
+        found.subtract(late)
         return found
 
     def is_written_by(self, actor: Actor) -> bool:

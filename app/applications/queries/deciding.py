@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -21,7 +22,16 @@ from app.applications.domain import (
 )
 from app.applications.domain.budget import budget_of
 from app.applications.domain.calls import FrameFacts, FrameYear, frame_years
-from app.applications.domain.changing import AMOUNTS, CHANGE, about_words, asked_for, difference
+from app.applications.domain.changing import (
+    AMOUNTS,
+    CHANGE,
+    Change,
+    Grant,
+    Line,
+    about_words,
+    asked_for,
+    difference,
+)
 from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.domain.form import BUDGET
 from app.applications.domain.granting import (
@@ -33,6 +43,7 @@ from app.applications.domain.granting import (
     Ruling,
     applied_lines,
     changed_lines,
+    granted_after,
 )
 from app.applications.domain.moving_in import cited
 from app.applications.domain.open_data import Granted
@@ -65,6 +76,14 @@ IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.mov
 
 never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
 """Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
+
+back_already: Hook[[Session, int, Mapping[Line, int]], Mapping[int, int]] = Hook(
+    "applications.back_already"
+)
+"""Answers with öre by year that the frame has back already of what a change would give it.
+
+It is given the application that the change goes on from, and what each line gets or gives up.
+"""
 
 
 def current_round(session: Session, application_id: int) -> int:
@@ -190,6 +209,13 @@ def _lines(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
     ):
         return applied_lines(budget, in_one=True)
     return lines
+
+
+def after_change(session: Session, application: Application, change: Change) -> Grant:
+    """Return what holds by the § that granted a change."""
+    row = next(one for one in rulings(session, application.id) if one.record_id)
+    lines = lines_of(session, application.id)
+    return granted_after(change, matter_of(application), ruling_of(row), lines)
 
 
 def _ruled_in_one(session: Session, application_id: int) -> bool:
@@ -517,6 +543,30 @@ def _standing() -> Select[*tuple[Any, ...]]:
     )
 
 
+def takes(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
+    """Return what a ruling would take of each year's frame, or below zero give it (rule FRAME)."""
+    found = dict(ruling.by_year)
+    if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
+        texts = {one.position: one.text for one in lines_of(session, application.id)}
+        lines = {(texts.get(at, ""), year): ore for (year, at), ore in ruling.amounts.items()}
+        for answer in back_already(session, application.extends_id, lines):
+            found |= {year: found.get(year, 0) + ore for year, ore in answer.items()}
+    return found
+
+
+def _on_agendas(session: Session) -> dict[int, int]:
+    """Return what the proposals on agendas would take; those that give back are looked into."""
+    rows = session.execute(_proposed().add_columns(func.min(GrantLine.ore))).all()
+    found = Counter({year: int(ore) for year, ore, _ in rows})
+    if any(least < 0 for *_, least in rows):
+        lowering = _proposed().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
+        for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
+            row = session.get_one(ApplicationDecision, decision_id)
+            found.update(takes(session, row.application, ruling_of(row)))
+            found.subtract(ruling_of(row).by_year)
+    return {year: ore for year, ore in found.items() if ore}
+
+
 def frame_facts(
     session: Session, *, application: Application | None = None, ruling: Ruling | None = None
 ) -> FrameFacts:
@@ -532,8 +582,8 @@ def frame_facts(
         decided=_decided(session),
         reserved=reserved[False],
         reserved_on_agenda=reserved[True],
-        on_agenda=_sums(session, _proposed()),
-        here=ruling.by_year if here and ruling else {},
+        on_agenda=_on_agendas(session),
+        here=takes(session, application, ruling) if here and application and ruling else {},
         here_reserved=_sums(session, _applied().where(Application.id == application.id))
         if reserved_here and application
         else {},
@@ -646,18 +696,18 @@ def granted(
             row.Application,
             row.number,
             row.content,
-            is_open=not (row.confidentiality_provision or _goes_on_from_marked(row.Application)),
+            is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
         )
         for row in session.execute(statement)
     ]
 
 
-def _goes_on_from_marked(application: Application) -> bool:
+def goes_on_from_marked(application: Application) -> bool:
     """Say whether a change would tell what the mark on an earlier case keeps back (rule O2)."""
     earlier = application.extends
     if earlier is None:
         return False
-    return bool(earlier.case and earlier.case.confidentiality_provision) or _goes_on_from_marked(
+    return bool(earlier.case and earlier.case.confidentiality_provision) or goes_on_from_marked(
         earlier
     )
 
@@ -684,6 +734,7 @@ def _row(
         granted_ore=0 if application.declined_on else granted_ore,
         declined_on=application.declined_on,
         topic=application.topic,
+        applicant=without_numbers(application.applicant) if is_open else "",
         decided_on=day,
         paragraph_label=application.paragraph_label,
         starts_on=application.starts_on,

@@ -170,7 +170,7 @@ def writers(session: Session, application_id: int) -> list[tuple[str, Part]]:
     rows = session.execute(
         select(Person.given_name, Person.family_name, Collaborator.part)
         .join(Person, Person.id == Collaborator.person_id)
-        .where(Collaborator.application_id == application_id)
+        .where(Collaborator.application_id == application_id, Collaborator.part != Part.FORMER)
         .order_by(Collaborator.id)
     ).all()
     return [(f"{given} {family}".strip(), Part(part)) for given, family, part in rows]

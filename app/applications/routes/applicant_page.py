@@ -34,7 +34,7 @@ from app.applications.queries.applicant import attached_files
 from app.applications.queries.applications import open_calls
 from app.applications.queries.changing import comparison, replaced_by
 from app.applications.routes.loading import ONE, opened, pages, part_address
-from app.applications.services.agreeing import leads_to
+from app.applications.services.agreeing import leads_to, left_behind
 from app.applications.services.changing import may_decline
 from app.applications.services.submitting import lacks_of, promised
 from app.association import queries as association
@@ -147,8 +147,13 @@ def applicant_page(session: Session, application: Application, access: Access, a
     may_write = actor.may(WRITE_APPLICATION, access)
     leads = actor.may(SUBMIT_APPLICATION, access)
     step = _to_write(application, draft) if draft and may_write and act is Act.WRITE else None
+    former = actor.person_id in access.former  # what is said after her time is the new owner's
     return render_template(
         "applications/applicant.html",
+        former=former,
+        requests=[link for one in left_behind(session, application.id, actor) for link in one]
+        if former
+        else (),
         application=application,
         word=status_word(seen),
         mark=_mark(application, act),
@@ -173,7 +178,7 @@ def applicant_page(session: Session, application: Application, access: Access, a
         people=people(session, application.id),
         submissions=queries.submissions(session, application.id),
         questions=question_rows(session, application.id),
-        messages=applicant.messages(session, application),
+        messages=() if former else applicant.messages(session, application),
         entries=applicant.events(session, application, _OWN),
         may_attach=may_write and FILES in applicant.writable_sections(session, application, access),
         may_withdraw=leads and application.state not in SETTLED,

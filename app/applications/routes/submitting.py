@@ -169,7 +169,7 @@ def receipt(application_id: int) -> Answer:
         application=application,
         submission=sent[0],
         text=" ".join(said),
-        mine=acting().person_id in access.parts,
+        mine=acting().person_id in {*access.parts, *access.former},
     )
 
 

@@ -303,7 +303,7 @@ def workspace(application_id: int) -> Answer:
             return redirect(link.href)
     found, access = opened(application_id, READ_APPLICATION)
     office = actor.may(HANDLE_APPLICATION, access)
-    if actor.person_id in access.parts and not office:
+    if actor.person_id in {*access.parts, *access.former} and not office:
         return applicant_page(session, found, access, actor)
     content = whole.counting_answers(session, found.id)
     asked = whole.asked(session, found.id)
@@ -382,7 +382,7 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
     rows = parties.get("parties") or ()
     direction = application.direction
     return [
-        ("Sökande", deciding.matter_of(application).applicant),
+        ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
         ("Ansökan gäller", application.kind_words),
         ("Inriktning", DIRECTION_WORDS[direction] if direction else ""),

@@ -17,6 +17,7 @@ from app.applications.domain import (
     AgreementState,
     ApplicationEvent,
     ApplicationState,
+    Part,
     SignedBy,
 )
 from app.applications.domain.agreeing import (
@@ -43,9 +44,8 @@ from app.applications.domain.budget import (
     budget_of,
     category_words,
 )
-from app.applications.domain.changing import Change, Grant, Line, Topic, below_paid
+from app.applications.domain.changing import Change, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
-from app.applications.domain.granting import granted_after
 from app.applications.domain.states import GRANTED
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
 from app.applications.queries import changing, deciding
@@ -97,25 +97,18 @@ def usual_terms(session: Session, application: Application) -> Terms:
     )
 
 
-def _decided(session: Session, application: Application, change: Change) -> Grant:
-    """Return what holds by the § that granted a change."""
-    row = next(one for one in deciding.rulings(session, application.id) if one.record_id)
-    matter, lines = deciding.matter_of(application), deciding.lines_of(session, application.id)
-    return granted_after(change, matter, deciding.ruling_of(row), lines)
-
-
 def _changed_terms(session: Session, application: Application, change: Change) -> Terms:
     """Return all that holds after a change: earlier conditions stay, and the days follow."""
     now = changing.in_force(session, application)
     if now is None:  # it was read in from a file, without its initiative
         raise DomainError("agreement.no_initiative")
-    before, after = change.before, _decided(session, application, change)
+    before, after = change.before, deciding.after_change(session, application, change)
     old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
     rhythm = application.form.reports
     reports = changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
     texts = (_conditions(session, application), CANCELLING_TERMS if cancels else old.terms)
     return Terms(
-        budget=changed_budget(old.budget, after),
+        budget=changed_budget(old.budget, after.plus(now.moved_since(change))),
         reports=() if cancels else reports,
         payments=changed_payments(old.payments, before, after, today=today),
         terms="\n\n".join(filter(None, texts)),
@@ -168,6 +161,9 @@ def terms_of(row: Agreement) -> Terms:
 
 leads_to: Hook[[Session, int, Actor], PanelLink | None] = Hook("applications.leads_to")
 """Answers with the initiative that an application's money (its id) goes to, for who may read it."""
+
+left_behind: Hook[[Session, int, Actor], list[PanelLink]] = Hook("applications.left_behind")
+"""Answers with what a former owner still reads of the initiative of an application (its id)."""
 
 shown_at: Hook[[Session], dict[int, PanelLink]] = Hook("applications.shown_at")
 """Answers with the public pages of initiatives, by the ids of their applications."""
@@ -261,9 +257,10 @@ def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
     """Return the lines that a change would leave with less than has been paid (rule CHANGE)."""
     change = row.application.form.change
     now = changing.in_force(session, row.application) if change else None
-    below = (
-        below_paid(change.before.amounts, _lines(row), now.least(change)) if change and now else ()
-    )
+    if not (change and now):
+        return []
+    after = deciding.after_change(session, row.application, change)
+    below = below_paid(change.before.amounts, after.amounts, now.least(change, after))
     return [DomainError("change.paid", **details) for details in below]
 
 
@@ -272,11 +269,14 @@ def _lines(row: Agreement) -> dict[Line, int]:
 
 
 def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
-    """Return the lines that are not as the § about a change has them."""
+    """Return the lines that are not as the § about a change and the office's moves have them."""
     change = row.application.form.change
     if change is None:
         return []
-    decided, written = _decided(session, row.application, change).amounts, _lines(row)
+    after = deciding.after_change(session, row.application, change).plus(
+        _moved_since(session, row.application)
+    )
+    decided, written = after.amounts, _lines(row)
     return [
         DomainError("agreement.line", text=text, year=year, decided=kronor(ore))
         for (text, year), ore in decided.items()
@@ -284,12 +284,23 @@ def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
     ]
 
 
+def _moved_since(session: Session, application: Application) -> dict[Line, int]:
+    """Return what the office has moved after a change was begun; the § does not tell of it."""
+    change = application.form.change
+    now = changing.in_force(session, application) if change else None
+    return now.moved_since(change) if change and now else {}
+
+
 def agreement_context(session: Session, application: Application, row: Agreement) -> papers.Context:
     """Return the agreement's data: as it was offered, or as it stands in the draft."""
     if row.state is not AgreementState.DRAFT and row.file_version and row.file_version.data:
         return row.file_version.data
     return papers.agreement_context(
-        session, application, terms_of(row), granted(session, application)
+        session,
+        application,
+        terms_of(row),
+        granted(session, application),
+        _moved_since(session, application),
     )
 
 
@@ -433,7 +444,7 @@ def _release_old_owner(session: Session, application: Application) -> None:
         "från och med i dag.",
     )
     for one in queries.collaborators(session, application.id):
-        session.delete(one)
+        one.part = Part.FORMER
     session.flush()
 
 

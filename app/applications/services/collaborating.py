@@ -6,6 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
@@ -120,6 +121,8 @@ def add(
     session: Session, actor: Actor | None, application: Application, person: Person, part: Part
 ) -> Collaborator:
     """Put somebody among those who write an application."""
+    former = {"application_id": application.id, "person_id": person.id, "part": Part.FORMER}
+    session.execute(delete(Collaborator).filter_by(**former))  # she goes on with the new owner
     made = Collaborator(
         application_id=application.id,
         person=person,

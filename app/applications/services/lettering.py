@@ -163,9 +163,9 @@ def brief(session: Session, application: Application) -> Context:
     grants = proposed if proposed and proposed.kind in GRANTING else None
     asked = grants or Ruling(DecisionKind.GRANT, in_full(lines))
     known = deciding.room(session, application=application, ruling=asked)
-    takes = counted = asked.by_year
+    takes = counted = deciding.takes(session, application, asked)
     if application.state is ApplicationState.ON_AGENDA:
-        counted = grants.by_year if grants else {}
+        counted = takes if grants else {}
     elif application.state not in PENDING:
         takes = counted = deciding.granted_by_year(session, [application.id])
     matter = deciding.matter_of(application)

@@ -139,7 +139,8 @@ def _lacks_of_change(
     if obstacle := obstacle_to_sending(session, application, now):
         yield error(first_page, "", obstacle.code, errors.sentence(obstacle))
     if change := application.form.change:
-        yield from changing.lacks(change, content, now.least(change) if now else {})
+        least = now.least(change, changing.asked_for(change, content)) if now else {}
+        yield from changing.lacks(change, content, least)
         yield from changing.remarks(change, content, now.used if now else {})
     elif now:
         starts_as = now.applications[-1].starts_on

@@ -20,6 +20,7 @@ REKVISITION = DocumentKind(
     template=PurePosixPath("economy/rekvisition.docx"),
     fields={
         **HEAD,
+        "belopp_rubrik": need("”Rekvirerat”, ”Att betala”, ”Utbetalt” eller ”Betalas inte ut”."),
         "mottagare": need("Huvudmannen, som får pengarna."),
         "orgnr": may("Huvudmannens organisationsnummer."),
         "konto": need("”Bankgiro 670-6600”."),

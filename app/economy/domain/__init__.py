@@ -106,6 +106,13 @@ STATE_TAGS = {
     _S.WITHDRAWN: ("skipped", "Återtagen"),
 }
 STEP_WORDS = {_E.CHECK: "Granska", _E.APPROVE: "Attestera"}
+# What a request's amount is called in Word: nobody is to pay by a paper that is not to be paid.
+AMOUNT_WORDS = {
+    _S.APPROVED: "Att betala",
+    _S.PAID: "Utbetalt",
+    _S.REFUSED: "Betalas inte ut",
+    _S.WITHDRAWN: "Betalas inte ut",
+}
 KIND_WORDS = {
     PaymentKind.EARLIER: "Tidigare utbetalning",
     PaymentKind.REPAID: "Återbetalning",
@@ -202,6 +209,11 @@ SENTENCES = {
         "Kansliet får flytta sammanlagt {limit} för {year} ({percent} procent), och det här skulle "
         "bli {moved}. Mer beslutas av styrelsen: ansök om en ändring."
     ),
+    "payment.agreement_out": (
+        "En ny överenskommelse är ute för underskrift, och dess budget står fast. Vänta tills den "
+        "är undertecknad, eller ta tillbaka den först."
+    ),
+    "payment.same_striker": "Du har begärt strykningen. En annan person bekräftar den.",
     "payment.needed": "Posten kan inte strykas: senare poster för {line} bygger på den.",
     "payment.claim_open": "Det finns redan ett återkrav. Stryk det innan du skickar ett nytt.",
     "payment.claim_amount": "Skriv ett belopp över noll och högst det utbetalda, {paid}.",

@@ -44,6 +44,7 @@ class Line:
     approved: int = 0  # and not yet paid
     paid: int = 0  # less what has been repaid
     used: int | None = None  # by the accepted final report
+    unknown: bool = False  # it may have been paid before the association had payments here
 
     @property
     def granted(self) -> int:
@@ -143,6 +144,19 @@ class Account:
     def owed(self) -> int:
         """Return what the owner is to pay back (rule BACK)."""
         return sum(one.owed for one in self.lines)
+
+    @property
+    def unknown(self) -> bool:
+        """Say whether the office has yet to tell what was paid before the upgrade."""
+        return any(one.unknown for one in self.lines)
+
+    def paying(self, parts: Sequence[Part]) -> Account:
+        """Return the account as it would be with some parts paid."""
+        lines = [
+            replace(one, paid=one.paid + sum(ore for key, _, ore in parts if key == one.key))
+            for one in self.lines
+        ]
+        return replace(self, lines=lines, parts=[*self.parts, *parts])
 
     def if_used(self, used: Mapping[Key, int]) -> Account:
         """Return the lines as they would be if what a report says was used were final."""
@@ -278,6 +292,14 @@ def repaid(account: Account, amounts: Mapping[Key, int]) -> list[Part]:
     ]
 
 
+def set_off(account: Account) -> list[Part]:
+    """Return the paid money that covers what is left to request, so that one sum is due (BACK)."""
+    ore, owed = min(account.owed, account.left), [one for one in account.lines if one.owed]
+    shares = _in_turn(ore, enumerate(one.owed for one in owed))
+    back = repaid(account, {owed[at].key: share for at, share in shares})
+    return [*back, *drawn(account.paying(back), spread(account, ore))]
+
+
 def releasable(account: Account, amounts: Mapping[Key, int]) -> dict[Key, int]:
     """Return what the frame can get of amounts: what the board has cut, it has got already."""
     room = {year: account.room(year) for year in account.years}
@@ -389,6 +411,13 @@ def overruled(account: Account) -> set[int]:
     """Return the years without payments where the office's entries no longer fit the grant."""
     begun = {one.key.year for one in account.lines if one.taken}
     return {one.key.year for one in account.lines if one.free < 0} - begun
+
+
+def given_way(account: Account, change: Mapping[Key, int]) -> dict[int, int]:
+    """Return by year what the office has given back that a § with these amounts would strike."""
+    lines = [replace(one, cut=one.cut - change.get(one.key, 0)) for one in account.lines]
+    years = overruled(replace(account, lines=lines))
+    return {year: sum(one.released for one in account.of(year)) for year in years}
 
 
 def check_struck(before: Account, after: Account, percent: int) -> None:

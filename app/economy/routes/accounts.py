@@ -6,15 +6,16 @@ from collections.abc import Callable
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, flash, render_template, request
+from flask import Blueprint, abort, flash, render_template, request
 
 from app.association import queries as association
 from app.documents.domain import in_a_name
 from app.economy import documents, forms, queries
 from app.economy.domain import account as rules
 from app.economy.domain.account import Account
-from app.economy.policies import HANDLE_MONEY, READ_MONEY
-from app.economy.routes import panels, places
+from app.economy.models import Payment
+from app.economy.policies import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY
+from app.economy.routes import approves, panels, places
 from app.economy.services import adjusting
 from app.followup import queries as followup
 from app.kernel import clock, db, history
@@ -45,12 +46,11 @@ def show(initiative_id: int) -> Answer:
         if years and one.awaits_agreement
     ]
     summary = panels.summary(session, found, actor)
-    due = queries.due_now(session, found, summary["money"])
     return render_template(
         "economy/account.html",
         initiative=found,
         **summary,
-        unrecorded=rules.unrecorded(summary["money"], due, clock.today()),
+        unrecorded=queries.unrecorded(session, found, summary["money"]),
         payments=queries.payments(session, found),
         changes=queries.line_changes(session, found),
         strikable=queries.strikable(session, found),
@@ -116,12 +116,19 @@ def move(initiative_id: int) -> Answer:
 def earlier(initiative_id: int) -> Answer:
     """Enter a payment that was made without a request here."""
     found, money = _load(initiative_id)
+    if request.form.get("do") == "nothing":
+        if _enters(forms.StepForm(), adjusting.nothing_earlier, found):
+            flash("Det är antecknat att inget har betalats ut tidigare.", "success")
+        else:
+            flash(sentence(DomainError("payment.changed")), "info")
+        return see_other(".show", initiative_id=found.id)
     form = forms.with_lines(forms.EarlierForm, money.lines, {})
     if form.validate_on_submit() and _enters(
         form, adjusting.enter_earlier, found, amounts=form.amounts, day=form.day.data
     ):
         return see_done("Utbetalningen är registrerad.", ".show", initiative_id=found.id)
-    return _ask(form, "economy/enter.html", found, kind="earlier")
+    asks = queries.unrecorded(db.session(), found, money)
+    return _ask(form, "economy/enter.html", found, kind="earlier", asks=asks)
 
 
 @pages.route("/aterfor", methods=["GET", "POST"])
@@ -189,7 +196,8 @@ def settle(initiative_id: int) -> Answer:
         flash(sentence(DomainError("payment.not_final")), "info")
         return see_other(".show", initiative_id=found.id)
     claims = queries.claims(db.session(), found)
-    form = forms.StepForm()
+    form, offset = forms.StepForm(), min(money.owed, money.left)
+    money = money.paying(rules.set_off(money))
     if money.owed and not claims:
         waived = "utan-krav" in request.args
         usual = "Enligt slutrapporten har pengarna inte använts."
@@ -198,18 +206,38 @@ def settle(initiative_id: int) -> Answer:
         asked = _claim(form) if isinstance(form, forms.ClaimForm) else None
         if _enters(form, adjusting.settle, found, claim=asked):
             return see_done("Insatsen är slutreglerad.", ".show", initiative_id=found.id)
-    return _ask(form, "economy/claim.html", found, money=money, settles=True, claims=claims)
+    return _ask(
+        form, "economy/claim.html", found, money=money, settles=True, claims=claims, offset=offset
+    )
 
 
 @pages.route("/stryk/<kind>/<int:entry_id>", methods=["GET", "POST"])
-@requires(HANDLE_MONEY)
+@requires(APPROVE_REQUEST)
 def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
-    """Strike something that the office has entered."""
-    found = followup.initiative_for(db.session(), acting(), initiative_id, HANDLE_MONEY)
-    row = queries.strikable(db.session(), found).get((kind, entry_id))
+    """Strike something that the office has entered; a payment takes a second person."""
+    session, actor = db.session(), acting()
+    found = followup.initiative_for(session, actor, initiative_id, APPROVE_REQUEST)
+    row = queries.strikable(session, found).get((kind, entry_id))
     if row is None:
         raise NotFound("Posten finns inte, eller är redan struken.")
-    form = forms.NoteForm()
-    if form.validate_on_submit() and _enters(form, adjusting.strike, found, row=row):
-        return see_done("Posten är struken.", ".show", initiative_id=found.id)
-    return _ask(form, "economy/strike.html", found, row=row)
+    if isinstance(row, Payment) and row.doubted_by_id and approves(session, actor):
+        return _confirm(found, row)
+    if not actor.may(HANDLE_MONEY):
+        abort(403)
+    asks, form = isinstance(row, Payment), forms.NoteForm()
+    act = adjusting.ask_to_strike if asks else adjusting.strike
+    if form.validate_on_submit() and _enters(form, act, found, row=row):
+        told = "Posten stryks när en person till har bekräftat." if asks else "Posten är struken."
+        return see_done(told, ".show", initiative_id=found.id)
+    return _ask(form, "economy/strike.html", found, row=row, asks=asks)
+
+
+def _confirm(found: Initiative, row: Payment) -> Answer:
+    form, keeps = forms.StepForm(), request.form.get("do") == "keep"
+    if form.validate_on_submit():
+        entry = adjusting.Entry(acting(), found, form.given["version"], "" if keeps else row.doubt)
+        if form.does(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
+            told = "Posten står kvar." if keeps else "Posten är struken."
+            return see_done(told, ".show", initiative_id=found.id)
+    own = row.doubted_by_id == acting().person_id
+    return _ask(form, "economy/strike.html", found, row=row, own=own)

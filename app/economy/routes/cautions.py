@@ -54,7 +54,14 @@ def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[s
     due = queries.due_now(session, found, money)
     if row.ore > due.ore:
         yield f"Beloppet är {kronor(row.ore - due.ore)} mer än utbetalningsplanen anger hittills."
-    if not money.parts and due.day and clock.today() - due.day > _OVERDUE:
+    if money.owed and not queries.claims(session, found):
+        yield f"{kronor(money.owed)} för mycket är utbetalt för andra kostnader. Slutreglera först."
+    if money.unknown:
+        yield (
+            "Det är inte registrerat vad insatsen har fått tidigare. Kontrollera i bokföringen att "
+            "pengarna inte redan har betalats."
+        )
+    elif not money.parts and due.day and clock.today() - due.day > _OVERDUE:
         yield (
             f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
             "bokföringen att pengarna inte redan har betalats."

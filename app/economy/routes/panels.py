@@ -18,13 +18,11 @@ from app.economy.domain import (
     WITH_OWNER,
     RequestState,
 )
-from app.economy.domain.account import unrecorded
 from app.economy.models import PaymentRequest
 from app.economy.policies import APPROVE_REQUEST, HANDLE_MONEY, SEE_PAYMENTS
 from app.economy.routes import address, writes
 from app.followup import queries as followup
 from app.followup.domain import InitiativePanel, owner
-from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.money import kronor
@@ -54,8 +52,21 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
     for row in queries.requests_in(session, states):
         if task := _of_request(session, actor, row):
             yield row.initiative_id, task
-    if not handles:
-        return
+    for one in queries.doubted(session):
+        if any(seat.person_id == actor.person_id for seat in queries.second_persons(session, one)):
+            own: dict[str, Any] = {"initiative_id": one.initiative_id, "entry_id": one.id}
+            text = (
+                f"Ta ställning till strykningen av {kronor(abs(one.ore))} för {one.initiative.name}"
+            )
+            href = url_for("money.strike", kind="betalning", **own)
+            yield one.initiative_id, Task(text, href, mine=True)
+    yield from _of_office(session) if handles else ()
+
+
+def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
+    for found in queries.payments_missing(session):
+        href = url_for("money.earlier", initiative_id=found.id)
+        yield found.id, Task(f"Registrera vad som redan är utbetalt till {found.name}", href)
     for found in queries.unsettled(session):
         href = url_for("money.settle", initiative_id=found.id)
         yield found.id, Task(f"Slutreglera {found.name}", href)
@@ -95,7 +106,7 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
     if row is None:
         money = queries.account(session, found)
         due = queries.due_now(session, found, money)
-        unsure = unrecorded(money, due, clock.today())
+        unsure = money.owed or queries.unrecorded(session, found, money)
         if due.ore and not unsure and not any(queries.lowering(session, found).values()):
             href = url_for("requisitions.write", initiative_id=found.id)
             yield Task(f"Rekvirera upp till {kronor(due.ore)} för {found.name}", href, mine=True)
@@ -113,18 +124,24 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
         "waiting": sum(one.ore for one in rows if one.state in WITH_ASSOCIATION),
         "claims": queries.claims(session, found),
         "may_request": writer and money.left and not any(one.state in OPEN for one in rows),
-        "requests": [
-            PanelLink(
-                f"Rekvisition {one.number}",
-                address(one),
-                kronor(one.ore) + (f", inskickad {one.sent_on}" if one.sent_on else ""),
-                kind=one.tag[0],
-                state=one.tag[1],
-            )
-            for one in rows
-            if one.sent_on or (writer and one.state in OPEN)
-        ],
+        "requests": [_link(one) for one in rows if one.sent_on or (writer and one.state in OPEN)],
     }
+
+
+def _link(row: PaymentRequest) -> PanelLink:
+    note = kronor(row.ore) + (f", inskickad {row.sent_on}" if row.sent_on else "")
+    kind, state = row.tag
+    return PanelLink(f"Rekvisition {row.number}", address(row), note, state, kind)
+
+
+def former_requests(session: Session, application_id: int, actor: Actor) -> list[PanelLink]:
+    """Return the requests that were somebody's own before the initiative changed owner."""
+    found = followup.initiative_of(session, application_id)
+    return [
+        _link(row)
+        for row in (queries.requests(session, found) if found else ())
+        if any(one.id == actor.person_id for one in queries.former_payees(session, row))
+    ]
 
 
 def initiative_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel:

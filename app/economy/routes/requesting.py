@@ -37,6 +37,7 @@ from app.kernel.actor import Permission
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.web import Answer, download, see_done, see_other
+from app.registry.domain import READ_REGISTER
 
 pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
 
@@ -86,6 +87,10 @@ _STEPS = {
 def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest:
     """Return a request; what has never been sent is its writers' own."""
     session = db.session()
+    if needed is not ACT_ON_REQUEST:
+        for row in queries.requests(session, followup.initiative(session, initiative_id)):
+            if row.number == number and _was_mine(row):
+                return row
     found = followup.initiative_for(session, acting(), initiative_id, needed)
     row = queries.request(session, found, number)
     if not row.sent_on and not writes(session, acting(), found):
@@ -93,13 +98,16 @@ def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest
     return row
 
 
+def _was_mine(row: PaymentRequest) -> bool:
+    return any(one.id == acting().person_id for one in queries.former_payees(db.session(), row))
+
+
 def _is_closed(row: PaymentRequest) -> bool:
-    """Say whether its texts are secret to one who neither writes nor is to approve it (rule O3)."""
+    """Say whether its texts are secret to one who has no part in it, nor the register (rule O3)."""
     session, actor = db.session(), acting()
     judges = row.state in NEXT_STEP and approves(session, actor)
-    return not (judges or writes(session, actor, row.initiative)) and queries.is_marked(
-        session, row
-    )
+    own = writes(session, actor, row.initiative) or _was_mine(row)
+    return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
 
 
 @pages.route("/rekvirera", methods=["GET", "POST"])
@@ -228,6 +236,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         for event, one in _STEPS.items()
         if reasons.get(event) == [] and not held.get(event)
     ]
+    inside = actor.may(READ_MONEY, followup.access(session, found))
     grants = documents.grants_of(session, row)
     judged = row.state in NEXT_STEP and _E.RETURN in reasons
     new_giro = judged and row.giro not in queries.payee(session, found).giros
@@ -240,13 +249,14 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         offered=offered,
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(row.payment and row.payment.listed),
-        hindrances=_told(found.id, faults + waits),
+        hindrances=_told(found.id, faults + waits) if inside else [],
         cautions=cautions(session, actor, row, money) if judged else [],
         why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
         in_turn=queries.in_turn(session, row) if row.state in NEXT_STEP else [],
         grants=grants,
         places=places(grants),
-        reads_files=actor.may(READ_EVIDENCE, followup.access(session, found)),
+        reads_files=actor.may(READ_EVIDENCE, followup.access(session, found)) or _was_mine(row),
+        inside=inside,
         closed=_is_closed(row),
         events=history.events(session, row),
     )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
@@ -93,9 +93,15 @@ def _tell_frame(session: Session, found: Initiative) -> None:
     found.unused = unused
 
 
+def _refuse_while_signing(session: Session, found: Initiative) -> None:
+    if queries.agreement_is_out(session, found):
+        raise DomainError("payment.agreement_out")
+
+
 def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) -> None:
     """Move money between two costs of a year; raises DomainError beyond the limit (rule MOVE)."""
     money = _open(session, entry)
+    _refuse_while_signing(session, entry.found)
     rules.check_move(money, source, target, ore, association.charter(session).move_percent)
     payment_id = None
     if parts := rules.rebooked(money, source, target, ore):
@@ -134,11 +140,19 @@ def enter_earlier(
     raise_first(rules.beyond_grant(money, amounts))
     _check_day(entry.found, day)
     parts = rules.drawn(money, amounts)
+    entry.found.payments_missing = False
     made = add_payment(
         session, entry.actor, entry.found, PaymentKind.EARLIER, parts, paid_on=day, note=entry.note
     )
     _log(session, entry, "earlier", f"registrerade att {kronor(made.ore)} betalades ut {day}")
     return made
+
+
+def nothing_earlier(session: Session, entry: Entry) -> None:
+    """Note that nothing has been paid without a request here."""
+    _open(session, entry)
+    entry.found.payments_missing = False
+    _log(session, entry, "nothing_earlier", "antecknade att inget har betalats ut tidigare")
 
 
 def enter_repayment(
@@ -197,6 +211,7 @@ def _claim(session: Session, entry: Entry, money: Account, claim: Claim) -> None
 def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
     """Close the money against the final report (rule BACK).
 
+    What is left to request on one line is set off against what is owed on another.
     What was never paid goes back to the frame now, and what is claimed when it has come.
     """
     money = _open(session, entry)
@@ -206,6 +221,15 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
     if any(one.approved for one in money.lines):
         raise DomainError("payment.under_way")
     session.add(Settlement(report_version_id=report, made_on=clock.today()))
+    if parts := rules.set_off(money):
+        more = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
+        add_payment(session, entry.actor, entry.found, PaymentKind.REBOOKED, parts, **more)
+        offset = f"{kronor(min(money.owed, money.left))} som fanns kvar att rekvirera"
+        _note(session, entry.actor, entry.found, "set_off", f"kvittade {offset}")
+        told = f"{offset} har räknats av från det som inte har använts."
+        entry, money = replace(entry, note=f"{entry.note} {told}".strip()), money.paying(parts)
+        if not claim:
+            notifications.tell_owner(session, entry.found, "Insatsen är slutreglerad", told)
     spare = rules.releasable(money, {one.key: one.spare for one in money.lines})
     _change(session, entry, spare)
     did = f"slutreglerade insatsen och återförde {kronor(sum(spare.values()))} till ramen"
@@ -217,9 +241,41 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
         notifications.tell_owner(session, entry.found, "Rekvirera det sista", text)
 
 
+def ask_to_strike(session: Session, entry: Entry, *, row: Payment) -> None:
+    """Ask a second person to strike a payment: its money could be requested again (rule PAY)."""
+    _open(session, entry)
+    row.doubted_by_id, row.doubt = entry.actor.person_id, entry.note
+    _log(session, entry, "doubted", f"begärde att posten {_named(row)} stryks")
+    notifications.ask_to_strike(
+        session, row, f"{entry.actor.name} vill stryka posten {_named(row)}"
+    )
+
+
+def let_stand(session: Session, entry: Entry, *, row: Payment) -> None:
+    """Keep a payment that somebody wanted struck."""
+    _open(session, entry)
+    row.doubted_by_id, row.doubt = None, ""
+    _log(session, entry, "kept", f"lät posten {_named(row)} stå kvar")
+
+
+def _named(row: Payment | LineChange | RepaymentClaim) -> str:
+    return f"{row.name.lower()} på {kronor(abs(row.ore))}"
+
+
 def strike(session: Session, entry: Entry, *, row: Payment | LineChange | RepaymentClaim) -> None:
-    """Strike an entry of ``queries.strikable``; it stays to be read and counts no more."""
+    """Strike an entry of ``queries.strikable``; it stays to be read and counts no more.
+
+    Raises:
+        DomainError: for a payment unless another person has asked for it; when it is needed.
+    """
     before, found = _open(session, entry), entry.found
+    if isinstance(row, Payment):
+        if row.doubted_by_id in {None, entry.actor.person_id}:
+            raise DomainError("payment.same_striker")
+        if entry.actor.person_id in followup.access(session, found).owner_side:
+            raise DomainError("payment.own")
+    elif isinstance(row, LineChange) and row.target:
+        _refuse_while_signing(session, found)
     row.struck_on = clock.today()
     if isinstance(row, LineChange) and row.target and row.payment_id:
         session.get_one(Payment, row.payment_id).struck_on = row.struck_on
@@ -229,7 +285,7 @@ def strike(session: Session, entry: Entry, *, row: Payment | LineChange | Repaym
     percent = association.charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
     _tell_frame(session, found)
-    what = f"{row.name.lower()} på {kronor(abs(row.ore))}"
+    what = _named(row)
     _log(session, entry, "struck", f"strök posten {what}")
     _tell(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
 

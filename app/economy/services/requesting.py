@@ -15,6 +15,7 @@ from app.documents.engine import Properties
 from app.documents.kinds.economy import REKVISITION
 from app.economy import documents, notifications, queries
 from app.economy.domain import (
+    WITH_ASSOCIATION,
     WITH_OWNER,
     Asked,
     PaymentKind,
@@ -177,10 +178,14 @@ def _register(
 
 
 def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
-    """Return name and bytes of the request as it was frozen last, or of the draft."""
-    if row.file_version and row.state not in WITH_OWNER:
+    """Return name and bytes of the request as it was frozen last, or of the draft.
+
+    One that is paid, or will not be, says so; the register keeps it as it was.
+    """
+    if row.file_version and row.state in {*WITH_ASSOCIATION, RequestState.APPROVED}:
         return row.file_version.filename, files.content(row.file_version)
-    context = documents.request_context(session, row)
+    done = row.file_version and row.state not in WITH_OWNER
+    context = documents.afterwards(row) if done else documents.request_context(session, row)
     return _filename(row), files.fill(REKVISITION, context, _properties(context)).content
 
 

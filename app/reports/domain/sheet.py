@@ -81,6 +81,11 @@ def _key(*texts: object) -> str:
     return sha256(repr(texts).encode()).hexdigest()[:8]
 
 
+def is_prose(name: str) -> bool:
+    """Say whether a field holds what the owner has written in words."""
+    return name in _PROGRESS or name in _FINAL or name.endswith(("-result", "-comment"))
+
+
 def marks(answers: Mapping[str, Any]) -> set[str]:
     """Return a short mark of each answer, by which a page remembers what it has shown."""
     return {f"{name}:{_key(value)}" for name, value in answers.items() if value not in (None, "")}

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications import queries as applications
@@ -191,7 +191,7 @@ def _writers(session: Session, found: Initiative) -> Sequence[Collaborator]:
         .where(
             Collaborator.application_id.in_(followup.application_ids(found)),
             Collaborator.person_id.in_(followup.access(session, found).owner_side),
-            Collaborator.part != Part.COMMENT,
+            Collaborator.part.in_([Part.WRITE, Part.SUBMIT]),
         )
         .order_by(Collaborator.id)
         .options(joinedload(Collaborator.person))
@@ -235,3 +235,14 @@ def is_marked(session: Session, found: Initiative, versions: Sequence[ReportVers
         )
     )
     return bool(found.case.confidentiality_provision or session.scalar(marked.limit(1)))
+
+
+def marked() -> ColumnElement[bool]:
+    """Hold for the reports of which :func:`is_marked` says so, joined with their initiatives."""
+    records = (
+        select(ReportVersion.report_id)
+        .join(RecordFile, RecordFile.file_version_id == ReportVersion.file_version_id)
+        .join(Record)
+        .where(Record.confidentiality_provision != "")
+    )
+    return followup.is_marked_case() | ProgressReport.id.in_(records)

@@ -18,6 +18,7 @@ from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound, sentence
 from app.kernel.partly import wrong_in
 from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
+from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, checking, closed
 from app.reports.domain.sheet import marks
@@ -52,12 +53,11 @@ def _version(own: Schedule, number: int) -> int:
 
 
 def _readable(own: Schedule, number: int) -> list[ReportVersion]:
-    """Return the sent versions; what may be secret is for the office and the owner (rule O3)."""
+    """Return the sent versions; what may be secret is for the owner and the register (rule O3)."""
     versions = own.rows[number].versions if number in own.rows else []
+    opens = acting().may(READ_REGISTER) or _writes(own)
     return (
-        versions
-        if _writes(own) or not queries.is_marked(db.session(), own.initiative, versions)
-        else []
+        versions if opens or not queries.is_marked(db.session(), own.initiative, versions) else []
     )
 
 

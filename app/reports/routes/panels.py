@@ -18,6 +18,7 @@ from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.finding import without_numbers
 from app.kernel.hooks import Task
+from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries
 from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState
 from app.reports.domain.results import COLUMNS
@@ -90,9 +91,8 @@ def reports_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
 def results_panel(session: Session, found: Initiative, actor: Actor) -> InitiativePanel | None:
     """Return the results since the start: whole for those who may read the reports."""
     own = queries.schedule(session, found)
-    if _writes(session, actor, found) or not queries.is_marked(
-        session, found, list(own.sent.values())
-    ):
+    opens = actor.may(READ_REGISTER) or _writes(session, actor, found)
+    if opens or not queries.is_marked(session, found, list(own.sent.values())):
         return _results(so_far(session, own, own.sent, least=0))
     return _results(
         so_far(session, own, own.sent, least=association.charter(session).smallest_group)

@@ -23,6 +23,8 @@ from app.disclosure import queries as disclosure
 from app.disclosure.models import PublishedParagraph, PublishedVersion
 from app.earlier.models import EarlierMinutes, EarlierParagraph
 from app.earlier.policies import READ_EARLIER
+from app.economy import queries as economy
+from app.economy.models import PaymentRequest
 from app.followup import queries as followup
 from app.followup.domain import READ_INITIATIVE, InitiativeAccess
 from app.followup.models import Initiative
@@ -35,6 +37,8 @@ from app.minutes.policies import READ_MINUTES, taken_by
 from app.per_capsulam.models import PerCapsulamDecision
 from app.per_capsulam.policies import READ_PER_CAPSULAM
 from app.registry.domain import READ_REGISTER
+from app.reports import queries as reports
+from app.reports.models import ProgressReport
 from app.search.domain import Kind
 
 Ids = Select[int]
@@ -74,6 +78,7 @@ def readable(actor: Actor | None, bodies: tuple[int, ...], today: date) -> dict[
     found |= _earlier(actor, bodies)
     found[Kind.APPLICATION] = select(Application.id).where(applications.visible(actor))
     found[Kind.INITIATIVE] = select(Initiative.id).where(_initiatives(actor))
+    found |= _of_initiatives(actor)
     found[Kind.PER_CAPSULAM] = select(PerCapsulamDecision.id).where(_per_capsulam(actor))
     for kind, ids, needed in (
         (Kind.CALL, select(Call.id), MANAGE_CALLS),
@@ -131,6 +136,22 @@ def _initiatives(actor: Actor) -> ColumnElement[bool]:
     if READ_INITIATIVE.allows(actor, InitiativeAccess()):  # also when one is on no owner's side
         return true()
     return followup.owned_by(actor.person_id) if READ_INITIATIVE.allows(actor) else false()
+
+
+def _of_initiatives(actor: Actor) -> dict[Kind, Ids]:
+    """Return sent reports and requests; marked ones to the register's readers and the writers."""
+    opens = (
+        true() if READ_REGISTER.allows(actor) else followup.owned_by(actor.person_id, writing=True)
+    )
+    read = _initiatives(actor)
+    return {
+        Kind.REPORT: select(ProgressReport.id)
+        .join(Initiative)
+        .where(read, or_(opens, not_(reports.marked()))),
+        Kind.REQUISITION: select(PaymentRequest.id)
+        .join(Initiative)
+        .where(read, or_(opens, not_(economy.marked()))),
+    }
 
 
 def _per_capsulam(actor: Actor) -> ColumnElement[bool]:

@@ -20,6 +20,7 @@ from app.delegation.models import DelegatedDecision
 from app.disclosure.models import PublishedParagraph, PublishedVersion
 from app.documents.models import FileVersion
 from app.earlier.models import EarlierMinutes, EarlierParagraph
+from app.economy.models import PaymentRequest
 from app.followup.models import Initiative
 from app.kernel import clock
 from app.kernel.db import Base
@@ -31,6 +32,8 @@ from app.minutes.domain.terms import label
 from app.minutes.models import DecisionClause, MinutesVersion, Paragraph
 from app.per_capsulam.models import PerCapsulamDecision
 from app.registry.models import Case, Record
+from app.reports.domain.sheet import is_prose
+from app.reports.models import ProgressReport, ReportVersion
 from app.search.domain import Kind, Told
 
 Ids = Collection[int]
@@ -235,6 +238,27 @@ def _initiatives(session: Session, ids: Ids) -> Iterator[Told]:
         yield Told(one.id, one.name, one.starts_on, number, one.owner, text)
 
 
+def _reports(session: Session, ids: Ids) -> Iterator[Told]:
+    """Say what the version that was sent last has in words."""
+    rows = select(ProgressReport, Initiative).join(Initiative).where(ProgressReport.id.in_(ids))
+    for one, found in session.execute(rows):
+        sent = select(ReportVersion).filter_by(report_id=one.id).order_by(ReportVersion.id.desc())
+        for version in session.scalars(sent.limit(1)):
+            words = [text for name, text in version.answers.items() if is_prose(name)]
+            heading, place = f"{one.period.title}: {found.name}", (found.id, one.number)
+            day = clock.day_of(version.file_version.created_at)
+            yield Told(one.id, heading, day, note=found.owner, text=_texts(*words), place=place)
+
+
+def _requisitions(session: Session, ids: Ids) -> Iterator[Told]:
+    """Say what was sent; one that is returned may have been written in since."""
+    rows = select(PaymentRequest).where(PaymentRequest.id.in_(ids))
+    for one in session.scalars(rows.where(PaymentRequest.sent_on.is_not(None))):
+        sent, place = one.frozen, (one.initiative_id, one.number)
+        text = _texts(*_strings(sent["avser"]), sent["referens"], sent["summa"]["nu"])
+        yield Told(one.id, sent["rubrik"], one.sent_on, "", sent["mottagare"], text, place)
+
+
 def _calls(session: Session, ids: Ids) -> Iterator[Told]:
     for one in session.scalars(select(Call).where(Call.id.in_(ids))):
         yield Told(one.id, one.title, one.opens_on, text=_texts(one.text, one.criteria))
@@ -319,6 +343,15 @@ SOURCES: Mapping[Kind, Source] = {
         Application, _applications, {Submission: ("application_id", Application.id)}
     ),
     Kind.INITIATIVE: Source(Initiative, _initiatives),
+    Kind.REPORT: Source(
+        ProgressReport,
+        _reports,
+        {
+            ReportVersion: ("report_id", ProgressReport.id),
+            Initiative: ("id", ProgressReport.initiative_id),
+        },
+    ),
+    Kind.REQUISITION: Source(PaymentRequest, _requisitions),
     Kind.CALL: Source(Call, _calls),
     Kind.PERSON: Source(Person, _people),
     Kind.PUBLISHED: Source(PublishedParagraph, _published),

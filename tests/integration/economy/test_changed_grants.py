@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 import pytest
 
-from app.applications.services import agreeing, drafting
+from app.applications.queries import deciding
+from app.applications.services import agreeing, drafting, proposing
 from app.economy import queries
 from app.economy.domain import Asked
 from app.economy.domain.account import Key
 from app.economy.services import adjusting, paying, requesting
 from app.kernel.errors import DomainError
+from tests.factories import board
 from tests.factories.applications import full_answers
 from tests.factories.economy import KR
+from tests.factories.meetings import create_meeting
 from tests.factories.people import actor_for
-from tests.integration.followup.test_changes import Story
+from tests.integration.followup.test_changes import Story, word_text
 
 LINE = Key("Medfinansiering", 2017)
 
@@ -86,11 +91,15 @@ def test_rule_agr_more_money_is_paid_once_it_is_signed_and_from_its_own_paragrap
     ]
 
 
-def test_the_former_owners_request_is_pointed_out_and_its_account_not_suggested(story):
+def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(story, outbox):
     row, change, answers = checked(story, 1_000), story.write("owner"), full_answers()
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933", "bankgiro": "902-0900"}
     own = {"actor": story.actor, "application_id": change.id, "version": 0}
-    for key, values in (("organisation", new), ("contacts", {})):
+    people = [
+        {"role": r, "name": "Tove Lind", "email": "t@alvby.example"}
+        for r in ("contact", "signatory")
+    ]
+    for key, values in (("organisation", new), ("contacts", {"people": people})):
         drafting.save_section(story.session, key=key, content=answers[key] | values, **own)
     story.decide(story.send(change))
     story.agree(change)
@@ -98,6 +107,14 @@ def test_the_former_owners_request_is_pointed_out_and_its_account_not_suggested(
     assert "huvudman är nu Älvby kommun" in story.office.get(row.place).words
     approve(story, row)
     assert queries.payee(story.session, story.initiative).giros == ("Bankgiro 902-0900",)
+
+    assert "Rekvisition 1" in story.owner.get(f"/ansokningar/{change.id}").words
+    assert "Lön" in story.owner.get(row.place).words
+    assert story.owner.get(f"{row.place}/rekvisition.docx").status_code == 200
+    assert story.owner.post(row.place, data={"do": "withdraw"}).status_code == 404
+    day = row.payment.made_on
+    paying.mark_paid(story.session, actor=story.actor, row=row, version=row.version_id, day=day)
+    assert story.user.email in {one.recipient for one in outbox() if "utbetald" in one.heading}
 
 
 def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
@@ -119,13 +136,14 @@ def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     assert "Belopp sänks enligt §" in story.office.get(f"/insatser/{found.id}/pengar").words
 
 
-def test_an_advance_follows_the_boards_move_between_lines(story):
+@pytest.mark.parametrize(("topic", "more"), [("lines", 0), ("money", 5_000)])
+def test_an_advance_follows_the_boards_move_between_lines(story, topic, more):
     session, found = story.session, story.initiative
     row = approve(story, checked(story, 150_000))
     day = row.payment.made_on
     paying.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
-    amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": "40 000"}
-    change = story.send(story.write("lines", amounts))
+    amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": str(40_000 + more)}
+    change = story.send(story.write(topic, amounts))
 
     story.decide(change)
     assert queries.account(session, found).owed == 0
@@ -134,5 +152,46 @@ def test_an_advance_follows_the_boards_move_between_lines(story):
     money = queries.account(session, found)
     paid = {one.key.text: one.paid // KR for one in money.of(2017)}
     assert paid == {"Medfinansiering": 110_000, "Tolk": 40_000}
-    assert (money.owed, money.left_in(2017)) == (0, 0)
+    assert (money.owed, money.left_in(2017)) == (0, more * KR)
     assert "Tolk" in story.office.get(f"/insatser/{found.id}/pengar").words
+
+
+def test_rule_move_what_is_moved_while_a_change_waits_is_in_its_agreement(story):
+    session, found, tolk = story.session, story.initiative, Key("Tolk", 2017)
+
+    def move():
+        entry = adjusting.Entry(story.actor, found, queries.version(session, found), "Samtal")
+        adjusting.move(session, entry, source=LINE, target=tolk, ore=2_000 * KR)
+
+    move()
+    change = story.send(story.write("time", ends_on="2020-12-31"))
+    move()
+    story.decide(change)
+    story.offer(change)
+    with pytest.raises(DomainError, match="agreement_out"):
+        move()
+    assert story.sign(change).status_code == 303
+
+    text = word_text(story.office.get(f"/ansokningar/{change.id}/overenskommelse/word"))
+    assert "2 000 kr från Medfinansiering 2017 och 2 000 kr till Tolk 2017" in text
+    assert "146 000 kr" in text
+    line = queries.account(session, found).line(tolk)
+    assert (line.agreed, line.moved) == (4_000 * KR, 0)
+    assert queries.strikable(session, found) == {}
+
+
+@pytest.mark.both_databases
+def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
+    session, found = story.session, story.initiative
+    entry = adjusting.Entry(story.actor, found, 0, "Behövs inte")
+    adjusting.release(session, entry, amounts={LINE._replace(year=2020): 10_000 * KR})
+    story.run("2019-02-01")
+    change = story.send(story.write("end", {"ore_2020_1": "0"}, ends_on="2019-12-31"))
+    board.propose(session, story.world, change)
+    ruling = deciding.ruling_of(deciding.proposal(session, change.id))
+
+    facts = deciding.frame_facts(session, application=change, ruling=ruling)
+    assert (facts.decided[2020], facts.here) == (140_000 * KR, {2020: -140_000 * KR})
+    meeting = create_meeting(session, story.world, held_on=date(2019, 2, 20))
+    proposing.call_up(session, story.actor, change.case_id, meeting.id)
+    assert deciding.frame_facts(session).on_agenda == {2020: -140_000 * KR}

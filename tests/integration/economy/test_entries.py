@@ -18,7 +18,11 @@ TODAY, GIRO = "2017-04-03", "670-6600"
 
 def strike(desk, kind, at=-1) -> str:
     ids = [one for of, one in queries.strikable(desk.session, desk.found) if of == kind]
-    return desk.enter(f"stryk/{kind}/{ids[at]}")
+    page = f"stryk/{kind}/{ids[at]}"
+    told = desk.enter(page)
+    return (
+        desk.fill(desk.chair, f"{desk.home}/pengar/{page}").words if kind == "betalning" else told
+    )
 
 
 def finished(desk, staff, rent):
@@ -45,24 +49,23 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
     assert "undertecknades 2017-03-10" in desk.enter("tidigare", staff="1", day="2017-03-09")
     assert "har inte varit" in desk.enter("tidigare", staff="1", day="2017-04-04")
     desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
-    finished(desk, 60_000, 15_000)
+    finished(desk, 60_000, 10_000)
     assert "Slutreglera Vägen vidare" in desk.clerk.get(desk.home).words
     assert "10 000 kr ska betalas tillbaka" in desk.enter("slutreglera", giro=GIRO)
     assert "Slutreglera" not in desk.clerk.get(desk.home).words
     entry = adjusting.Entry(desk.actors[desk.clerk], desk.found, 3, "")
     with pytest.raises(DomainError, match="not_final"):
         adjusting.settle(desk.session, entry, claim=None)
-    assert desk.frame == 85_000
-    assert "Rekvirera upp till 5 000 kr" in desk.owner.get(desk.home).words
+    assert desk.frame == 80_000
     desk.on("2018-03-12")
     desk.enter("aterbetalning", staff="4 000", day="2018-03-12")
     send_due(desk.session)
     assert "tillbaka 6 000 kr till bankgiro 670-6600" in " ".join(outbox()[-1].body.split())
     assert "ska betalas tillbaka" not in desk.enter("aterbetalning", day="2018-03-12")
-    assert (desk.frame, desk.money.left) == (75_000, 5_000 * KR)
+    assert (desk.frame, desk.money.left) == (70_000, 0)
     assert "bygger på den" in strike(desk, "betalning", 0)
     assert "6 000 kr ska betalas tillbaka" in strike(desk, "betalning")
-    assert desk.frame == 81_000
+    assert desk.frame == 76_000
 
 
 def test_money_that_came_back_is_the_frames_or_the_initiatives_never_both(desk):
@@ -105,3 +108,61 @@ def test_rule_move_an_unused_advance_follows_to_the_cost_that_needed_it(desk):
     assert queries.moved(desk.session, desk.found) == {STAFF: 6_000 * KR, RENT: -6_000 * KR}
     strike(desk, "andring")
     assert [one.paid // KR for one in desk.money.lines] == [80_000, 20_000]
+
+
+@pytest.mark.parametrize(
+    ("rent", "net", "claimed"),
+    [(14_000, "6 000 kr ska betalas tillbaka", 6_000), (20_000, "inget mer ska betalas", 0)],
+)
+def test_rule_back_a_settlement_ends_in_one_sum(desk, outbox, rent, net, claimed):
+    desk.enter("tidigare", staff="70 000", rent="10 000", day=TODAY)
+    finished(desk, 60_000, rent)
+    assert "Rekvirera upp till" not in desk.owner.get(desk.home).words
+    assert f"Netto: {net}" in desk.clerk.get(f"{desk.home}/pengar/slutreglera").words
+
+    desk.enter("slutreglera", giro=GIRO)
+
+    assert sum(one.ore for one in queries.claims(desk.session)) == claimed * KR
+    assert (desk.money.paid, desk.money.left, desk.frame) == (80_000 * KR, 0, 80_000)
+    assert "har räknats av" in " ".join(outbox()[-1].body.split())
+
+
+def test_rule_back_what_is_left_after_the_set_off_can_be_requested(desk):
+    desk.enter("tidigare", staff="63 000", rent="10 000", day=TODAY)
+    finished(desk, 60_000, 15_000)
+    desk.enter("slutreglera")
+    assert (desk.money.owed, desk.frame) == (0, 75_000)
+    assert "Rekvirera upp till 2 000 kr" in desk.owner.get(desk.home).words
+
+
+@pytest.mark.both_databases
+def test_rule_pay_a_payment_is_struck_by_two(desk, outbox):
+    desk.enter("tidigare", staff="70 000", day=TODAY)
+    (entry,) = queries.payments(desk.session, desk.found)
+    page = f"{desk.home}/pengar/stryk/betalning/{entry.id}"
+    assert desk.chair.get(page).status_code == 403
+
+    assert "Strykning begärd" in desk.fill(desk.clerk, page, note="Fel insats").words
+    assert "En annan person bekräftar den" in desk.fill(desk.clerk, page).words
+    assert desk.money.paid == 70_000 * KR
+    assert page in outbox()[-1].body
+    assert "Ta ställning till strykningen" in desk.director.get(desk.home).words
+    assert "Posten står kvar" in desk.fill(desk.director, page, do="keep").words
+
+    desk.fill(desk.clerk, page, note="Fel insats")
+    assert "Posten är struken" in desk.fill(desk.director, page).words
+    assert desk.money.paid == 0
+
+
+@pytest.mark.parametrize("typed", [{"do": "nothing"}, {"staff": "1", "day": TODAY}])
+def test_what_was_paid_before_the_upgrade_is_unknown_until_the_office_has_said(desk, typed):
+    desk.found.payments_missing = True
+    pages = (desk.home, f"{desk.home}/pengar", "/utbetalningar/insatser")
+    assert all("Okänt" in desk.chair.get(one).words for one in pages)
+    assert "Rekvirera upp till" not in desk.owner.get(desk.home).words
+    assert "Registrera vad som redan är utbetalt" in desk.clerk.get(desk.home).words
+
+    desk.enter("tidigare", **typed)
+
+    assert not any("Okänt" in desk.chair.get(one).words for one in pages)
+    assert "Rekvirera upp till" in desk.owner.get(desk.home).words

@@ -24,6 +24,7 @@ from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.meetings import PDF
 from tests.factories.people import create_seat
 from tests.factories.reports import send_report
+from tests.integration.followup.test_changes import word_text
 from tests.integration.meetings.test_at_once import at_once
 
 LIST = "/utbetalningar/listor/1"
@@ -241,6 +242,51 @@ def test_the_approver_hears_of_a_final_report_and_of_her_own_organisation(desk):
     told = desk.chair.get(desk.row.place).words
     assert "har 30 000 kr använts, men sammanlagt 80 000 kr" in told
     assert "om du är jävig" in told
+
+
+def test_the_word_says_to_pay_only_while_it_is_to_be_paid(desk):
+    def word():
+        return word_text(desk.owner.get(f"{desk.row.place}/rekvisition.docx"))
+
+    desk.checked()
+    assert "Rekvirerat 50 000 kr" in word()
+    desk.step(desk.director, "refuse")
+    assert "Rekvisition, avslagen" in word()
+    assert "Betalas inte ut 50 000 kr" in word()
+    desk.approved()
+    assert "Att betala 50 000 kr" in word()
+    desk.step(desk.clerk, "pay", day="2017-04-03")
+    assert "Utbetalt 50 000 kr" in word()
+
+
+@pytest.mark.both_databases
+def test_rule_o3_marked_reports_and_requests_are_found_by_those_who_read_them(desk, new_client):
+    desk.approved(purpose="Tolkarvoden")
+    desk.write(purpose="Tolkutkast", staff="1")
+    desk.on("2017-08-01")
+    report = send_report(desk.session, desk.actors[desk.owner], desk.found)
+    auditor, stranger = new_client(), new_client()
+    desk.sign_in(auditor, Role.AUDITOR)
+    desk.sign_in(stranger, Role.APPLICANT)
+    word = report.answers["happened"].split()[1]
+
+    def found(client):
+        asked = ("q=tolk&visa=rekvisitioner", f"q={word}&visa=rapporter")
+        hits = (
+            client.get(f"/sok?{one}").tree.findall(".//ol[@class='search-hits']/li/a")
+            for one in asked
+        )
+        return [client.get(one.get("href")).words for some in hits for one in some]
+
+    everybody = (desk.clerk, auditor, desk.owner, desk.chair, stranger)
+    assert [len(found(one)) for one in everybody] == [2, 2, 2, 2, 0]
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", clock.today())
+    actor = desk.actors[desk.director]
+    registry.mark_case(desk.session, actor=actor, case_id=desk.found.case_id, mark=mark)
+    assert [len(found(one)) for one in everybody] == [2, 2, 2, 0, 0]
+    request, read = found(auditor)
+    assert "Tolkarvoden" in request
+    assert report.answers["happened"] in read
 
 
 def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):

@@ -287,6 +287,16 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
         f"/ansokningar/ny?utgar_fran={story.first.id}",
     ):
         assert story.owner.get(address).status_code == 404
+    assert "Älvby kommun har tagit över" in story.owner.get(f"/insatser/{found.id}").words
+    here = f"/ansokningar/{made.id}"
+    own_page = story.owner.get(here)
+    assert "Ni kan läsa er ansökan, men inte ändra" in own_page.words
+    links = {one.get("href") for one in own_page.tree.iter("a") if here in one.get("href")}
+    assert {story.owner.get(one).status_code for one in links} == {200}
+    assert story.owner.get(f"{here}/fragor").status_code == 404
+    public = plain(story.owner.get("/beviljade-insatser").words)
+    assert "Sökande Medlefors folkhögskola Ny huvudman Älvby kommun" in public
+    assert public.count("med Älvby kommun som huvudman") == 2
 
 
 def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
