@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import date, datetime
+from datetime import date
 
 from app.association.domain import Letterhead, letterhead
 from app.commissions.domain import STATE_WORDS, CommissionRow, CommissionState
-from app.documents.engine import Properties, Value
+from app.documents.engine import Value
 from app.kernel.words import capfirst, counted
 
 Context = dict[str, Value]
@@ -60,15 +60,3 @@ def _reported(row: CommissionRow) -> Context:
 
 def _what(row: CommissionRow) -> Context:
     return {"uppdrag": capfirst(row.what), "till": row.whom, "beslut": row.listed_at}
-
-
-def list_properties(association: Letterhead, *, created: datetime, today: date) -> Properties:
-    """Return what the list says about itself in its properties."""
-    return Properties(
-        title=f"Uppdragslista {today.isoformat()}",
-        subject=f"Uppdrag per den {today.isoformat()}",
-        keywords="uppdragslista",
-        author=association.name,
-        created=created,
-        identifier=today.isoformat(),
-    )

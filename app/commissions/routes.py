@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.accounts import queries as accounts
 from app.association import queries as association
 from app.commissions import queries, services
-from app.commissions.documents import list_context, list_properties
+from app.commissions.documents import list_context
 from app.commissions.domain import (
     READ_COMMISSION,
     REPORT_COMMISSION,
@@ -90,11 +90,7 @@ def word() -> Answer:
     head = association.get_association(session)
     rows = [row for row in queries.commissions(session) if acting().may(READ_COMMISSION, row)]
     body = association.board(session).name
-    rendered = documents.fill(
-        UPPDRAGSLISTA,
-        list_context(rows, head, body=body, today=today),
-        list_properties(head, created=clock.now(), today=today),
-    )
+    rendered = documents.fill(UPPDRAGSLISTA, list_context(rows, head, body=body, today=today))
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
 

@@ -30,7 +30,6 @@ from app.delegation.domain import (
 )
 from app.delegation.models import DelegatedDecision
 from app.documents import services as documents
-from app.documents.engine import Properties
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.kernel import clock, counters, history
 from app.kernel.actor import Actor
@@ -149,19 +148,9 @@ def write(
     session: Session, actor: Actor | None, kind: DocumentKind, context: Mapping[str, Any]
 ) -> FileVersion:
     """Make the document of a decision, called as the decision: "Delegationsbeslut 3-2017.docx"."""
-    label, number = context["beteckning"], context["dnr"]
-    properties = Properties(
-        title=f"{label} {context['rubrik']}",
-        subject=context["dokumenttyp"],
-        keywords=", ".join(filter(None, (kind.name.replace("_", " "), number))),
-        author=context["forbund"]["namn"],
-        created=clock.now(),
-        identifier=number,
-    )
+    label = context["beteckning"]
     filename = f"{label.replace('/', '-')}.docx"
-    return documents.make(
-        session, kind, context, properties, actor=actor, filename=filename, title=label
-    )
+    return documents.make(session, kind, context, actor=actor, filename=filename, title=label)
 
 
 def register_and_notify(

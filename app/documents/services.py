@@ -158,11 +158,15 @@ def refuse_faulty_templates() -> None:
         raise SystemExit("\n".join(["Word-mallarna behöver rättas:", *faults]))
 
 
-def fill(kind: DocumentKind, context: Mapping[str, Value], properties: Properties) -> Rendered:
+def fill(
+    kind: DocumentKind, context: Mapping[str, Value], properties: Properties | None = None
+) -> Rendered:
     """Return the kind's template filled with data; the same data gives the same bytes.
 
-    What is missing becomes a visible gap in the document and a path in ``gaps``.
+    What is missing becomes a visible gap in the document and a path in ``gaps``. Without
+    ``properties`` it has those of its kind, as made now.
     """
+    properties = properties or kind.properties(context, clock.now())
     return render(template(kind), context, properties=properties, vocabulary=kind.vocabulary)
 
 
@@ -170,7 +174,7 @@ def make(
     session: Session,
     kind: DocumentKind,
     context: Mapping[str, Value],
-    properties: Properties,
+    properties: Properties | None = None,
     *,
     actor: Actor | None,
     filename: str,
@@ -181,6 +185,7 @@ def make(
 
     It is called as its properties say, or by a ``title`` of its own.
     """
+    properties = properties or kind.properties(context, clock.now())
     return store(
         session,
         actor=actor,
@@ -194,10 +199,9 @@ def make(
     )
 
 
-def lacking(
-    kind: DocumentKind, context: Mapping[str, Value], properties: Properties, *, among: Value
-) -> list[str]:
+def lacking(kind: DocumentKind, context: Mapping[str, Value], *, among: Value) -> list[str]:
     """Return the texts ``among`` the data that only the office's own template leaves out."""
+    properties = kind.properties(context, clock.now())
     delivered = (TEMPLATES / kind.template).read_bytes()
     whole = render(delivered, context, properties=properties, vocabulary=kind.vocabulary)
     own = fill(kind, context, properties)

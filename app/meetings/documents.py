@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from datetime import datetime, time
+from datetime import time
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association_queries
 from app.association.domain import BodyKind, in_text, letterhead, whose
-from app.documents.engine import Properties
 from app.kernel import clock
 from app.meetings import queries
 from app.meetings.domain import (
@@ -192,18 +191,6 @@ def _points(item: ItemRow, blocks: Sequence[Any]) -> list[str]:
         return []
     points = [block.get("punkt") if len(block) == 1 else None for block in blocks]
     return [] if None in points else [str(point) for point in points]
-
-
-def summons_properties(context: Context, sent_at: datetime) -> Properties:
-    """Return what the Word file says about itself."""
-    return Properties(
-        title=f"{context['rubrik']} {context['tid']['dag']}",
-        subject=str(context["rubrik"]),
-        keywords=", ".join(filter(None, ("kallelse", context["organ"], context["dnr"]))),
-        author=str(context["forbund"]["namn"]),
-        created=sent_at,
-        identifier=str(context["dnr"]),
-    )
 
 
 def summons_filename(meeting: Meeting, version: int) -> str:

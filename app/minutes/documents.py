@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import date, datetime, time
+from datetime import date, time
 from typing import Any, cast
 
 from app.association.domain import Letterhead, in_text, letterhead, whose
-from app.documents.engine import Properties, Value, prose, prose_lines
+from app.documents.engine import Value, prose, prose_lines
 from app.kernel.words import capfirst, clock_words, day_words, listed
 from app.meetings.domain import Standing
 from app.minutes.domain.acts import (
@@ -86,20 +86,6 @@ def dates_of(facts: MinutesFacts) -> AttestationDates:
     return attestation_dates(facts.hours.last_day, facts.charter)
 
 
-def minutes_properties(
-    facts: MinutesFacts, association: Letterhead, *, created: datetime
-) -> Properties:
-    """Return what the minutes say about themselves in their properties."""
-    return Properties(
-        title=f"Protokoll {facts.held_on.isoformat()}",
-        subject=f"Protokoll från {_meeting_words(facts)}, {facts.span}",
-        keywords="protokoll",
-        author=association.name,
-        created=created,
-        identifier=facts.case_number,
-    )
-
-
 def signed_context(frozen: Mapping[str, Any], version: MinutesVersion) -> Context:
     """Return the frozen data with the day of each signature, for the page; the bytes stay."""
     days = {one.person_id: one.attested_on.isoformat() for one in version.attestations}
@@ -150,20 +136,6 @@ def extract_context(
         },
         "paragrafer": rows,
     }
-
-
-def extract_properties(context: Context, *, created: datetime) -> Properties:
-    """Return what the extract says about itself in its properties."""
-    association = cast("Mapping[str, str]", context["forbund"])
-    day, span = context["sammantradesdatum"], context["paragrafspann"]
-    return Properties(
-        title=f"Protokollsutdrag {day}, {span}",
-        subject=str(context["rubrik"]),
-        keywords="protokollsutdrag",
-        author=association["namn"],
-        created=created,
-        identifier=str(context["dnr"]),
-    )
 
 
 def _head(facts: MinutesFacts, association: Letterhead, kind: str, heading: str) -> Context:

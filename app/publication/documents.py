@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import date, datetime, timedelta
+from datetime import date, timedelta
 from typing import Any
 
 from app.association.domain import Charter
-from app.documents.engine import Properties
 from app.kernel.history import SYSTEM
 from app.kernel.words import day_words, moment_words
 from app.minutes.domain.freezing import AttestedMinutes
@@ -161,15 +160,3 @@ def _pause(pause: Pause) -> dict[str, str]:
         "till": moment_words(pause.ends),
         "langd": duration(pause.length),
     }
-
-
-def proof_properties(title: str, context: Context, *, created: datetime) -> Properties:
-    """Return what the proof says about itself in its properties."""
-    return Properties(
-        title=f"{title} {context['sammantradesdatum']}, {context['paragrafspann']}",
-        subject=f"{context['organ']}, {context['tavla']['namn']}",
-        keywords="bevis om anslag",
-        author=context["forbund"]["namn"],
-        created=created,
-        identifier=context["dnr"],
-    )

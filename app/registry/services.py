@@ -396,7 +396,7 @@ def register_document(
     session: Session,
     kind: DocumentKind,
     context: Mapping[str, Value],
-    properties: Properties,
+    properties: Properties | None = None,
     *,
     actor: Actor | None,
     filename: str,

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from datetime import date, datetime
+from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from app.association.domain import Letterhead, letterhead
-from app.documents.engine import Properties, prose
+from app.documents.engine import prose
 from app.figures.domain import (
     GENDERS,
     MEASURE_WORDS,
@@ -53,18 +53,6 @@ _FIELDS = {
 PARTICIPANTS = {field: COLUMNS[name] for field, name in _FIELDS.items()}
 _NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
 _LONGEST_NAME = 80
-
-
-def properties(context: Context, association: Letterhead, created: datetime) -> Properties:
-    """Return what a document says about itself."""
-    return Properties(
-        title=context["rubrik"],
-        subject=context["dokumenttyp"],
-        keywords="uppföljning",
-        author=association.name,
-        created=created,
-        identifier=context["dnr"] or context["datum"],
-    )
 
 
 def filename(title: str, suffix: str = "docx") -> str:

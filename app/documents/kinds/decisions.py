@@ -17,6 +17,7 @@ from app.documents.kinds.meetings import (
 from app.documents.kinds.parts import (
     HEAD,
     STYLES,
+    About,
     DocumentKind,
     lines,
     may,
@@ -28,6 +29,9 @@ from app.documents.kinds.parts import (
 OMEDELBAR_JUSTERING = DocumentKind(
     name="omedelbar_justering",
     title="Omedelbart justerad paragraf",
+    about=About(
+        keywords=("omedelbar justering",), title="Omedelbart justerad {paragrafspann}, {datum}"
+    ),
     template=PurePosixPath("minutes/omedelbar_justering.docx"),
     fields={
         **MEETING_HEAD,
@@ -111,6 +115,7 @@ _REPORTED: Mapping[str, Entry] = {
 UPPDRAGSLISTA = DocumentKind(
     name="uppdragslista",
     title="Uppdragslista",
+    about=About(keywords=("uppdragslista",), title="Uppdragslista {datum}", identifier="{datum}"),
     template=PurePosixPath("commissions/uppdragslista.docx"),
     fields={
         **HEAD,
@@ -126,6 +131,11 @@ UPPDRAGSLISTA = DocumentKind(
 DELEGATIONSBESLUT = DocumentKind(
     name="delegationsbeslut",
     title="Delegationsbeslut",
+    about=About(
+        keywords=("delegationsbeslut", "{dnr}"),
+        title="{beteckning} {rubrik}",
+        subject="{dokumenttyp}",
+    ),
     template=PurePosixPath("delegation/delegationsbeslut.docx"),
     fields={
         **HEAD,
@@ -147,6 +157,9 @@ DELEGATIONSBESLUT = DocumentKind(
 PER_CAPSULAM = DocumentKind(
     name="per_capsulam",
     title="Beslut per capsulam",
+    about=About(
+        keywords=("per capsulam", "{dnr}"), title="{beteckning} {rubrik}", subject="{dokumenttyp}"
+    ),
     template=PurePosixPath("per_capsulam/per_capsulam.docx"),
     fields={
         **HEAD,
@@ -200,6 +213,11 @@ PER_CAPSULAM = DocumentKind(
 ANSLAGSTID = DocumentKind(
     name="anslagstid",
     title="Bevis om anslagstid",
+    about=About(
+        keywords=("bevis om anslag",),
+        title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}",
+        subject="{organ}, {tavla[namn]}",
+    ),
     template=PurePosixPath("publication/anslagstid.docx"),
     fields={
         **HEAD,

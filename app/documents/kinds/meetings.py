@@ -9,6 +9,7 @@ from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.documents.kinds.parts import (
     HEAD,
     STYLES,
+    About,
     DocumentKind,
     lines,
     may,
@@ -139,6 +140,7 @@ PARAGRAPHS_NEED = (
 KALLELSE = DocumentKind(
     name="kallelse",
     title="Kallelse",
+    about=About(keywords=("kallelse", "{organ}", "{dnr}"), title="{rubrik} {tid[dag]}"),
     template=PurePosixPath("meetings/kallelse.docx"),
     fields={
         **HEAD,
@@ -196,6 +198,9 @@ KALLELSE = DocumentKind(
 PROTOKOLL = DocumentKind(
     name="protokoll",
     title="Protokoll",
+    about=About(
+        keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"
+    ),
     template=PurePosixPath("minutes/protokoll.docx"),
     fields={
         **MEETING_HEAD,
@@ -218,6 +223,10 @@ PROTOKOLL = DocumentKind(
 PROTOKOLLSUTDRAG = DocumentKind(
     name="protokollsutdrag",
     title="Protokollsutdrag",
+    about=About(
+        keywords=("protokollsutdrag",),
+        title="Protokollsutdrag {sammantradesdatum}, {paragrafspann}",
+    ),
     template=PurePosixPath("minutes/protokollsutdrag.docx"),
     fields={
         **MEETING_HEAD,
@@ -242,6 +251,11 @@ PROTOKOLLSUTDRAG = DocumentKind(
 ANSLAGSBEVIS = DocumentKind(
     name="anslagsbevis",
     title="Bevis om anslag",
+    about=About(
+        keywords=("bevis om anslag",),
+        title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}",
+        subject="{organ}, {tavla[namn]}",
+    ),
     template=PurePosixPath("publication/anslagsbevis.docx"),
     fields={
         **HEAD,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Group, Rows
-from app.documents.kinds.parts import HEAD, DocumentKind, lines, may, need, prose
+from app.documents.kinds.parts import HEAD, About, DocumentKind, lines, may, need, prose
 
 _ROW = {"rad": need("Vad raden gäller.")}
 _GENDERS = {
@@ -29,6 +29,7 @@ _PARTICIPANTS = {
 INSATSRAPPORT = DocumentKind(
     name="insatsrapport",
     title="Lägesrapport och slutrapport",
+    about=About(keywords=("uppföljning",), subject="{dokumenttyp}"),
     template=PurePosixPath("reports/insatsrapport.docx"),
     fields={
         **HEAD,
@@ -70,6 +71,7 @@ INSATSRAPPORT = DocumentKind(
 LAGET = DocumentKind(
     name="laget",
     title="Läget i insatserna",
+    about=About(keywords=("uppföljning",), subject="{dokumenttyp}", identifier="{datum}"),
     template=PurePosixPath("reports/laget.docx"),
     fields={
         **HEAD,

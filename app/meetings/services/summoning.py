@@ -216,12 +216,10 @@ def _freeze(
     before: Summons | None,
 ) -> FileVersion:
     """Keep the Word document with the data that it was made from."""
-    properties = papers.summons_properties(context, clock.now())
     return documents.make(
         session,
         KALLELSE,
         context,
-        properties,
         actor=actor,
         filename=papers.summons_filename(meeting, version),
         title=f"Kallelse {meeting.day.text}",
@@ -339,7 +337,7 @@ def draft_summons(session: Session, meeting: Meeting) -> Rendered:
     """Return the summons as Word, as it would be sent today; nothing is kept."""
     context = summons_data(session, meeting)
     begun = datetime.combine(clock.today(), time(), clock.STOCKHOLM)  # it is dated, but not sent
-    return documents.fill(KALLELSE, context, papers.summons_properties(context, begun))
+    return documents.fill(KALLELSE, context, KALLELSE.properties(context, begun))
 
 
 def render_summons(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
@@ -348,7 +346,7 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     sent = queries.last_document(session, meeting.id)
     if sent is None or sent.file_version is None:
         return RenderedFile(papers.summons_filename(meeting, 1), draft_summons(session, meeting))
-    properties = papers.summons_properties(sent.data, sent.sent_at)
+    properties = KALLELSE.properties(sent.data, sent.sent_at)
     rendered = documents.fill(KALLELSE, sent.data, properties)
     return RenderedFile(sent.file_version.filename, rendered)
 

@@ -28,7 +28,7 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent
 from app.minutes import queries
-from app.minutes.documents import Context, extract_context, extract_properties
+from app.minutes.documents import Context, extract_context
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
@@ -359,13 +359,11 @@ def make_extract(
     """
     version, context = extract_data(session, actor=actor, meeting=meeting, numbers=numbers)
     held = meetings.meeting(session, meeting.id)
-    properties = extract_properties(context, created=clock.now())
     span = str(context["paragrafspann"])
     file_version = registry.register_document(
         session,
         PROTOKOLLSUTDRAG,
         context,
-        properties,
         actor=actor,
         filename=extract_filename(held.day, numbers),
         case_id=held.case_id,
@@ -402,8 +400,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> Render
     rows = (versions[0].file_version.data or {})["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
-    properties = extract_properties(context, created=clock.now())
-    rendered = documents.fill(PROTOKOLLSUTDRAG, context, properties)
+    rendered = documents.fill(PROTOKOLLSUTDRAG, context)
     return RenderedFile(extract_filename(day, numbers), rendered)
 
 

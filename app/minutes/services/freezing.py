@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association.domain.numbers import Numbered, NumberSeries
 from app.documents import services as documents
-from app.documents.engine import Properties, Rendered
+from app.documents.engine import Rendered
 from app.documents.kinds import PROTOKOLL, DocumentKind
 from app.documents.services import RenderedFile
 from app.kernel import clock, counters, history
@@ -30,7 +30,7 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries
-from app.minutes.documents import Context, minutes_context, minutes_properties
+from app.minutes.documents import Context, minutes_context
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.freezing import SignerFacts, freezing_problems, out_of_order, signers, stops
 from app.minutes.domain.immediate import whole_problems
@@ -70,17 +70,16 @@ def fingerprint_of(context: Mapping[str, Any]) -> str:
     return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
 
 
-def _document(session: Session, facts: MinutesFacts) -> tuple[Context, Properties]:
-    head = association.get_association(session)
-    return minutes_context(facts, head), minutes_properties(facts, head, created=clock.now())
+def _context(session: Session, facts: MinutesFacts) -> Context:
+    return minutes_context(facts, association.get_association(session))
 
 
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return what stands in the §§ on the page, and not in the Word document that is signed."""
     if documents.restyled(PROTOKOLL) is None:
         return []
-    context, properties = _document(session, facts)
-    return documents.lacking(PROTOKOLL, context, properties, among=context["paragrafer"])
+    context = _context(session, facts)
+    return documents.lacking(PROTOKOLL, context, among=context["paragrafer"])
 
 
 def freeze(
@@ -149,7 +148,7 @@ def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> Mi
         session,
         actor,
         PROTOKOLL,
-        *_document(session, facts),
+        _context(session, facts),
         filename=f"protokoll-{address_of(facts.held_on)}.docx",
         signed_by=signers(facts),
         meeting_id=facts.meeting_id,
@@ -190,7 +189,6 @@ def add_version(
     actor: Actor | None,
     kind: DocumentKind,
     context: Mapping[str, Any],
-    properties: Properties,
     *,
     filename: str,
     signed_by: Sequence[SignerFacts],
@@ -201,7 +199,7 @@ def add_version(
     earlier = queries.versions(session, meeting_id, paragraph_id)
     after = earlier[-1].file_version if earlier else None
     file_version = documents.make(
-        session, kind, context, properties, actor=actor, filename=filename, after=after
+        session, kind, context, actor=actor, filename=filename, after=after
     )
     made = MinutesVersion(
         meeting_id=meeting_id,
@@ -279,7 +277,7 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> Rende
         content = documents.content(frozen.file_version)
         return RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
-    rendered = documents.fill(PROTOKOLL, *_document(session, facts))
+    rendered = documents.fill(PROTOKOLL, _context(session, facts))
     return RenderedFile(f"utkast-{filename}", rendered)
 
 

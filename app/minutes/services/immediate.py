@@ -7,9 +7,8 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.documents.engine import Properties
 from app.documents.kinds import OMEDELBAR_JUSTERING
-from app.kernel import clock, history
+from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
@@ -78,7 +77,6 @@ def freeze_immediate(
         actor,
         OMEDELBAR_JUSTERING,
         context,
-        _properties(facts, one, context),
         filename=f"omedelbart-justerad-{address_of(facts.held_on)}-p{one.number}.docx",
         signed_by=signers_at(facts, one.place),
         meeting_id=meeting.id,
@@ -100,17 +98,6 @@ def _check(
         raise DomainError("immediate.incomplete", label=one.label, reasons=reasons)
     if version is not None and version != fingerprint_of(context):
         raise DomainError("immediate.changed")
-
-
-def _properties(facts: MinutesFacts, one: ParagraphFacts, context: dict[str, Any]) -> Properties:
-    return Properties(
-        title=f"Omedelbart justerad {one.label}, {facts.held_on.isoformat()}",
-        subject=str(context["rubrik"]),
-        keywords="omedelbar justering",
-        author=str(context["forbund"]["namn"]),
-        created=clock.now(),
-        identifier=facts.case_number,
-    )
 
 
 def unlock_immediate(

@@ -43,7 +43,6 @@ from app.publication import domain, queries
 from app.publication.documents import (
     closing_context,
     proof_context,
-    proof_properties,
 )
 from app.publication.models import BoardWatch, Posting
 from app.registry import services as registry
@@ -90,7 +89,7 @@ def prove_posting(
         signed_by=_official(session, actor),
         replaces_broken=again,
     )
-    properties = proof_properties("Bevis om anslag", context, created=posting.posted_at)
+    properties = ANSLAGSBEVIS.properties(context, posting.posted_at)
     name = f"anslagsbevis-{_name(posting)}.docx"
     posting.proof_id = registry.register_document(
         session,
@@ -128,13 +127,11 @@ def prove_closing(
         tolerance=timedelta(hours=association.charter(session).board_shown_tolerance_hours),
         vouched=_vouched(session, posting) if posting.notice_board.digital else (),
     )
-    properties = proof_properties("Bevis om anslagstid", context, created=clock.now())
     name = f"anslagstid-{_name(posting)}.docx"
     posting.closing_proof_id = registry.register_document(
         session,
         ANSLAGSTID,
         context,
-        properties,
         actor=actor,
         filename=name,
         case_id=minutes.case_id,

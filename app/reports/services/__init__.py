@@ -169,7 +169,6 @@ def send(
         session,
         INSATSRAPPORT,
         context,
-        documents.properties(context, head, clock.now()),
         actor=actor,
         filename=documents.filename(f"{title} {initiative.name}"),
         case_id=initiative.case_id,

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from app.commissions.documents import list_context, list_properties
+from app.commissions.documents import list_context
 from app.commissions.domain import (
     READ_COMMISSION,
     REPORT_COMMISSION,
@@ -19,6 +19,7 @@ from app.commissions.domain import (
     not_given,
     task_words,
 )
+from app.documents.kinds import UPPDRAGSLISTA
 from app.kernel import clock
 from app.kernel.actor import Actor, Role
 
@@ -160,7 +161,8 @@ def test_the_list_holds_what_is_left_and_what_was_reported_but_not_what_waits():
     [reported] = found["redovisade"]
     assert (reported["redovisat"], reported["redovisning"]) == ("2017-05-02", "Klart.")
     assert list_context([row(due_on=None)], HEAD, body="x", today=TODAY)["oppna"][0]["senast"] == ""
-    assert list_properties(HEAD, created=clock.now(), today=TODAY).identifier == "2017-06-12"
+    empty = list_context([], HEAD, body="x", today=TODAY)
+    assert UPPDRAGSLISTA.properties(empty, clock.now()).identifier == "2017-06-12"
 
 
 @pytest.mark.parametrize(

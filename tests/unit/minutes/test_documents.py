@@ -8,7 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from app.minutes.documents import extract_context, minutes_context, minutes_properties
+from app.documents.kinds import PROTOKOLL
+from app.minutes.documents import extract_context, minutes_context
 from app.minutes.domain.terms import ChangeKind, Ruling
 from tests.unit.minutes.people import (
     ANNELI,
@@ -99,7 +100,7 @@ def test_minutes_without_an_attester_leave_a_gap_and_name_their_paragraphs():
 def test_the_properties_name_the_case_and_the_moment():
     moment = datetime(2016, 11, 21, 13, tzinfo=UTC)
 
-    found = minutes_properties(facts(), HEAD, created=moment)
+    found = PROTOKOLL.properties(minutes_context(facts(), HEAD), moment)
 
     assert (found.title, found.identifier, found.created) == (
         "Protokoll 2016-11-18",
