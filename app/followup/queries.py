@@ -73,6 +73,12 @@ def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence
     return session.scalars(statement.options(joinedload(Initiative.case))).all()
 
 
+def every(session: Session) -> Sequence[Initiative]:
+    """Return all initiatives, each with the application that it began with."""
+    asked = select(Initiative).options(joinedload(Initiative.application))
+    return session.scalars(asked.order_by(Initiative.id)).all()
+
+
 def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
     """Hold for the initiatives on whose owner's side somebody is, or is as one who writes."""
     without = {Part.FORMER, Part.COMMENT} if writing else {Part.FORMER}

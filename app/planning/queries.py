@@ -61,6 +61,12 @@ def planned(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
     return meetings.there(next((day for day in plan.days if day.id == day_id), None))
 
 
+def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
+    """Return those of some planned days that have become meetings."""
+    made = PlannedMeeting.id.in_(day_ids) & PlannedMeeting.meeting_id.is_not(None)
+    return session.scalars(select(PlannedMeeting.held_on).where(made).order_by("held_on")).all()
+
+
 def held(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
     """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
     within = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))

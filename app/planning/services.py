@@ -97,6 +97,21 @@ def add_day(
     return made
 
 
+def bring_day(session: Session, *, actor: Actor | None, body_id: int, facts: DayFacts) -> None:
+    """Put a day from elsewhere into its year's plan, begun if need be; it is no meeting yet.
+
+    Raises:
+        DomainError: as :func:`add_day`.
+    """
+    year = facts.held_on.year
+    plan = queries.plan(session, body_id=body_id, year=year) or MeetingPlan(
+        body_id=body_id, year=year, state=PlanState.PROPOSED
+    )
+    plan.days.append(PlannedMeeting(**asdict(_checked(plan, facts))))
+    session.add(plan)
+    _note(session, actor, plan, "day_added", f"flyttade in sammanträdet {facts.held_on} i planen")
+
+
 def edit_day(
     session: Session, *, actor: Actor | None, plan: MeetingPlan, day_id: int, facts: DayFacts
 ) -> None:

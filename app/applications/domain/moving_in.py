@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from app.applications.domain.agreeing import Terms, usual_payments, usual_reports
+from app.applications.domain.agreeing import USUAL_TERMS, Terms, usual_payments, usual_reports
 from app.applications.domain.budget import ASSOCIATION, Budget, Cost
 from app.applications.domain.granting import WHOLE_AMOUNT
 from app.applications.domain.states import Direction
@@ -48,6 +48,7 @@ class EarlierGrant:
             budget=Budget(tuple(amounts), (cost,), applied=years),
             reports=usual_reports(self.starts_on, self.ends_on),
             payments=usual_payments(years, self.starts_on),
+            terms=USUAL_TERMS,  # what the agreement about a change begins from
         )
 
 

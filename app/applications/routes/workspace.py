@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
-from flask import redirect, render_template, url_for
+from flask import make_response, redirect, render_template, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
@@ -300,7 +300,7 @@ def workspace(application_id: int) -> Answer:
     session, actor = db.session(), acting()
     if queries.application(session, application_id).moved_in:  # its page is the initiative's
         for link in filter(None, leads_to(session, application_id, actor)):
-            return redirect(link.href)
+            return make_response(redirect(link.href))
     found, access = opened(application_id, READ_APPLICATION)
     office = actor.may(HANDLE_APPLICATION, access)
     if actor.person_id in {*access.parts, *access.former} and not office:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from app.moving_in.services import calendar, initiatives
 from app.moving_in.services.kind import Kind
 
 # In the order in which they are saved: the later ones refer to the earlier.
@@ -9,7 +10,7 @@ _IN_ORDER: tuple[Kind, ...] = (
     # people
     # register
     # minutes
-    # initiatives
-    # calendar
+    initiatives.KIND,
+    calendar.KIND,
 )
 KINDS = {kind.name: kind for kind in _IN_ORDER}

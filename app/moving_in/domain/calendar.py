@@ -1,0 +1,160 @@
+"""Which days of a calendar or a list are the board's meetings, as rows to look through. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from app.moving_in.domain import day_lists, icalendar_file
+from app.moving_in.domain.icalendar_file import Entry
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
+from app.moving_in.domain.source import Source
+
+MEETING = Group(
+    "meeting",
+    "Styrelsens sammanträden",
+    (
+        Field("held_on", "Dag", Type.DAY, required=True),
+        Field("starts_at", "Starttid", Type.CLOCK, required=True),
+        Field("ends_at", "Sluttid", Type.CLOCK, required=True),
+        Field("place", "Plats", required=True),
+        Field("ends_on", "Slutar en annan dag", Type.DAY),
+    ),
+    title=("held_on",),
+    note="Dagarna läggs i årsplanen. De blir sammanträden när du fastställer planen.",
+)
+OTHER = Group(
+    "other",
+    "Andra dagar",
+    (Field("day", "Dag", Type.DAY), Field("what", "Vad")),
+    title=("day", "what"),
+    saved=False,
+    note="De här dagarna är inte styrelsens sammanträden och sparas inte.",
+)
+GROUPS = (MEETING, OTHER)
+
+SENTENCES = {
+    "moving_in.damaged_calendar": (
+        "{name} ser ut som en kalender men går inte att läsa. Spara kalendern på nytt som .ics."
+    ),
+}
+
+_THE_BOARD = re.compile(
+    r"\b(?:(?P<surely>(?:förbunds)?styrelse(?:möte|sammanträde)\w*)"
+    r"|(?:förbunds)?styrelse(?:ns?)?|sammanträde[nt]?)\b",
+    re.IGNORECASE,
+)
+_SOMETHING_ELSE = re.compile(
+    r"presidi|bered|utskott|grupp|\bau\b|sista|senast|kallelse|utskick|handlingar|stopp|deadline"
+    r"|justering|konferens(?!rum|sal|lokal)|utbildning|samråd|ägar|förmöte|inför|revis|övrig|andra"
+    r"|kommunstyrelse|regionstyrelse|fullmäktige|nämnd|planeringsdag|semester|stängt",
+    re.IGNORECASE,
+)
+_OFF = re.compile(r"inställ|avbokad|avbrut|cancell?ed|reserv", re.IGNORECASE)
+_APART = re.compile(r"\t|, | - |: ")
+
+
+def _names_the_board(text: str) -> bool:
+    """Say whether it is "Styrelsemöte och konferens", and not "Kallelse till styrelsemötet"."""
+    board, other = _THE_BOARD.search(text), _SOMETHING_ELSE.search(text)
+    if board is None or other is None:
+        return board is not None
+    return bool(board["surely"]) and board.start() < other.start()
+
+
+def _split(entry: Entry) -> None:
+    """Part a line's words into what it is and where, if any of them says what it is."""
+    parts = _APART.split(entry.what)
+    named = next((one for one in parts if _THE_BOARD.search(one)), parts[0])
+    if _THE_BOARD.search(named) or _SOMETHING_ELSE.search(named):
+        named = re.split(r" (?:i|på|hos|via) (?=[A-ZÅÄÖ]|kansli)", named)[0]
+        entry.what, entry.place = named, _place(entry.what.replace(named, "", 1))
+
+
+def _place(words: str) -> str:
+    plain = re.sub(r"(?i)^(?:i|på|hos|via|plats:|lokal:) ", "", words.strip(" \t,:-"))
+    return re.sub(r"[\s,]*\t[\s,]*", ", ", plain)
+
+
+def read(source: Source, _context: Context) -> list[Row]:
+    """Return the meetings, and apart from them every other day."""
+    if icalendar_file.is_one(source.raw):
+        entries, usual = icalendar_file.read(source.name, source.raw), Entry("")
+    else:
+        entries, usual = day_lists.read(source), day_lists.usual(source)
+    for entry in entries:
+        if entry.loose:
+            _split(entry)
+    named = any(_names_the_board(one.what) for one in entries)
+    timed = any(one.starts_at for one in entries)
+    rows: dict[tuple[object, ...], Row] = {}
+    for entry in sorted(entries, key=lambda one: str(one.day)):
+        row = _row(entry, usual, named=named, timed=timed)
+        rows.setdefault((row.group, *row.values.values()), row)
+    return list(rows.values())
+
+
+def _row(entry: Entry, usual: Entry, *, named: bool, timed: bool) -> Row:
+    """In a list that has never ``named`` the board, what is called nothing else is its meeting."""
+    if _names_the_board(entry.what):
+        return _meeting(entry, usual)
+    if not _SOMETHING_ELSE.search(f"{entry.what} {entry.under}"):
+        if not entry.what:
+            return _meeting(entry, usual)
+        if not named and entry.loose and (entry.starts_at or not timed):
+            return _meeting(replace(entry, place=_place(entry.what)), usual)
+        if not named and entry.starts_at:
+            return _meeting(entry, usual, unsure=True)
+    values = {"day": entry.day, "what": entry.what.partition("\t")[0] or entry.under}
+    return Row(OTHER.name, values, entry.read, entry.where)
+
+
+def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:
+    off = entry.cancelled or _OFF.search(f"{entry.what} {entry.place}") is not None
+    doubts = {"": "Det står inte att det är styrelsen som sammanträder."} if unsure else {}
+    hours = entry if entry.starts_at else usual
+    values = {
+        "held_on": entry.day,
+        "starts_at": hours.starts_at,
+        "ends_at": hours.ends_at,
+        "place": entry.place or usual.place,
+        "ends_on": entry.ends_on,
+    }
+    if off:
+        doubts = {"": "Det står att det är inställt eller en reservdag."}
+    return Row(MEETING.name, values, entry.read, entry.where, doubts, left_out=off)
+
+
+def recognise(source: Source) -> float:
+    """Return how sure it is that a source is a calendar or a list of meetings."""
+    if icalendar_file.is_one(source.raw):
+        return 1.0
+    rows = read(source, Context())
+    timed = [row for row in taken(rows, MEETING.name) if row["starts_at"]]
+    if len(timed) > 1:
+        return 0.8 if "§" not in source.text or len(timed) > source.text.count("§") else 0.3
+    told = re.search(
+        r"sammanträdes(?:plan|dagar|tider)|mötes(?:plan|dagar|tider)", source.text[:200].lower()
+    )
+    return 0.5 if rows and told else 0.2 * bool(timed)
+
+
+def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+    """Return the meetings and the other days."""
+    return {
+        "meetings": [
+            {
+                name: plain(value) or None
+                for name, value in row.values.items()
+                if value or name != "ends_on"
+            }
+            for row in taken(rows, MEETING.name)
+        ],
+        "other_days": [
+            {"day": plain(row["day"]), "what": row["what"]}
+            for row in rows
+            if row.group == OTHER.name
+        ],
+    }

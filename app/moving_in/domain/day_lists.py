@@ -1,0 +1,147 @@
+"""The days of a table with named columns, or of lines that each name a day. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from datetime import date, time
+
+from app.moving_in.domain import times
+from app.moving_in.domain.icalendar_file import Entry
+from app.moving_in.domain.source import Head, Line, Source, heads
+
+_COLUMNS = {
+    "day": ("startdatum", "start date", "datum", "mötesdatum", "sammanträdesdag", "start", "dag"),
+    "starts_at": ("starttid", "start time", "tid", "klockan", "klockslag", "kl", "från", "start"),
+    "ends_on": ("slutdatum", "end date"),
+    "ends_at": ("sluttid", "end time", "slut", "slutar", "till", "end"),
+    "what": (
+        *("ämne", "subject", "vad", "möte", "aktivitet", "händelse", "typ", "organ", "rubrik"),
+        *("sammanträde", "mötestyp", "forum"),
+    ),
+    "place": ("plats", "location", "lokal", "var"),
+    "board": ("styrelsemöte", "styrelse", "styrelsen", "styrelsesammanträde"),
+}
+_AROUND = " \t,;:.-|"
+_PLACE_OF_ALL = re.compile(
+    r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder)\b.*?\b(?:på|i|hos) )"
+    r"(.+?)(?:,? (?:om|där) (?:inte|inget|ej)\b.*)?$",
+    re.IGNORECASE,
+)
+_ABOUT_THE_LIST = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§")
+
+
+def read(source: Source) -> list[Entry]:
+    """Return the days of the tables that name their columns, or else of all lines."""
+    titles = [one.text for one in source.paragraphs if not times.DAY.search(times.flat(one.text))]
+    found = [
+        entry
+        for head in heads(source, _COLUMNS)
+        if not head.table.hidden and head.columns.keys() & {"day", "board"}
+        if not times.DAY.search(times.flat(head.line.text))
+        for entry in _of_table(head, [*titles, source.name])
+    ]
+    return found or list(_of_lines(source))
+
+
+def usual(source: Source) -> Entry:
+    """Return the hours and the place that a list says once, for all its meetings."""
+    found = Entry("")
+    for line in times.flat(source.text).split("\n"):
+        if not times.DAY.search(line):
+            starts_at, ends_at, rest = times.hours(line)
+            if isinstance(starts_at, time):
+                found.starts_at, found.ends_at = starts_at, ends_at
+            if place := _PLACE_OF_ALL.search(rest):
+                found.place = place[1].strip(_AROUND)
+    return found
+
+
+def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
+    year = times.year_in(*(one.text for one in head.above), head.table.name, *titles)
+    own = "day" if "day" in head.columns else "board"
+    in_english = head.text(head.line, own).lower() == "start date" and not any(
+        re.match(r"(?:1[3-9]|[23]\d)/", head.text(line, own)) for line in head.below
+    )
+    under = ""
+    for line in head.below:
+        cells = {name: times.flat(head.text(line, name)) for name in _COLUMNS}
+        if in_english:
+            cells |= {name: _month_first(cells[name]) for name in ("day", "ends_on")}
+        if len(set(line.filled)) == 1 and not times.DAY.search(cells[own]):
+            year, under = times.year_in(line.text) or year, line.text
+        elif re.search(r"\d", cells[own]):
+            entry = _of_cells(cells[own], cells, year)
+            entry.what = head.text(line, "what") or head.text(head.line, "board")
+            entry.place = (
+                " ".join(head.text(line, "place").replace("\n", ", ").split()) or entry.place
+            )
+            entry.under, entry.read, entry.where = under, line.text, head.table.where(line)
+            yield entry
+        if own == "board":
+            yield from _beside(head, line, year)
+
+
+def _month_first(text: str) -> str:
+    return re.sub(r"^(\d\d?)/(\d\d?)/(\d{4})", r"\3-\1-\2", text)
+
+
+def _of_cells(when: str, cells: dict[str, str], year: int | None) -> Entry:
+    found = times.DAY.search(when)
+    entry = _entry(found, when[found.end() :], year) if found else Entry(times.day(when, year))
+    entry.place, entry.what = entry.what, ""
+    if cells["starts_at"]:
+        starts_at, ends_at, _ = times.hours("kl " + cells["starts_at"].lower().lstrip("kl. "))
+        entry.starts_at, entry.ends_at = starts_at, ends_at
+    last = times.DAY.search(f"{cells['ends_on']} {cells['ends_at']}")
+    if ends_at := times.DAY.sub("", cells["ends_at"]).strip():
+        entry.ends_at = times.clock(ends_at)
+    if entry.starts_at == entry.ends_at == time():  # Outlook's whole day
+        entry.starts_at = entry.ends_at = ""
+    elif last and entry.starts_at and times.day(last["day"], year) != entry.day:
+        entry.ends_on = times.day(last["day"], year)
+    return entry
+
+
+def _beside(head: Head, line: Line, year: int | None) -> Iterator[Entry]:
+    """Yield the other days of a table that has a column for each body or deadline."""
+    for column, cell in enumerate(line.cells):
+        found = times.DAY.search(times.flat(cell.text))
+        if found and column not in head.columns.values():
+            what = head.line.at(column).text
+            yield Entry(times.day(found["day"], year), what, read=line.text)
+
+
+def _of_lines(source: Source) -> Iterator[Entry]:
+    lines = source.text.split("\n")
+    year, under = times.year_in(source.name), ""
+    for line in lines:
+        text = times.flat(line)
+        days = list(times.DAY.finditer(text))
+        if not days:
+            year = times.year_in(text) or year
+            under = under if times.hours(text)[0] else text
+        if not days or _ABOUT_THE_LIST.search(text[: days[0].start()]):
+            continue
+        before = re.sub(r"(?i)\bv(?:ecka|\.)? ?\d\d?\b", "", text[: days[0].start()])
+        year = times.year_in(before) or year
+        ends = [one.start() for one in days[1:]] + [len(text)]
+        rests = [text[one.end() : end] for one, end in zip(days, ends, strict=True)]
+        if not any(re.sub(r"\W|och|samt", "", one) for one in rests[:-1]):
+            rests = rests[-1:] * len(days)  # "13/2, 24/4 och 12/6 kl 9–12"
+        for found, rest in zip(days, rests, strict=True):
+            entry = _entry(found, f"{before}\t{rest}", times.year_in(days[-1][0]) or year)
+            entry.under, entry.read, entry.loose = under, line, True
+            yield entry
+
+
+def _entry(found: re.Match[str], rest: str, year: int | None) -> Entry:
+    """Return a day with the hours beside it; all else that is said stands as ``what``."""
+    starts_at, ends_at, rest = times.hours(rest)
+    words = "\t".join(filter(None, (one.strip(_AROUND) for one in re.split(r"[\t\n]", rest))))
+    weekday = "" if found["first"] else (found["weekday"] or "").replace(",", "")
+    entry = Entry(times.day(weekday + found["day"], year), words, starts_at, ends_at)
+    if found["first"] and isinstance(entry.day, date):  # "11–12 juni"
+        first = times.day(f"{entry.day:%Y-%m}-{found['first']}")
+        entry.day, entry.ends_on = first, entry.day
+    return entry

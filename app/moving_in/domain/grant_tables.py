@@ -1,0 +1,163 @@
+"""Granted initiatives in a table: a row for each year, or a column for each. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from datetime import date
+
+from app.moving_in.domain import grant_facts, times
+from app.moving_in.domain.grant_facts import Amount, Facts
+from app.moving_in.domain.source import Head, Line, Source, heads, key
+
+
+def _words(text: str) -> list[str]:
+    return text.split(", ")
+
+
+COLUMNS = {
+    "owner": _words(
+        "ägare, insatsägare, projektägare, huvudman, ansvarig part, ansvarig organisation, "
+        "ansvarig myndighet, sökande, mottagare, utförare, organisation, part, drivs av, ansvarig"
+    ),
+    "name": _words(
+        "insats, insatsnamn, insatsens namn, projekt, projektnamn, insatser, namn, benämning, "
+        "verksamhet, aktivitet"
+    ),
+    "starts_on": _words("startdatum, start, från, fr.o.m., från och med, börjar, projektstart"),
+    "ends_on": _words("slutdatum, slut, till, t.o.m., till och med, slutar, projektslut"),
+    "period": _words("period, insatsperiod, projektperiod, projekttid, tid, löptid, tidsperiod"),
+    "year": _words("år, budgetår, kalenderår, verksamhetsår"),
+    "decided_on": _words(
+        "beslutsdatum, beslutsdag, datum för beslut, beslut, beslutad, beslutat, styrelsebeslut, "
+        "beviljad den, sammanträde, protokoll, datum"
+    ),
+    "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, par"),
+    "amount": _words(
+        "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, "
+        "finansiering, kronor, kr, tkr, summa, totalt"
+    ),
+    "case": _words("diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende"),
+    "direction": _words("inriktning, typ, insatstyp, kategori"),
+    "state": _words("status, läge"),
+}
+_SUM = re.compile(r"(?i)(?:(?:del|total)?summa|totalt?|s:a|sammanlagt|kvar|ram|återstår)\b")
+_OTHER_MONEY = re.compile(
+    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag", re.IGNORECASE
+)
+_REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|ej bevilj|inte bevilj", re.IGNORECASE)
+_NOTHING = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
+
+
+def read(source: Source) -> Iterator[list[Facts]]:
+    """Yield the rows of each table that names initiatives and money."""
+    notes = [one.text for one in source.paragraphs if not grant_facts.has_money(one.text)]
+    for head in heads(source, COLUMNS):
+        if "name" in head.columns and not (
+            head.table.hidden or _OTHER_MONEY.search(head.table.name)
+        ):
+            yield list(_Sheet(head, [] if head.table is source.separated else notes).rows())
+
+
+class _Sheet:
+    """A table, with what its titles and notes say of all its rows."""
+
+    def __init__(self, head: Head, notes: list[str]) -> None:
+        self.head, self.lines = head, head.below
+        lone = [one.text for one in head.below if len(one.filled) == 1]
+        self.titles = [head.table.name, *(one.text for one in head.above[::-1]), *lone, *notes]
+        upper, lower = head.above[-1] if head.above else Line(0, ()), head.line
+        if self.lines and self._names_years(self.lines[0]):
+            upper, lower, self.lines = head.line, self.lines[0], self.lines[1:]
+        self.years = dict(self._year_columns(upper, lower))
+
+    def _names_years(self, line: Line) -> bool:
+        """Say whether a row is the lower half of the head."""
+        own = [one for one in line.filled if one not in self.head.line.filled]
+        return bool(own) and all(times.year_in(one) or _SUM.match(one) for one in own)
+
+    def _year_columns(self, upper: Line, lower: Line) -> Iterator[tuple[int, tuple[int, str]]]:
+        """Yield each column that holds a year's grant, with the year and the unit."""
+        over, seen = "", set()
+        for column, cell in enumerate(lower.cells):
+            over = upper.at(column).text or over  # a merged cell stands in its first column
+            named = (
+                cell.text
+                if len(upper.filled) == 1 and not upper.at(column).text
+                else f"{cell.text} {over}"
+            )
+            year = times.year_in(times.flat(cell.text))
+            if year and year not in seen and not _OTHER_MONEY.search(named):
+                seen.add(year)
+                yield column, (year, grant_facts.unit_in(cell.text, over, *self.titles))
+
+    def text(self, line: Line, name: str) -> str:
+        return times.flat(self.head.text(line, name))
+
+    def rows(self) -> Iterator[Facts]:
+        last, section = Facts(), ""
+        for line in self.lines:
+            if len(set(line.filled)) == 1:
+                section = (
+                    "" if re.search(r"\d|insatser|kr\b", line.text.lower()) else line.filled[0]
+                )
+            elif not _is_a_sum(line):
+                facts = self._facts(line)
+                if not facts.name and self.text(line, "year"):  # one more year of the row above
+                    facts.name, facts.owner = last.name, facts.owner or last.owner
+                if facts.name and (facts.amounts or facts.starts_on):
+                    facts.owner = facts.owner or ("" if "owner" in self.head.columns else section)
+                    last = facts
+                    yield facts
+
+    def _facts(self, line: Line) -> Facts:
+        name, _, under = self.head.text(line, "name").partition("\n")
+        facts = Facts(
+            name=name,
+            owner=self.head.text(line, "owner").partition("\n")[0] or under,
+            starts_on=times.bound(self.text(line, "starts_on"), last=False),
+            ends_on=times.bound(self.text(line, "ends_on"), last=True),
+            direction=self.text(line, "direction"),
+            refused=bool(_REFUSED.search(self.text(line, "state") + self.text(line, "decided_on"))),
+            read=line.text,
+            where=self.head.table.where(line),
+        )
+        period = self.text(line, "period").replace("\n", " ")
+        if grant_facts.take_period(facts, period) == period and period:
+            facts.starts_on, facts.ends_on = (
+                times.bound(period, last=end) for end in (False, True)
+            )
+        self._decision(facts, line)
+        facts.amounts = list(self._amounts(line, facts))
+        return facts
+
+    def _decision(self, facts: Facts, line: Line) -> None:
+        number, decided = self.text(line, "paragraph"), self.text(line, "decided_on")
+        number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
+        grant_facts.take_day(facts, grant_facts.take_decision(facts, f"{decided} ; {number}"))
+        if not facts.decided_on and re.fullmatch(r"\d{6,8}", decided):
+            facts.decided_on = decided
+        case = self.head.cell(line, "case")
+        # Excel makes the first of a month of a number such as 2025-02.
+        as_a_day = isinstance(case.value, date) and case.value.day == 1
+        written = re.sub(r"(?i)^dnr[.:\s]*|^-$", "", times.flat(case.text))
+        facts.case = f"{case.value:%Y-%m}" if as_a_day else written or facts.case
+
+    def _amounts(self, line: Line, facts: Facts) -> Iterator[Amount]:
+        for column, (year, unit) in self.years.items():
+            if not _NOTHING.fullmatch(text := times.flat(line.at(column).text)):
+                yield year, grant_facts.ore(text, unit)
+        text = self.text(line, "amount")
+        if self.years or _NOTHING.fullmatch(text):
+            return
+        unit = grant_facts.unit_in(self.text(self.head.line, "amount"), *self.titles)
+        amount = grant_facts.ore(text, unit)
+        if isinstance(amount, str) and (several := grant_facts.amounts_in(text, facts.years, unit)):
+            yield from several
+        else:
+            sheet = self.head.table.name if key(self.head.table.name).isdecimal() else ""
+            yield times.year_in(self.text(line, "year"), sheet), amount
+
+
+def _is_a_sum(line: Line) -> bool:
+    return any(_SUM.match(one) for one in line.filled[:3])

@@ -1,0 +1,123 @@
+"""Granted initiatives in running text: a paragraph each, or a name with lines below it. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from app.moving_in.domain import grant_facts, times
+from app.moving_in.domain.grant_facts import Facts
+from app.moving_in.domain.grant_tables import COLUMNS
+from app.moving_in.domain.source import Paragraph, Source, key
+
+_LABELS = {key(word): name for name, words in COLUMNS.items() for word in words}
+_LABELLED = re.compile(r"([^:\t]{1,30})[:\t]\s*(.*)", re.DOTALL)
+_GOES_ON = re.compile(
+    r"(?:bevilja|beslut|dnr|ordförandebeslut|delegation|styrelsen \d|insatsen [a-zåäö]|den |\d|§)",
+    re.IGNORECASE,
+)
+_TITLE = re.compile(r"insatser|förteckning|sammanställning|samordningsförbund|^sid", re.IGNORECASE)
+_SUM = re.compile(r"(?:summa|totalt|sammanlagt|s:a)\b", re.IGNORECASE)
+_BULLET = re.compile(r"^(?:[-•*·]|\d\d?[.)])\s+")
+_PROPER = r"[A-ZÅÄÖ][\w-]+"
+_A_PARTY = re.compile(
+    rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan"
+)
+_ENDS = (
+    r"(?=[,;:(\t\n]|\.(?:\s|$)| - |$| (?:drivs|ägs|har|bevilja\w*|fick|får|är|pågår|pågick|löper"
+    r"|som|med|hos|under|från|mellan|för (?:tiden|perioden|år)"
+    r"|och (?:pågår|löper|har))\b|(?: för)? \d)"
+)
+_NAME = re.compile(rf"(.+?){_ENDS}")
+_CALLED = re.compile(
+    rf"\b(?i:insatsen|projektet|förstudien) (?:[”\"]([^”\"]+)|([A-ZÅÄÖ].*?){_ENDS})"
+)
+_OWNED = re.compile(
+    rf"\b(?i:(?:\w*ägare|huvudman)(?: är|:)?|drivs av|ägs av|hos) ([A-ZÅÄÖ].*?){_ENDS}"
+    r"|\bmed ([A-ZÅÄÖ][^,.]*?) som (?:\w*ägare|huvudman)"
+)
+_LONGEST_NAME = 80
+
+
+def read(source: Source) -> Iterator[Facts]:
+    """Yield each initiative that the text names with an amount."""
+    for lines in _chunks(source):
+        if grant_facts.has_money(times.flat(" ".join(lines))):
+            yield _facts(lines)
+
+
+def _lines(source: Source) -> Iterator[str]:
+    """Yield the paragraphs whole; a table of labels and values reads as lines of both."""
+    begun = ""
+    for block in source.blocks:
+        if not isinstance(block, Paragraph):
+            yield from ("\t".join(line.filled) for line in block.lines)
+        elif block.wrapped and not re.search(r"\d\.$", block.text):
+            begun += f"{block.text} "
+        else:
+            yield from _BULLET.sub("", begun + block.text).split("\n")
+            begun = ""
+    yield begun
+
+
+def _label(line: str) -> tuple[str, str]:
+    """Return which fact a line such as "Ägare: Björkå kommun" gives, and the rest of it."""
+    found = _LABELLED.fullmatch(line)
+    name = _LABELS.get(key(times.YEAR.sub("", found[1])), "") if found else ""
+    return (name, found[2]) if found and name else ("", line)
+
+
+def _chunks(source: Source) -> list[list[str]]:
+    found: list[list[str]] = [[]]
+    for line in filter(None, map(str.strip, _lines(source))):
+        flat, label = times.flat(line), _label(line)[0]
+        bare = grant_facts.first_fact(flat) == len(flat)
+        if _SUM.match(line) or (bare and not label and _TITLE.search(line)):
+            continue
+        is_a_name = bare and len(line) < _LONGEST_NAME and not line.endswith(".")
+        paid = grant_facts.has_money(times.flat(" ".join(found[-1])))
+        begins = not label and not _GOES_ON.match(flat) and not _A_PARTY.fullmatch(line)
+        if label == "name" or (begins and (is_a_name or (paid and not bare))):
+            found.append([])
+        if found[-1] or not bare or is_a_name or label:
+            found[-1].append(line)
+    return found
+
+
+def _facts(lines: list[str]) -> Facts:
+    facts, loose = Facts(read="\n".join(lines)), []
+    for line in lines:
+        label, value = _label(line)
+        if label in {"name", "owner", "direction"}:
+            setattr(facts, label, value.rstrip("."))
+        elif label in {"starts_on", "ends_on"}:
+            setattr(facts, label, times.bound(times.flat(value), last=label == "ends_on"))
+        else:
+            loose.append(times.flat(line))
+    text = "\n".join(loose)
+    _name(facts, text)
+    text = text.replace(times.flat(facts.name), "", 1)  # a year in its name is none of the money's
+    text = grant_facts.take_period(facts, grant_facts.take_decision(facts, text))
+    facts.amounts = grant_facts.amounts_in(grant_facts.take_day(facts, text), facts.years)
+    return facts
+
+
+def _name(facts: Facts, text: str) -> None:
+    """Note name and owner: as the sentence calls them, or else what it begins with."""
+    lead = text[: grant_facts.first_fact(text)]
+    parts = [one.strip('”" .:') for one in re.split(r"[,;()\t\n]|[.:] | - ", lead)]
+    parts = [one for one in parts if one and not _GOES_ON.match(one) and key(one) not in _LABELS]
+    called, owned, party = _CALLED.search(text), _OWNED.search(text), _A_PARTY.search(text)
+    if parts and _A_PARTY.fullmatch(parts[0]):
+        parts[:2] = parts[1::-1]
+    first = parts[0] if parts else ""
+    if called and not text.startswith(f"{first}\n"):
+        first = called[1] or called[2]
+    elif not re.match(rf"{re.escape(first)}(?:[,\t\n]| \(| - |$)", text) or _OWNED.search(first):
+        first = found[1] if (found := _NAME.match(first)) else first
+    facts.name = facts.name or first
+    second = parts[1] if parts[1:] and parts[1][0].isupper() and not called else ""
+    if party and second.startswith(party[0]) and re.search(r" (?:bevilja|har|fick|får)", second):
+        second = party[0]
+    said = (owned[1] or owned[2]) if owned else ""
+    facts.owner = facts.owner or said or second or (party[0] if party else "")

@@ -1,0 +1,88 @@
+"""Granted initiatives become initiatives like any other, each in its case."""
+
+from __future__ import annotations
+
+from itertools import count
+
+from sqlalchemy.orm import Session
+
+from app.applications import queries as applications
+from app.applications.domain.moving_in import EarlierGrant
+from app.followup import queries as followup_queries
+from app.followup import services as followup
+from app.kernel import clock
+from app.kernel.actor import Actor
+from app.moving_in.domain import initiatives
+from app.moving_in.domain.rows import Row
+from app.moving_in.domain.source import key
+from app.moving_in.services.kind import Kind, Made, Saving
+from app.registry import queries as register
+from app.registry import services as registry
+from app.reports import services as reports
+
+
+def _known(saving: Saving, row: Row) -> str:
+    """Know one by its name and its first owner, unless their periods lie apart."""
+    for one in followup_queries.every(saving.session):
+        same = (key(one.name), key(one.application.organisation)) == (
+            key(row["name"]),
+            key(row["owner"]),
+        )
+        first, last = row["starts_on"] or one.starts_on, row["ends_on"] or one.ends_on
+        if same and first <= one.ends_on and one.starts_on <= last:
+            return f"Insatsen {one.name} finns redan."
+    return ""
+
+
+def _save(saving: Saving, row: Row) -> None:
+    grant = initiatives.grant_of(row, clock.today())
+    case_id = _case(saving, grant, row["case"])
+    made = followup.move_in(saving.session, actor=saving.actor, grant=grant, case_id=case_id)
+    reports.move_in(saving.session, made)
+
+
+def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
+    """Return the case with the number, opened if need be; each initiative needs one of its own.
+
+    One without a number of its own takes none from the series, which the old register may hold.
+    """
+    session = saving.session
+    numbers = (
+        f"{number or 'Insats'}-{n}" if n or not number else number
+        for n in count(0 if number else 1)
+    )
+    while found := register.find_case(session, free := next(numbers)):
+        taken = applications.application_of_case(session, found.id)
+        if free == number and not taken and not followup_queries.moved_in_with(session, found.id):
+            return found.id
+    return registry.adopt_case(
+        session,
+        actor=saving.actor,
+        number=free,
+        heading=f"Medfinansiering av {grant.name}",
+        counterpart=grant.owner,
+        opened_on=min(grant.decided_on or grant.starts_on, clock.today()),
+    ).id
+
+
+def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
+    for initiative_id in made.get("initiative", ()):
+        found = followup_queries.initiative(session, initiative_id)
+        reports.move_out(session, found)
+        followup.move_out(session, actor=actor, found=found)
+    registry.strike(session, actor=actor, case_ids=made.get("case_file", ()))
+
+
+KIND = Kind(
+    name="initiatives",
+    label="Beviljade insatser",
+    hint="En lista med insats, huvudman, period, beviljat belopp per år och beslut.",
+    groups=initiatives.GROUPS,
+    read=initiatives.read,
+    recognise=initiatives.recognise,
+    as_json=initiatives.as_json,
+    known=_known,
+    save=_save,
+    take_back=_take_back,
+    shown_at="followup.index",
+)
