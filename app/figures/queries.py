@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.figures.domain import Choice, Count, with_usual
 from app.figures.domain.goals import Outcome
 from app.figures.models import Breakdown, Figure, Goal
+from app.kernel import db
 
 V = TypeVar("V", Choice, Count, Outcome)
 
@@ -22,8 +23,8 @@ def _columns(model: type, value: type[V]) -> list[Any]:
 
 def choices(session: Session) -> list[Choice]:
     """Return the breakdowns of all years, in the order that they are asked for."""
-    rows = session.execute(select(*_columns(Breakdown, Choice)).order_by(Breakdown.id))
-    return with_usual(Choice(*row) for row in rows)
+    rows = select(*_columns(Breakdown, Choice)).order_by(Breakdown.id)
+    return with_usual(db.read(session, Choice, rows))
 
 
 def breakdown(session: Session, key: str) -> Breakdown | None:
@@ -51,6 +52,6 @@ def _by_batch(
 ) -> dict[int, list[V]]:
     found: dict[int, list[V]] = {one: [] for one in batch_ids}
     rows = select(model.batch_id, *_columns(model, value)).where(model.batch_id.in_(batch_ids))
-    for batch_id, *values in session.execute(rows.order_by(model.id)):
-        found[batch_id].append(value(*values))
+    for row in session.execute(rows.order_by(model.id)):
+        found[row.batch_id].append(db.part(value, row))
     return found

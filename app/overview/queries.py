@@ -91,19 +91,20 @@ def beginning(session: Session) -> Beginning | None:
     """Return how far a new association has come; nothing once it has sent a summons."""
     board = select(Seat.person_id).where(Seat.role.in_(BOARD)).distinct()
     logins = select(User.id).where(User.person_id.in_(board))
-    seats, address, meeting, users, sent, met = session.execute(
+    found = session.execute(
         select(
-            select(func.count()).select_from(board.subquery()).scalar_subquery(),
-            exists().where(Association.postal_address != ""),
-            exists().where(Meeting.id.is_not(None)),
-            select(func.count()).select_from(logins.subquery()).scalar_subquery(),
-            exists().where(OutboxMessage.sent_at.is_not(None)),
-            exists().where(Meeting.state.not_in((*UNSENT, MeetingState.CANCELLED))),
+            select(func.count()).select_from(board.subquery()).label("seats"),
+            exists().where(Association.postal_address != "").label("address"),
+            exists().where(Meeting.id.is_not(None)).label("meeting"),
+            select(func.count()).select_from(logins.subquery()).label("users"),
+            exists().where(OutboxMessage.sent_at.is_not(None)).label("sent"),
+            exists().where(Meeting.state.not_in((*UNSENT, MeetingState.CANCELLED))).label("met"),
         )
     ).one()
-    if met:
+    if found.met:
         return None
-    return Beginning(seats >= _FEWEST, address, meeting, users >= _FEWEST, sent)
+    people, logged_in = found.seats >= _FEWEST, found.users >= _FEWEST
+    return Beginning(people, found.address, found.meeting, logged_in, found.sent)
 
 
 def bodies(session: Session, addresses: set[str]) -> dict[str, str]:

@@ -229,10 +229,10 @@ def records(session: Session, case_id: int) -> list[RecordRow]:
         .order_by(Record.serial, RecordFile.id)
     )
     files: dict[Record, list[FileRow]] = {}
-    for row, file_id, filename, size, media_type in rows:
-        own = files.setdefault(row, [])
-        if file_id is not None:
-            own.append(FileRow(file_id, filename, size, media_type))
+    for row in rows:
+        own = files.setdefault(row.Record, [])
+        if row.id is not None:
+            own.append(db.part(FileRow, row))
     return [_record_row(row, tuple(own)) for row, own in files.items()]
 
 

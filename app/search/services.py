@@ -72,7 +72,7 @@ def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
     after = {(key, word, weight) for key, words in wanted.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
     for start in range(0, len(old), _AT_ONCE):
-        keys = [row[:2] for row in old[start : start + _AT_ONCE]]
+        keys = [(key, word) for key, word, _ in old[start : start + _AT_ONCE]]
         session.execute(
             delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys))
         )

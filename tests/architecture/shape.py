@@ -23,6 +23,7 @@ MANY_LINES_OF_SCRIPT = 150
 _LEFT_BEHIND = re.compile(r"(#|//|/\*|<!--).*\b(TODO|FIXME|XXX|HACK)\b")
 _ADDRESS = re.compile(r"https?://\S+/(simple|packages)/|\"resolved\":|/home/\w+/")
 _INLINE = re.compile(r"\sstyle=|\son[a-z]+=\"|<style|<script(?![^>]*\ssrc=)|\|\s*safe\b")
+_ASKING = re.compile(r"(\w+\.execute|db\.rows|db\.ask)\(")
 _READ_AS_TEXT = {".py", ".html", ".css", ".js", ".md", ".txt", ".in", ".toml", ".json", ".sh"}
 
 
@@ -140,6 +141,44 @@ def users_of_devtools(root: Path = ROOT) -> list[str]:
     ]
 
 
+def read_by_place(root: Path = ROOT) -> list[str]:
+    """A row from the database is read by its columns' names, unless it has three at most."""
+    return [
+        f"{path.relative_to(root)}:{place.lineno}"
+        for path in sorted((root / "app").rglob("*.py"))
+        if path != root / "app" / "kernel" / "db.py" and _ASKING.search(path.read_text())
+        for function in _tree(path).body
+        for row in _rows_in(function)
+        for place in _places(function, row)
+    ]
+
+
+def _rows_in(function: ast.AST) -> Iterator[ast.expr]:
+    """Yield what one row of a statement is put in: by a loop, or by asking for one."""
+    results = set()
+    for node in ast.walk(function):
+        if isinstance(node, ast.Assign) and _ASKING.match(asked := ast.unparse(node.value)):
+            if asked.endswith((".first()", ".one()", ".one_or_none()")):
+                yield node.targets[0]
+            else:
+                results.add(ast.unparse(node.targets[0]))
+    for node in ast.walk(function):
+        if isinstance(node, (ast.For, ast.comprehension)):
+            source = ast.unparse(node.iter)
+            if source in results or _ASKING.match(source):
+                yield node.target
+
+
+def _places(function: ast.AST, row: ast.expr) -> Iterator[ast.expr]:
+    if isinstance(row, ast.Tuple) and len(row.elts) > 3:
+        yield row
+    name = re.escape(ast.unparse(row))
+    by_place = re.compile(rf"\*{name}|{name}\[-?\d+\]")
+    for node in ast.walk(function):
+        if isinstance(node, (ast.Starred, ast.Subscript)) and by_place.fullmatch(ast.unparse(node)):
+            yield node
+
+
 def left_behind(root: Path = ROOT) -> list[str]:
     """Nothing says that it is not finished."""
     return _lines_with(_LEFT_BEHIND, root, "app", "templates", "static", "migrations", "docs")
@@ -236,6 +275,7 @@ RULES: tuple[Callable[[Path], list[str]], ...] = (
     other_committers,
     trespassers,
     users_of_devtools,
+    read_by_place,
     left_behind,
     addresses,
     inline,

@@ -33,6 +33,11 @@ VIOLATIONS = {
         "from app.devtools.demo import load\n",
         "app/meetings/services.py:1",
     ),
+    "read_by_place": (
+        "app/meetings/queries.py",
+        "def names(session):\n    return [row[2] for row in session.execute(ALL)]\n",
+        "app/meetings/queries.py:2",
+    ),
     "left_behind": ("app/meetings/domain.py", "# TO" + "DO later\n", "app/meetings/domain.py:1"),
     "addresses": (
         "requirements/dev.txt",

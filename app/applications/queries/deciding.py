@@ -380,7 +380,10 @@ def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[Waiting
             RecordedDecision.recorded_at,
         ).order_by(RecordedDecision.id, Application.id)
     )
-    return [WaitingRow(number, name, label, clock.day_of(at)) for number, name, label, at in found]
+    return [
+        WaitingRow(row.id, row.name, row.paragraph_label, clock.day_of(row.recorded_at))
+        for row in found
+    ]
 
 
 @dataclass(frozen=True, slots=True)
@@ -411,16 +414,16 @@ def ready(session: Session) -> list[ReadyRow]:
         proposal.round == ended + 1,
     )
     rows = session.execute(
-        select(Application.case_id, Application.name, TOPIC, proposed)
+        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
         .where(
             Application.state == ApplicationState.READY_FOR_BOARD, Application.case_id.is_not(None)
         )
         .order_by(Application.id)
     )
     return [
-        ReadyRow(case_id, f"Ansökan om {about_words(topic)}, {name}", made)
-        for case_id, name, topic, made in rows
-        if case_id is not None
+        ReadyRow(row.case_id, f"Ansökan om {about_words(row.topic)}, {row.name}", row.made)
+        for row in rows
+        if row.case_id is not None
     ]
 
 

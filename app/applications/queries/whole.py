@@ -207,8 +207,8 @@ def handled(session: Session, application: Application) -> Handled:
         board_on=board.meeting_on if application.state is ApplicationState.ON_AGENDA else None,
         decision_stated=board.stated,
         letter_sent=board.told,
-        agreement=AgreementState(agreement[0]) if agreement else None,
-        agreed_on=agreement[1] if agreement else None,
+        agreement=AgreementState(agreement.state) if agreement else None,
+        agreed_on=agreement.signed_on if agreement else None,
     )
 
 

@@ -100,12 +100,12 @@ def annex_read(
 def sent_data(session: Session, meeting_id: int) -> str | None:
     """Return what the newest summons was made from, as JSON; None before any has been sent."""
     newest = session.execute(_document(meeting_id, _LAST)).first()
-    return newest[2] if newest else None
+    return newest.data if newest else None
 
 
 def _document(meeting_id: int, version: int) -> Select[*tuple[Any, ...]]:
     return (
-        select(Summons.version, FileVersion.id, cast(FileVersion.data, Text))
+        select(Summons.version, FileVersion.id, cast(FileVersion.data, Text).label("data"))
         .join(FileVersion, FileVersion.id == Summons.file_version_id)
         .where(Summons.meeting_id == meeting_id, Summons.version <= version)
         .order_by(Summons.version.desc())

@@ -203,10 +203,8 @@ class RoomRow(NamedTuple):
 
 def room_of(session: Session, meeting_id: int) -> RoomRow | None:
     """Return where the room is, or None before the first § has been taken up."""
-    found = session.execute(
-        select(Room.paragraph_id, Room.since).where(Room.meeting_id == meeting_id)
-    ).first()
-    return RoomRow(*found) if found else None
+    asked = select(Room.paragraph_id, Room.since).where(Room.meeting_id == meeting_id)
+    return db.read_one(session, RoomRow, asked)
 
 
 def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:

@@ -84,24 +84,25 @@ def _meetings(session: Session, ids: Ids) -> Iterator[Told]:
         yield Told(meeting.id, heading, meeting.held_on, text=place, place=(meeting.day,))
 
 
+_MEETING = (Meeting.day.label("day"), Meeting.held_on, Body.name.label("body"))
+
+
 def _paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
     charter = association.charter(session)
     clauses = _clauses(session, DecisionClause.paragraph_id, DecisionClause.text, ids)
     rows = (
-        select(
-            Paragraph, Meeting.state, Meeting.day, Meeting.held_on, Body.id, Body.name, Case.number
-        )
+        select(Paragraph, Meeting.state, Meeting.body_id, *_MEETING, Case.number)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
         .join(Meeting.body)
         .outerjoin(Case, Case.id == Paragraph.case_id)
         .where(Paragraph.id.in_(ids))
     )
-    for one, state, day, held_on, body_id, body, case_number in session.execute(rows):
-        pattern = charter.pattern_of(body_id, held_on.year)
-        name = label(pattern, one.number, held_on.year) if one.number else ""
-        text = _texts(*clauses[one.id], one.background, one.notes, case_number)
-        note, draft = _of_meeting(body, day), state in WRITING_STATES
-        yield Told(one.id, one.heading, held_on, name, note, text, (day, name), draft)
+    for row in session.execute(rows):
+        one, year = row.Paragraph, row.held_on.year
+        name = label(charter.pattern_of(row.body_id, year), one.number, year) if one.number else ""
+        text = _texts(*clauses[one.id], one.background, one.notes, row.number)
+        note, draft = _of_meeting(row.body, row.day), row.state in WRITING_STATES
+        yield Told(one.id, one.heading, row.held_on, name, note, text, (row.day, name), draft)
 
 
 def _earlier_meetings(session: Session, ids: Ids) -> Iterator[Told]:
@@ -122,30 +123,30 @@ def _earlier_paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
 def _items(session: Session, ids: Ids) -> Iterator[Told]:
     clauses = _clauses(session, ProposalClause.agenda_item_id, ProposalClause.text, ids)
     rows = (
-        select(AgendaItem, Meeting.day, Meeting.held_on, Body.name, Case.number)
+        select(AgendaItem, *_MEETING, Case.number)
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
         .join(Meeting.body)
         .outerjoin(Case, Case.id == AgendaItem.case_id)
         .where(AgendaItem.id.in_(ids))
     )
-    for one, day, held_on, body, case_number in session.execute(rows):
-        text = _texts(*clauses[one.id], one.background, one.presenter, case_number)
-        note = _of_meeting(body, day)
-        yield Told(one.id, one.heading, held_on, note=note, text=text, place=(day, one.id))
+    for row in session.execute(rows):
+        one, note = row.AgendaItem, _of_meeting(row.body, row.day)
+        text = _texts(*clauses[one.id], one.background, one.presenter, row.number)
+        yield Told(one.id, one.heading, row.held_on, note=note, text=text, place=(row.day, one.id))
 
 
 def _summonses(session: Session, ids: Ids) -> Iterator[Told]:
     rows = (
-        select(Summons.id, FileVersion.data, Meeting.day, Meeting.held_on, Body.name)
+        select(Summons.id, FileVersion.data, *_MEETING)
         .join(Meeting, Meeting.id == Summons.meeting_id)
         .join(Meeting.body)
         .join(FileVersion, FileVersion.id == Summons.file_version_id)
         .where(Summons.id.in_(ids))
     )
-    for number, data, day, held_on, body in session.execute(rows):
-        text = _texts(*(_sent(item) for item in (data or {}).get("arenden", ())))
-        heading = f"Dagordning, {_of_meeting(body, day)}"
-        yield Told(number, heading, held_on, text=text, place=(day,))
+    for row in session.execute(rows):
+        text = _texts(*(_sent(item) for item in (row.data or {}).get("arenden", ())))
+        heading = f"Dagordning, {_of_meeting(row.body, row.day)}"
+        yield Told(row.id, heading, row.held_on, text=text, place=(row.day,))
 
 
 def _sent(item: Mapping[str, Any]) -> str:
@@ -276,18 +277,19 @@ def _published(session: Session, ids: Ids) -> Iterator[Told]:
             PublishedParagraph,
             PublishedVersion.body_name,
             PublishedVersion.meeting_on,
-            Meeting.day,
-            literal_column(_NUMBER[session.get_bind().dialect.name]),
+            Meeting.day.label("day"),
+            literal_column(_NUMBER[session.get_bind().dialect.name]).label("number"),
         )
         .join(PublishedVersion, PublishedVersion.id == PublishedParagraph.published_version_id)
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .where(PublishedParagraph.id.in_(ids))
     )
-    for one, body, meeting_on, day, number in session.execute(rows):
-        text = _texts(one.text.removeprefix(one.heading).strip(), number)
-        note, place = _of_meeting(body, day), (day, one.anchor)
-        yield Told(one.id, one.heading, meeting_on, one.label, note, text, place)
+    for row in session.execute(rows):
+        one = row.PublishedParagraph
+        text = _texts(one.text.removeprefix(one.heading).strip(), row.number)
+        note, place = _of_meeting(row.body_name, row.day), (row.day, one.anchor)
+        yield Told(one.id, one.heading, row.meeting_on, one.label, note, text, place)
 
 
 # The case number of a § as it was published, where it may have been masked.
