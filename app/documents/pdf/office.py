@@ -42,6 +42,8 @@ _SETTINGS = (
     ("/org.openoffice.Office.Common/Security/Scripting", "BlockUntrustedRefererLinks", "true"),
     ("/org.openoffice.Office.Writer/Content/Update", "Link", "0"),
     ("/org.openoffice.Office.Calc/Content/Update", "Link", "2"),
+    # What takes itself for newly upgraded tests its graphics first: two thirds of the time.
+    ("/org.openoffice.Setup/Product", "ooSetupLastVersion", "999.9"),
 )
 _ITEM = (
     '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse">'
