@@ -61,16 +61,18 @@ def kept_in(session: Session, case_id: int) -> EarlierMinutes | None:
     return session.scalar(select(EarlierMinutes).where(EarlierMinutes.case_id == case_id))
 
 
-def holds(session: Session, case_id: int, content: bytes) -> bool:
-    """Say whether a case has a file with these very bytes."""
+def with_file(session: Session, content: bytes) -> EarlierMinutes | None:
+    """Return the minutes that have a file with these very bytes."""
     found = (
-        select(Record.id)
+        select(EarlierMinutes)
+        .join(Record, Record.case_id == EarlierMinutes.case_id)
         .join(Record.files)
         .join(RecordFile.file_version)
-        .where(Record.case_id == case_id, Record.struck_at.is_(None))
-        .where(FileVersion.sha256 == hashlib.sha256(content).hexdigest())
+        .where(
+            Record.struck_at.is_(None), FileVersion.sha256 == hashlib.sha256(content).hexdigest()
+        )
     )
-    return session.scalar(found.limit(1)) is not None
+    return session.scalar(found.order_by(EarlierMinutes.id).limit(1))
 
 
 def cases_named(session: Session, found: EarlierMinutes) -> set[str]:

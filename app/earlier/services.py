@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Collection
 from dataclasses import asdict
 from itertools import count
-from typing import NamedTuple
 
 from sqlalchemy.orm import Session
 
@@ -25,14 +24,7 @@ from app.registry import services as registry
 from app.registry.domain import Confidentiality
 
 
-class Kept(NamedTuple):
-    """What came of a file: None where that was here already."""
-
-    minutes_id: int | None
-    record_id: int | None
-
-
-def same(session: Session, body_id: int, facts: MinutesFacts) -> EarlierMinutes | None:
+def _same(session: Session, body_id: int, facts: MinutesFacts) -> EarlierMinutes | None:
     """Return the minutes that are here of the same meeting: that day's, unless no § is shared."""
     numbers = {one.number for one in facts.paragraphs}
     for found in queries.of_day(session, body_id, facts.held_on):
@@ -42,14 +34,9 @@ def same(session: Session, body_id: int, facts: MinutesFacts) -> EarlierMinutes 
     return None
 
 
-def check(facts: MinutesFacts) -> None:
-    """Refuse what no minutes can say.
-
-    Raises:
-        DomainError: for a day to come, or a § that stands twice.
-    """
+def _check(facts: MinutesFacts) -> None:
     if facts.held_on > clock.today():
-        raise DomainError("earlier.not_held", day=facts.held_on)
+        raise DomainError("earlier.not_held", field="held_on", day=facts.held_on)
     for number, times in Counter(one.number for one in facts.paragraphs).items():
         if times > 1:
             raise DomainError("earlier.number_twice", number=number, day=facts.held_on)
@@ -63,19 +50,18 @@ def keep(
     facts: MinutesFacts,
     filename: str,
     content: bytes,
-) -> Kept:
+) -> EarlierMinutes:
     """Register a file as it came, and keep what it says.
 
     Another file of the same meeting, such as the signed copy, is laid beside the first.
 
     Raises:
-        DomainError: as :func:`check`, and for an empty or too large file.
+        DomainError: for a day to come, a § that stands twice, an empty or too large file.
     """
-    check(facts)
-    found = same(session, body_id, facts)
-    minutes = found or _read_out(session, actor, body_id, facts)
-    record_id = _register(session, actor, minutes, facts, without_numbers(filename), content)
-    return Kept(None if found else minutes.id, record_id)
+    _check(facts)
+    minutes = _same(session, body_id, facts) or _read_out(session, actor, body_id, facts)
+    _register(session, actor, minutes, facts, without_numbers(filename), content)
+    return minutes
 
 
 def _read_out(
@@ -108,9 +94,7 @@ def _register(
     facts: MinutesFacts,
     filename: str,
     content: bytes,
-) -> int | None:
-    if queries.holds(session, minutes.case_id, content):
-        return None
+) -> None:
     title = f"Protokoll {facts.held_on} {span(one.number for one in facts.paragraphs)}".strip()
     file = documents.store(
         session,
@@ -138,7 +122,6 @@ def _register(
         registry.mark_record(
             session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark
         )
-    return record.id
 
 
 def take_out(

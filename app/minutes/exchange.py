@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
+from app.earlier import queries as earlier
 from app.kernel import counters, exchange, history
 from app.kernel.actor import Actor
 from app.kernel.exchange import Format, Left, Part, Reading, Row
@@ -65,6 +66,7 @@ from app.minutes.models import (
     Statement,
     Vote,
 )
+from app.minutes.queries import numbers_in
 from app.registry import queries as registry_queries
 from app.registry import services as registry
 from app.registry.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, twice
@@ -457,8 +459,8 @@ def _taken(session: Session, document: Json) -> Iterator[Problem]:
     same_uid = select(Meeting.held_on).where(Meeting.calendar_uid == meeting["calendar_uid"])
     if (other := session.scalar(same_uid)) is not None and other != day:
         yield Problem("$.meeting.calendar_uid", f"samma kallelse hör till sammanträdet {other}.")
-    series = series_of(body.id, int(meeting["held_on"][:4]))
-    used = set(session.scalars(select(Paragraph.number).where(Paragraph.series == series)))
+    series = body.id, hours.held_on.year
+    used = numbers_in(session, *series) | earlier.numbers(session, *series)
     for place, paragraph in enumerate(document["paragraphs"]):
         if paragraph["number"] in used:
             words = f"§ {paragraph['number']} är redan använd i {body.name} det året."

@@ -46,6 +46,7 @@ from app.minutes.queries.writing import (
     invited_guests,
     last_position,
     numbers_given,
+    numbers_in,
     open_paragraphs_about,
     paragraph,
     paragraphs_of,

@@ -19,6 +19,7 @@ from app.meetings.domain import AGENDA_OPEN, InviteePart, ItemKind, MeetingState
 from app.meetings.models import AgendaItem, Invitee, Meeting
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.freezing import Unfinished, UnlistedNumber
+from app.minutes.domain.terms import series_of
 from app.minutes.models import (
     Adjournment,
     Attendance,
@@ -300,6 +301,12 @@ def numbers_given(session: Session) -> list[tuple[int, int]]:
     rows = session.scalars(select(Paragraph.series).where(Paragraph.series.is_not(None)).distinct())
     found = [str(series).split(":") for series in rows]
     return sorted((int(body), int(year)) for body, year in found)
+
+
+def numbers_in(session: Session, body_id: int, year: int) -> set[int]:
+    """Return the numbers that a body's §§ of a year have (rule NUM)."""
+    asked = select(Paragraph.number).where(Paragraph.series == series_of(body_id, year))
+    return {number for number in session.scalars(asked) if number}
 
 
 def unfinished_before(session: Session, body_id: int, day: date, at: time) -> list[Unfinished]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import math
 from collections.abc import Iterator
 from contextlib import closing
 from typing import Any, NamedTuple
@@ -14,6 +15,9 @@ from app.moving_in.domain.source import Form, Paragraph, Source, kept
 _MOST_PAGES = 300
 _GAP = 0.75  # of a line's height: wider than any space
 _SPACE = 0.25  # of its height too
+_CLOSE = 0.6  # of its height too: more lies between paragraphs than between lines
+_DIGITS_APART = 0.1  # a tab that ended just before its stop; digits are never spaced so
+_LABEL = 6  # letters of a number, a bullet or an "att" with its tab
 _HYPHENS = {"\x02", "\ufffe"}  # PDFium's signs for a hyphen at the end of a line
 
 
@@ -41,7 +45,8 @@ def read(name: str, content: bytes) -> Source:
             if len(document) > _MOST_PAGES:
                 raise DomainError("moving_in.too_long", name=name, most=_MOST_PAGES, unit="sidor")
             pages = [_lines(page.get_textpage()) for page in document]
-    edge = max((line[-1].right for lines in pages for line in lines), default=0)
+    running = (line for lines in pages for line in lines if not _has_columns(line))
+    edge = max((line[-1].right for line in running), default=math.inf)
     found = (one for n, lines in enumerate(pages, start=1) for one in _paragraphs(lines, n, edge))
     return Source(name, Form.PDF, tuple(found))
 
@@ -63,13 +68,23 @@ def _lines(page: Any) -> list[list[_Letter]]:
         last = lines[-1][-1] if lines else None
         if last is None or not last.bottom <= (bottom + top) / 2 <= last.top:
             lines.append([])
-        elif left - last.right > _GAP * (top - bottom):
+        elif left - last.right > _widest(last.sign[-1] + sign, spaced=spaced) * (top - bottom):
             sign = f"\t{sign}"
         elif spaced:
             sign = f" {sign}"
         lines[-1].append(_Letter(sign, left, bottom, right, top, b"bold" in font.value.lower()))
         spaced = False
     return lines
+
+
+def _widest(signs: str, *, spaced: bool) -> float:
+    """Return the widest gap between two signs that is no tab."""
+    return _DIGITS_APART if signs.isdecimal() and not spaced else _GAP
+
+
+def _has_columns(line: list[_Letter]) -> bool:
+    """Say whether a line is of a table or a header, which may reach beyond the text's margin."""
+    return any(letter.sign[0] == "\t" for letter in line[_LABEL:])
 
 
 def _paragraphs(lines: list[list[_Letter]], page: int, edge: float) -> Iterator[Paragraph]:
@@ -89,5 +104,5 @@ def _goes_on(line: list[_Letter], following: list[_Letter], edge: float) -> bool
     height = line[-1].top - line[-1].bottom
     end = next((one for one in following[1:] if one.sign[0].isspace()), following[-1])
     word = end.left - following[0].left + height * _SPACE
-    close = -height < line[-1].bottom - following[0].top < height * 0.4
+    close = -height < line[-1].bottom - following[0].top < height * _CLOSE
     return close and line[-1].right + word > edge

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from app.kernel.actor import office, permission
-from app.moving_in.domain import calendar, initiatives
+from app.moving_in.domain import calendar, initiatives, minutes, register
 
 MOVE_IN = permission("moving_in.move_in", office)
 
 SENTENCES = {
     **calendar.SENTENCES,
     **initiatives.SENTENCES,
+    **minutes.SENTENCES,
+    **register.SENTENCES,
     "moving_in.nothing": "Välj minst en fil, eller klistra in text.",
     "moving_in.empty": "{name} innehåller ingen text.",
     "moving_in.other_format": (

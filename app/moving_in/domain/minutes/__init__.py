@@ -1,0 +1,249 @@
+"""Earlier minutes as rows to look through: the meeting, who took part, and the §§. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+from typing import Any
+
+from app.earlier.domain import CAPACITY_WORDS, Attendee, Capacity, MinutesFacts, ParagraphFacts
+from app.kernel.errors import DomainError
+from app.kernel.finding import MASKED
+from app.moving_in.domain.minutes import front, layout, paragraphs
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain
+from app.moving_in.domain.source import Form, Paragraph, Source, key
+
+SENTENCES = {
+    "moving_in.minutes_body": "Organet {body} finns inte här. Välj ett av dessa: {known}.",
+    "moving_in.minutes_number": (
+        "§ {number} har redan getts i Klubba, i {body} {year}. Samma nummer kan inte stå i två "
+        "protokoll. Kontrollera dag, organ och paragrafnummer."
+    ),
+    "moving_in.minutes_paragraph": (
+        "”{line}” går inte att läsa som en paragraf. Skriv till exempel ”§ 4 Årsredovisning”, "
+        "eller ”1–7” för flera utan rubriker."
+    ),
+}
+_UNREAD_HEADING = "Se filen"
+_MOST_PARAGRAPHS = 500  # typed as a span
+_SHOWN = 600  # letters of what was read
+
+_MEETING = (
+    Field("body", "Organ", required=True, suggests="bodies"),
+    Field("held_on", "Sammanträdets dag", Type.DAY, required=True),
+    Field("opened_at", "Började", Type.CLOCK),
+    Field("closed_at", "Slutade", Type.CLOCK),
+    Field("place", "Plats"),
+    Field("attested_on", "Justerat", Type.DAY),
+    Field("posted_on", "Anslaget", Type.DAY),
+)
+_TYPED = Field("typed", "Paragrafer, en på varje rad, eller till exempel 1–7", Type.LINES, True)
+GROUPS = (
+    Group("minutes", "Protokoll", _MEETING, title=("body", "held_on")),
+    Group(
+        "scan", "Protokoll som inte kan läsas av", (*_MEETING, _TYPED), title=("body", "held_on")
+    ),
+    Group(
+        "attendee",
+        "Närvaro",
+        (
+            Field("name", "Namn", required=True),
+            Field(
+                "capacity",
+                "Uppdrag",
+                Type.CHOICE,
+                True,
+                {str(k): v for k, v in CAPACITY_WORDS.items()},
+            ),
+            Field("title", "Titel"),
+            Field("replaces", "Tjänstgör för"),
+            Field("present", "Närvarande", Type.YES),
+            Field("attests", "Justerare", Type.YES),
+            Field("takes_minutes", "Sekreterare", Type.YES),
+        ),
+        title=("name",),
+    ),
+    Group(
+        "paragraph",
+        "Paragrafer",
+        (
+            Field("number", "Paragraf", Type.WHOLE, required=True),
+            Field("heading", "Rubrik", required=True),
+            Field("case_number", "Diarienummer"),
+            Field("background", "Text", Type.LONG),
+            Field("clauses", "Beslut, ett på varje rad", Type.LINES),
+            Field("dispatch_to", "Skickat till", Type.LINES),
+            Field("withheld", "Sekretess: rubrik och text sparas bara i filen", Type.YES),
+        ),
+        title=("number", "heading"),
+    ),
+)
+_BODIES = re.compile(r"styrelse|arbetsutskott|beredningsgrupp|presidi", re.IGNORECASE)
+_NAMED = {
+    "arbetsutskott": "Arbetsutskottet",
+    "beredningsgrupp": "Beredningsgruppen",
+    "presidi": "Presidiet",
+}
+_SPAN = re.compile(r"§*\s*(\d{1,4})\s*[-–]\s*§?\s*(\d{1,4})")
+_ONE = re.compile(r"§?\s*(\d{1,4})\s*§?[.:]?(?:\s+(.*))?")
+
+
+def recognise(source: Source) -> float:
+    """Say how sure it is that a source is minutes."""
+    if source.form is Form.PDF and not source.blocks:
+        return 0.9 if "protokoll" in source.name.lower() else 0.3
+    if source.form is Form.WORKBOOK:
+        return 0
+    laid = layout.laid_out(source)
+    title = " ".join([source.name, *laid.margins, *front.lines_of(laid.front)]).lower()
+    if not laid.sections or re.search(r"\bkallelse\b", title[:_SHOWN]):
+        return 0
+    return 0.95 if re.search("protokoll|närvarande|beslutande", title) else 0.4
+
+
+def read(source: Source, context: Context) -> Iterator[Row]:
+    """Yield the one meeting that a file tells of."""
+    if source.form is Form.WORKBOOK:
+        return
+    laid = layout.laid_out(source)
+    sections, end = _without_signatures(laid.sections)
+    above = list(front.lines_of(laid.front))
+    around = "\n".join([*above, *end])
+    said = front.labelled(above)
+    values, doubts = _meeting(said, [*said.get("", ()), *laid.margins], source.name, context)
+    values |= {"attested_on": front.attested_on(around), "posted_on": front.posted_on(around)}
+    found = [paragraphs.read(section) for section in sections]
+    people = front.attendance(said, around, found)
+    children = [*map(_attendee_row, people), *_paragraph_rows(sections, found)]
+    if not found:
+        why = "Inga paragrafer hittades" if source.blocks else "Filen är en bild utan text"
+        doubts[""] = f"{why}. Filen sparas som den är, med de uppgifter som du fyller i."
+    elif not people:
+        doubts[""] = "Ingen närvaro hittades. Protokollet kan sparas ändå."
+    if MASKED in source.text:
+        doubts[""] = "Filen innehåller personnummer. De läses inte av, men står kvar i filen."
+    group = "minutes" if found else "scan"
+    yield Row(group, values, "\n".join(above)[:_SHOWN], doubts=doubts, children=tuple(children))
+
+
+def _without_signatures(sections: list[layout.Section]) -> tuple[list[layout.Section], list[str]]:
+    """Return the §§, and the lines that follow the last of them."""
+    blocks = sections[-1].blocks if sections else ()
+    for place, block in enumerate(blocks):
+        if front.SIGNATURES.match(next(front.lines_of([block]), "")):
+            last = replace(sections[-1], blocks=blocks[:place])
+            return [*sections[:-1], last], list(front.lines_of(blocks[place:]))
+    return sections, []
+
+
+def _meeting(
+    said: front.Labelled, title: Sequence[str], filename: str, context: Context
+) -> tuple[dict[str, Any], dict[str, str]]:
+    doubts = {}
+    when = [*said.get("when", ()), *said.get("where", ())]
+    day = front.first_day([*when, *title])
+    if day is None and (day := front.first_day([filename])):
+        doubts["held_on"] = "Dagen är tagen ur filens namn."
+    body = _body([*said.get("body", ()), *title, filename], context)
+    if not body:
+        doubts["body"] = "Det står inte vilket organ som sammanträdde."
+    opened, closed = front.hours([*when, *said.get("", ())])
+    place = front.place(said.get("where", ())[:2])
+    values = {"held_on": day, "opened_at": opened, "closed_at": closed, "place": place}
+    return values | {"body": body or context.board}, doubts
+
+
+def _body(texts: Sequence[str], context: Context) -> str:
+    for text in texts:
+        named = [one for one in context.bodies if re.search(rf"(?i)\b{re.escape(one)}s?\b", text)]
+        words = {word.lower() for word in _BODIES.findall(text)}
+        # "Styrelsens arbetsutskott" is not the board.
+        others = [one for one in named if one != context.board]
+        for word in sorted(words & set(_NAMED)):
+            others += [one for one in context.bodies if word in key(one)] or [_NAMED[word]]
+        if others or named or words:
+            return others[0] if others else context.board
+    return ""
+
+
+def _attendee_row(one: Attendee) -> Row:
+    return Row("attendee", asdict(one), extra={"recused_from": one.recused_from})
+
+
+def _paragraph_rows(
+    sections: Sequence[layout.Section], found: Sequence[ParagraphFacts]
+) -> Iterator[Row]:
+    for place, (section, one) in enumerate(zip(sections, found, strict=True)):
+        doubts = {}
+        if place and one.number != found[place - 1].number + 1:
+            doubts["number"] = f"Paragrafen före har nummer {found[place - 1].number}."
+        if one.withheld:
+            doubts["withheld"] = "Paragrafen nämner sekretess. Ta bort krysset om den är offentlig."
+        inside = [b for b in section.blocks if isinstance(b, Paragraph) and layout.signed(b.text)]
+        if inside:
+            doubts["background"] = f"”{inside[0].text[:40]}” kan vara en egen paragraf."
+        text = "\n".join([f"§ {one.number} {section.rest}", *front.lines_of(section.blocks)])
+        extra = {"tables": one.tables, "plain": one.plain}
+        yield Row("paragraph", asdict(one), text[:_SHOWN], doubts=doubts, extra=extra)
+
+
+def facts_of(row: Row) -> MinutesFacts:
+    """Return what a settled row says.
+
+    Raises:
+        DomainError: on ``typed``, for a line that is no §.
+    """
+    people = (
+        Attendee(
+            **{**one.values, "capacity": Capacity(one["capacity"])},
+            recused_from=tuple(one.extra.get("recused_from", ())),
+        )
+        for one in row.of("attendee")
+    )
+    found = [_paragraph(one) for one in row.of("paragraph")]
+    found += [one for line in row.values.get("typed", ()) for one in _typed(line)]
+    told = {one.name: row[one.name] for one in _MEETING if one.name != "body"}
+    return MinutesFacts(**told, attendance=tuple(people), paragraphs=tuple(found))
+
+
+def _paragraph(row: Row) -> ParagraphFacts:
+    tables = tuple(tuple(map(tuple, table)) for table in row.extra.get("tables", ()))
+    return ParagraphFacts(**row.values, plain=row.extra.get("plain", False), tables=tables)
+
+
+def _typed(line: str) -> list[ParagraphFacts]:
+    if span := _SPAN.fullmatch(line):
+        numbers = range(int(span[1]), int(span[2]) + 1)
+        if 0 < len(numbers) <= _MOST_PARAGRAPHS:
+            return [ParagraphFacts(number, _UNREAD_HEADING) for number in numbers]
+    elif one := _ONE.fullmatch(line):
+        return [ParagraphFacts(int(one[1]), one[2] or _UNREAD_HEADING)]
+    raise DomainError("moving_in.minutes_paragraph", field="typed", line=line)
+
+
+def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+    """Return the meeting of one file."""
+    if not rows:
+        return {}
+    row = rows[0]
+    return {one.name: plain(row[one.name]) for one in _MEETING} | {
+        "attendance": [_attendee_json(one) for one in row.of("attendee")],
+        "paragraphs": [_paragraph_json(one) for one in row.of("paragraph")],
+    }
+
+
+def _attendee_json(row: Row) -> dict[str, Any]:
+    return {
+        name: one for name, one in {**row.values, **row.extra}.items() if one or name == "present"
+    }
+
+
+def _paragraph_json(row: Row) -> dict[str, Any]:
+    always = ("number", "heading", "background", "clauses", "dispatch_to")
+    seldom = {"tables": row.extra.get("tables"), "withheld": row["withheld"]}
+    return (
+        {name: plain(row[name]) for name in always}
+        | {"case": row["case_number"] or None}
+        | {name: one for name, one in seldom.items() if one}
+    )

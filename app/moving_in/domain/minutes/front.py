@@ -1,0 +1,237 @@
+"""What minutes say around their §§: when, where and who."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import date
+
+from app.earlier.domain import Attendee, Capacity, ParagraphFacts
+from app.kernel import reading
+from app.kernel.texts import one_line
+from app.moving_in.domain.minutes.layout import BULLET, Block
+from app.moving_in.domain.source import Paragraph, Table
+
+Labelled = Mapping[str, Sequence[str]]
+"""What stands after each label; "" has what stands before the first."""
+
+_LABELS = {
+    "attested": r"justeringens.*?(?:tid|och|datum)|justering(?:sdatum)?|justerat|justeras",
+    "posted": r"(?:bevis om )?anslag(?:sbevis|sdatum|et)?|anslag ?/ ?bevis",
+    "where": r"plats och tid|tid och plats|(?:tid|plats) ?/ ?(?:plats|tid)|plats|lokal",
+    "when": r"(?:sammanträdes|mötes)?(?:datum|dag|tid)(?: och tid)?|klockan",
+    "body": r"organ|instans",
+    "absent": r"frånvarande(?: ledamöter)?|ej närvarande|(?:anmält )?förhinder",
+    "substitutes": r"(?:(?:ej|icke|närvarande) )?(?:(?:tjg|tjänstgörande)\.? )?ers(?:ättare)?\.?",
+    "others": r"övriga(?: (?:närvarande|deltaga\w+))?|tjänste(?:män|personer)|adjungerade|kansli",
+    "members": r"närvaro|(?:närvarande|beslutande|ordinarie)(?: ledamöter)?|ledamöter|deltagare",
+    "attester": r"(?:protokolls?)?justerare|justerande|utses att justera|justeringsperson",
+    "secretary": r"sekreterare|vid protokollet|protokollförare",
+    "chair": r"ordförande",
+    "other": r"underskrifter|paragrafer|innehåll\w*|ärendelista|förvaringsplats[^:\t]*",
+}
+_LABEL = re.compile(
+    "(?:" + "|".join(f"(?P<{name}>{words})" for name, words in _LABELS.items()) + ")"
+    r"(?:\s*:\s*|\t+|$|\s*[_.…]{3,}\s*| (?=\d)|(?<!dag) (?=(?-i:[A-ZÅÄÖ])))",
+    re.IGNORECASE,
+)
+SIGNATURES = re.compile(
+    r"(?:vid protokollet|underskrifter|justeras|justerat|justerare|justerande|sekreterare"
+    r"|ordförande|anslag(?:sbevis|et|sdatum)?|bevis om anslag|anslag ?/ ?bevis)"
+    r"(?:\s*[:\t_…]|$| \d)",
+    re.IGNORECASE,
+)
+_MONTH = "jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec"
+_DAY = re.compile(
+    r"(?:\b\w{3,4}dag(?:en)? )?(?:den )?(?<!\d)(?P<day>\d{4}[-.]\d\d[-.]\d\d"
+    rf"|\d\d?(?::[ae])? (?:{_MONTH})\w*\.? \d{{4}}|\d\d?/\d\d?[ /-]+(?:20)?\d\d"
+    r"|(?:20)?\d{6})(?!\d)",
+    re.IGNORECASE,
+)
+_HOURS = re.compile(
+    r"(?:\bkl(?:ockan)?\b[.:]?\s*|(?=\d\d?[.:]\d\d))(\d\d?(?:[.:]\d\d)?)"
+    r"(?:\s*(?:[-–—]|till)\s*(?:kl\.?\s*)?(\d\d?(?:[.:]\d\d)?))?",
+    re.IGNORECASE,
+)
+_ATTESTED = re.compile(r"\bjuster(?:ing\w*|as|at|ades)\b(?!\s*senast)", re.IGNORECASE)
+_POSTED = re.compile(r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs", re.IGNORECASE)
+_NEAR = 60  # letters from a word to its day
+
+_WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
+_NAME = rf"{_WORD}(?: (?:(?:von|af|de|van|der|la|el|al) )*(?:{_WORD}|[A-ZÅÄÖ]\.?(?= )))+"
+_NO_NAME = re.compile(
+    r"region\b|kommun|landsting|förbund|kassan|förmedling|ordf|ledamot|ersätt|\bvice\b",
+    re.IGNORECASE,
+)
+_REPLACES = re.compile(rf"(?:\b[Ff]ör|[Ee]rsätter|[Ee]rs\.) ({_NAME})")
+_UNENDED = re.compile(r"\([^()]*\)|\b(?:för|ersätter)\n|\n(?=(?:von|af|de|van) )")  # in a PDF
+_ROLES = (
+    (Capacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
+    (Capacity.CHAIR, r"\bordf"),
+    (Capacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant"),
+    (Capacity.OFFICIAL, r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator"),
+)
+_LISTS = {
+    "members": Capacity.REGULAR,
+    "substitutes": Capacity.SUBSTITUTE,
+    "others": Capacity.OFFICIAL,
+    "absent": Capacity.REGULAR,
+    "chair": Capacity.CHAIR,
+    "secretary": Capacity.OFFICIAL,
+}
+
+
+def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
+    """Yield the lines; of a table row by row, or column by column when its labels are on top."""
+    for block in blocks:
+        if isinstance(block, Paragraph):
+            yield block.text
+        elif _labels_on_top(block):
+            for column in range(len(block.lines[0].cells)):
+                for line in block.lines:
+                    yield from line.at(column).text.splitlines()
+        else:
+            for line in block.lines:
+                yield from "\t".join(line.filled).splitlines()
+
+
+def _labels_on_top(table: Table) -> bool:
+    first = [text.split("\n")[0] for text in table.lines[0].filled]
+    return len(first) > 1 and all(map(_LABEL.fullmatch, first))
+
+
+def labelled(lines: Iterable[str]) -> Labelled:
+    """Return what stands after each label, cell by cell."""
+    found: dict[str, list[str]] = defaultdict(list)
+    name = ""
+    columns: list[str] = []  # labels side by side, made with tabs
+    for line in lines:
+        rest, cells = line, re.split(r"\t+", line)
+        labels = [one.lastgroup or "" for one in map(_LABEL.fullmatch, cells) if one]
+        if len(labels) == len(cells) > 1 and set(labels) <= set(_LISTS):
+            columns = labels
+            continue
+        if columns and not _LABEL.match(line):
+            for column, cell in zip(columns, cells, strict=False):
+                found[column].append(one_line(cell))
+            continue
+        columns = []
+        while rest := rest.strip():
+            # After a name, "ordförande" is what she is; with a colon it is a label there too.
+            label = _LABEL.match(rest)
+            if label and (rest == line.strip() or ":" in label[0] or name not in _LISTS):
+                name, rest = label.lastgroup or "", rest[label.end() :]
+            else:
+                cell, rest = [*re.split(r"\t| {3,}", rest, maxsplit=1), ""][:2]
+                found[name].append(one_line(cell))
+    return dict(found)
+
+
+def first_day(texts: Iterable[str]) -> date | None:
+    """Return the first day that stands in some texts."""
+    for text in texts:
+        for found in _DAY.finditer(one_line(text)):
+            with suppress(reading.UnreadableError):
+                return reading.day(found["day"])
+    return None
+
+
+def attested_on(text: str) -> date | None:
+    """Return the day that the minutes say they were attested."""
+    return _day_after(_ATTESTED, text, until="anslag|sammanträdes")
+
+
+def posted_on(text: str) -> date | None:
+    """Return the day that the minutes say their notice went up."""
+    return _day_after(_POSTED, text, until="ned|ner|sammanträdes")
+
+
+def _day_after(word: re.Pattern[str], text: str, *, until: str) -> date | None:
+    near = (text[one.end() : one.end() + _NEAR] for one in word.finditer(text))
+    return first_day(re.split(rf"(?i)\b(?:{until})", one)[0] for one in near)
+
+
+def hours(texts: Iterable[str]) -> tuple[str, str]:
+    """Return when the meeting began and ended, as they are written."""
+    found = _HOURS.search(_DAY.sub("", " ".join(texts)))
+    return (found[1], found[2] or "") if found else ("", "")
+
+
+def place(texts: Iterable[str]) -> str:
+    """Return what is left of "Plats och tid" without the day and the hours."""
+    left = (_HOURS.sub("", _DAY.sub("", text)) for text in texts)
+    return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
+
+
+def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]) -> list[Attendee]:
+    """Return who took part, and who was replaced; ``around`` is all that is not a §."""
+    found: dict[str, Attendee] = {}
+    for label, capacity in _LISTS.items():
+        for name, notes in _people(said.get(label, ())):
+            one = _attendee(name, notes, capacity, present=label != "absent")
+            if label == "chair" and name in found:
+                found[name] = replace(found[name], capacity=Capacity.CHAIR)
+            found.setdefault(name, one)
+    for one in list(found.values()):
+        if one.replaces:
+            found.setdefault(one.replaces, Attendee(one.replaces, present=False))
+    chosen = [c for one in paragraphs for c in one.clauses if re.search(r"\bjustera(?:re)?\b", c)]
+    attesters = " ".join(said.get("attester") or chosen[:1])
+    writers = re.findall(rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", around)[:1]
+    writers = [name for name in writers if _is_official(found.get(name))]
+    people = [
+        replace(
+            one,
+            attests=one.attests or (one.name in attesters and one.capacity is not Capacity.CHAIR),
+            takes_minutes=one.takes_minutes
+            or one.name in (*said.get("secretary", ())[:1], *writers),
+            recused_from=tuple(p.number for p in paragraphs if _is_recused(one.name, p)),
+        )
+        for one in found.values()
+    ]
+    return sorted(people, key=lambda one: list(Capacity).index(one.capacity))
+
+
+def _is_official(one: Attendee | None) -> bool:
+    return one is not None and one.capacity is Capacity.OFFICIAL
+
+
+def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
+    """Return each name with what stands after it, up to the next name."""
+    found: list[tuple[str, list[str]]] = []
+    for cell in _UNENDED.sub(lambda one: one[0].replace("\n", " "), "\n".join(cells)).split("\n"):
+        text = re.sub(r"^§ ?\d+ ", "", BULLET.sub("", cell, 1) if BULLET.match(cell) else cell)
+        for part in filter(None, re.split(r"\s*(\([^)]*\))\s*|[,;]\s*| och | [-–] (?!\d)", text)):
+            name = re.match(_NAME, part)
+            if name and not _NO_NAME.search(name[0]):
+                found.append((name[0], [part[name.end() :].strip()]))
+            elif found:
+                found[-1][1].append(part.strip("() "))
+    return found
+
+
+def _attendee(name: str, notes: Sequence[str], listed_as: Capacity, *, present: bool) -> Attendee:
+    text = " ".join(notes)
+    roles = (role for role, words in _ROLES if re.search(words, text, re.IGNORECASE))
+    capacity = next(roles, listed_as)
+    if listed_as is Capacity.OFFICIAL and capacity is not Capacity.SUBSTITUTE:
+        capacity = listed_as  # a guest may be the chair of something else
+    replaced = _REPLACES.search(text) if capacity is Capacity.SUBSTITUTE else None
+    titles = (one for one in notes if one[:1].islower() and not one.startswith(("sekr", "ej ")))
+    return Attendee(
+        name,
+        capacity,
+        present=present and not re.search(r"frånv|förhinder", text, re.IGNORECASE),
+        title=next(titles, "") if capacity is Capacity.OFFICIAL else "",
+        replaces=replaced[1] if replaced else "",
+        attests="juster" in text.lower(),
+        takes_minutes="sekr" in text.lower(),
+    )
+
+
+def _is_recused(name: str, paragraph: ParagraphFacts) -> bool:
+    sentences = re.split(r"[.\n]", paragraph.background)
+    return any(name in one and re.search(r"\bjäv", one, re.IGNORECASE) for one in sentences)

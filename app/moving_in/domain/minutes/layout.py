@@ -1,0 +1,190 @@
+"""Minutes as one run of lines, whatever tables and pages they were laid out in, and their §§."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from itertools import groupby
+from typing import NamedTuple
+
+from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table
+
+Block = Paragraph | Table
+
+_SIGNED = re.compile(
+    r"(?:[A-ZÅÄÖ]\w{0,4}\s+)?(?:(?:§|Paragraf)\s*(\d{1,4})|(\d{1,4})\s*§)(?:[/:]\d{2,4})?"
+    r"(?!\d|\s*[-–,]\s*\d)[.:]?\s*(?:[-–]\s+)?(?P<rest>.*)",
+    re.DOTALL,
+)
+_COUNTED = re.compile(r"(\d{1,3})()[.)]?\s+(?P<rest>[A-ZÅÄÖ].*)", re.DOTALL)
+DECIDES = re.compile(
+    r"(?:(?:\w+s )?beslut(?:\s*[:\t]\s*|\.?$))?"
+    r"(?P<verb>(?:[\w-]+ ){0,2}(?:beslutar|beslutade|beslöt|beslutas|beslutades|beslöts)\b"
+    r"(?: enhälligt| därför| följande)*\s*:?\s*)?",
+    re.IGNORECASE,
+)
+BULLET = re.compile(r"(?:[•·▪◦●\ue000-\uf8ff]\s*|[-–*]\s+)")
+COUNTED = re.compile(r"(?:\d{1,2}|[a-h])[.)]\s+")
+ATT = re.compile(r"att(?:\s+|:\s*)", re.IGNORECASE)
+_MARGIN = re.compile(
+    r"(?:sida?n?\.?\s*)?\d+\s*(?:\(\d+\)|av \d+)$|sida?n?\.? ?\d+$|.*utdragsbestyrkande"
+    r"|juster\w+ \(?sign|(?:forts\w*\.? § ?\d+|§ ?\d+,? \(?forts)\b",
+    re.IGNORECASE,
+)
+_RUNNING_HEAD = re.compile(r"\d{1,3}$|.*(?:PROTOKOLL\b|[Pp]rotokoll\b.*\t|\t\w*[Pp]rotokoll\b)")
+_A_DAY = re.compile(r"\d{4}-\d\d-\d\d")
+_FIRST, _LAST = 6, 4  # lines of a page among which its header and footer are written
+_FULL_LINE = 55  # letters, in text that was copied out of a PDF
+_LOOKED_BACK = 60  # lines that begin like a §
+_LEAP = 1.2  # what a leap in the numbers costs: more than a line that only begins like a § gives
+
+
+@dataclass(frozen=True, slots=True)
+class Section:
+    """A § with what stands after its number, and below it."""
+
+    number: int
+    rest: str
+    blocks: tuple[Block, ...]
+
+
+class Laid(NamedTuple):
+    """The parts of minutes; the signatures are still in the last §."""
+
+    front: tuple[Block, ...]
+    sections: list[Section]
+    margins: list[str]
+
+
+def laid_out(source: Source) -> Laid:
+    """Part minutes into what stands before the §§, the §§, and their headers and footers."""
+    blocks, margins = _without_margins(list(_unboxed(source.blocks)))
+    if source.form in (Form.PDF, Form.TEXT):  # which have lines and no tables
+        blocks = [*_joined([one for one in blocks if isinstance(one, Paragraph)])]
+    starts = _starts(blocks, _SIGNED) or _starts(blocks, _COUNTED, bold=True)
+    ends = [*(start.place for start in starts), len(blocks)]
+    sections = [
+        Section(start.number, start.rest, tuple(blocks[start.place + 1 : end]))
+        for start, end in zip(starts, ends[1:], strict=True)
+    ]
+    return Laid(tuple(blocks[: ends[0]]), sections, [one.text for one in source.margins] + margins)
+
+
+def decides(text: str) -> re.Match[str] | None:
+    """Return the words that open a decision: "Beslut", "Styrelsen beslutar"."""
+    found = DECIDES.match(text)
+    return found if found and found[0] else None
+
+
+def signed(text: str) -> re.Match[str] | None:
+    """Return how a line begins like a §; "6 § förvaltningslagen" does not."""
+    found = _SIGNED.fullmatch(text)
+    return found if found and not found["rest"][:1].islower() else None
+
+
+def _unboxed(blocks: Sequence[Block]) -> Iterator[Block]:
+    """Yield a line for each line of a paragraph, also of tables that only lay §§ out."""
+    for block in blocks:
+        if isinstance(block, Paragraph):
+            for text in filter(str.strip, block.whole.split("\n")):
+                yield replace(block, text=text.strip(), label="")
+        elif any(_opens(line.cells) for line in block.lines):
+            cells = (cell for line in block.lines for cell in line.cells if cell.text)
+            yield from _unboxed([one for cell in cells for one in _inside(cell)])
+        else:
+            yield block
+
+
+def _inside(cell: Cell) -> Sequence[Paragraph]:
+    return cell.paragraphs or (Paragraph(cell.text),)
+
+
+def _opens(cells: Sequence[Cell]) -> bool:
+    first = next(cell.text for cell in cells if cell.text).split("\n")[0]
+    return bool(signed(first) or decides(first))
+
+
+def _without_margins(blocks: list[Block]) -> tuple[list[Block], list[str]]:
+    """Take out what comes again at the edges of a PDF's pages, and what only stands there."""
+    lines = [(place, one) for place, one in enumerate(blocks) if isinstance(one, Paragraph)]
+    pages = [list(own) for page, own in groupby(lines, key=lambda line: line[1].page) if page]
+    edges = [dict(page[:_FIRST] + page[-_LAST:]) for page in pages]
+    times = Counter(shape for edge in edges for shape in {_shape(one) for one in edge.values()})
+    out = {place for place, one in lines if _MARGIN.match(one.text)}
+    out |= {place for place, one in lines if place + 1 in out and _A_DAY.fullmatch(one.text)}
+    for edge in edges:
+        for place, one in edge.items():
+            again = times[_shape(one)] >= max(2, len(pages) - 1)
+            running = one.page > 1 and _RUNNING_HEAD.match(one.text)
+            if (again or running) and not _begins_anew(one.text):
+                out.add(place)
+    margins = [one.text for place, one in lines if place in out]
+    return [one for place, one in enumerate(blocks) if place not in out], margins
+
+
+def _shape(line: Paragraph) -> str:
+    """Return a line without what may be the number of its page."""
+    return re.sub(r"(?<![\d-])\d{1,3}(?![\d-])|\s", "", line.text)
+
+
+def _begins_anew(text: str) -> bool:
+    marked = BULLET.match(text) or COUNTED.match(text) or re.match(r"att(?:\t|  )", text)
+    return bool(marked or signed(text) or decides(text))
+
+
+def _joined(lines: Sequence[Paragraph]) -> list[Paragraph]:
+    """Put together again what only the width of the page has parted."""
+    found: list[Paragraph] = []
+    for line in lines:
+        if found and _goes_on(found[-2:], line):
+            between = "" if re.search(r"\S[-–]$", found[-1].text) else " "
+            found[-1] = replace(line, text=f"{found[-1].text}{between}{line.text}")
+        else:
+            found.append(line)
+    return found
+
+
+def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
+    line = above[-1]
+    if _begins_anew(following.text) or "\t" in following.text or line.bold != following.bold:
+        return False
+    ended = re.search(r"[.:;!?]$", line.text)
+    if ATT.match(following.text) and (ended or re.search(r"(?:,|\bsamt|\boch)$", line.text)):
+        return False
+    if line.page and line.page == following.page:
+        return line.wrapped
+    long = len(line.text) > _FULL_LINE and not ended
+    number = signed(above[0].text)
+    heading = signed(line.text) or (number and not number["rest"])
+    return long and not (heading and following.text[0].isupper())
+
+
+class _Start(NamedTuple):
+    place: int
+    number: int
+    rest: str
+
+
+def _starts(blocks: Sequence[Block], shape: re.Pattern[str], *, bold: bool = False) -> list[_Start]:
+    """Return the likeliest run of rising numbers: not a list of contents, nor a § that is cited."""
+    found = {
+        place: (one, match)
+        for place, one in enumerate(blocks)
+        if isinstance(one, Paragraph)
+        and (match := shape.fullmatch(one.text))
+        and (one.bold or one.heading or not (bold or match["rest"][:1].islower()))
+    }
+    best: list[tuple[float, list[_Start]]] = []
+    for place, (one, match) in found.items():
+        worth = 1 + (one.bold or one.heading) / 2 + (place + 1 not in found) / 2
+        start = _Start(place, int(match[1] or match[2]), match["rest"])
+        ways = [
+            (total - _LEAP * (run[-1].number + 1 < start.number), run)
+            for total, run in best[-_LOOKED_BACK:]
+            if run[-1].number < start.number
+        ]
+        total, run = max([(0.0, []), *ways][::-1], key=lambda way: way[0])
+        best.append((total + worth, [*run, start]))
+    return max(best[::-1], key=lambda way: way[0], default=(0, []))[1]

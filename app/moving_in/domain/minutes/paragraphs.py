@@ -1,0 +1,182 @@
+"""One § of earlier minutes: its heading, case, text, decision and who was to get it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from enum import Enum, auto
+from itertools import groupby
+
+from app.earlier.domain import ParagraphFacts
+from app.kernel.texts import one_line
+from app.moving_in.domain.minutes.layout import ATT, BULLET, COUNTED, Block, Section, decides
+from app.moving_in.domain.source import Paragraph, Table, table_of
+
+_NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1,2})"
+_DNR = re.compile(
+    rf"[(,]?\s*\b(?i:d\.?nr|diarienr|diarienummer|ärendenr|ärendenummer)[.:\s]*{_NUMBER}\.?\)?"
+)
+_BARE_NUMBER = re.compile(rf"(?:^|\t){_NUMBER}$")
+_SENT = re.compile(
+    r"(?:(?:beslut(?:et)?|protokollsutdrag|utdrag|kopia)(?: ska)?(?: skickas| sänds| expedieras)?"
+    r" till(?=\s*[:\t]|$)|(?:beslut(?:et)? )?(?:skickas|expedieras|expedierat) till\b"
+    r"|(?:exp|expedieras|expediering|sändlista|delges|protokollsutdrag)\.?(?=\s*[:\t]|$))[\s:]*",
+    re.IGNORECASE,
+)
+_PROPOSED = re.compile(
+    r"(?:[\w-]+ ){0,3}(?:förslag till beslut|föreslås besluta|föreslår(?: \w+){0,3}:?$)"
+    r"|(?:\w+s )?(?:besluts)?förslag:?$|yrkanden?:?$",
+    re.IGNORECASE,
+)
+_ABOUT = re.compile(
+    r"(?:ärendet|ärende|ärendebeskrivning|bakgrund|sammanfattning(?: av ärendet)?)(?::\s*|$)",
+    re.IGNORECASE,
+)
+_OTHER = re.compile(r"(?:besluts)?underlag:?$|reservation\w*:?$|bilag(?:a|or):?$", re.IGNORECASE)
+_RULED = re.compile(r"[-_–—.…\s]+$")
+_JOINT = re.compile(r"(?:[,;]?\s+(?:samt|och)|[,;.])$")
+_INFINITIVE = re.compile(r"(?:\w+a|Utse|Ge|Avslå|Föreslå|Anse|Avge|Inte|Ej)\b(?! \w+[ae]r\b)")
+_SECRET = re.compile(
+    r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd)"
+    r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b",
+    re.IGNORECASE | re.MULTILINE,
+)
+
+
+class _Part(Enum):
+    TEXT = auto()
+    PROPOSAL = auto()
+    DECISION = auto()
+    SENT = auto()
+
+
+def read(section: Section) -> ParagraphFacts:
+    """Return what a § says."""
+    reader = _Reader()
+    for block in (Paragraph(section.rest), *_with_tables(section.blocks)):
+        reader.take(block)
+    text = "\n".join(reader.text)
+    return ParagraphFacts(
+        number=section.number,
+        heading=reader.heading,
+        case_number=reader.case_number,
+        background=text,
+        clauses=tuple(reader.clauses),
+        plain=reader.plain,
+        dispatch_to=tuple(reader.sent_to),
+        tables=tuple(reader.tables),
+        withheld=bool(_SECRET.search("\n".join([reader.heading, text, *reader.clauses]))),
+    )
+
+
+def _with_tables(blocks: Sequence[Block]) -> Iterator[Block]:
+    """Make a table of lines that have equally many tabs."""
+    for width, own in groupby(blocks, key=_width):
+        run = list(own)
+        if width > 1 and len(run) > 1:
+            yield table_of(re.split(r"\t+", one.text) for one in run if isinstance(one, Paragraph))
+        else:
+            yield from run
+
+
+def _width(block: Block) -> int:
+    if isinstance(block, Table):
+        return 0
+    marks = (ATT, BULLET, COUNTED, _SENT, _DNR, _ABOUT)
+    marked = decides(block.text) or any(mark.match(block.text) for mark in marks)
+    return 0 if marked else len(re.split(r"\t+", block.text))
+
+
+class _Reader:
+    """Goes down a §; a line is what the last subheading above it says."""
+
+    def __init__(self) -> None:
+        self.heading = self.case_number = ""
+        self.text: list[str] = []
+        self.clauses: list[str] = []
+        self.sent_to: list[str] = []
+        self.tables: list[tuple[tuple[str, ...], ...]] = []
+        self.plain = False
+        self._part = _Part.TEXT
+        self._led = False  # by "beslutar", which an infinitive follows
+        self._marked = False  # the clauses have "att" or a number, so a line without is none
+
+    def take(self, block: Block) -> None:
+        if isinstance(block, Table):
+            columns = range(max(len(line.cells) for line in block.lines))
+            rows = (tuple(one_line(line.at(n).text) for n in columns) for line in block.lines)
+            self.tables.append(tuple(rows))
+            return
+        text = self._without_case(block.text)
+        if _RULED.match(text) or not text:
+            return
+        if not self.heading:
+            self.heading = one_line(text)
+            return
+        text = self._opened(text, bold=block.bold or block.heading)
+        if self._part is _Part.SENT:
+            self.sent_to += filter(None, re.split(r"\s*[,;]\s*", _bare(text).rstrip(".")))
+        elif text and not self._decided(text):
+            self.text.append(one_line(BULLET.sub("- ", text, 1) if BULLET.match(text) else text))
+
+    def _without_case(self, text: str) -> str:
+        """Take the case's number out of the heading, or of a line of its own."""
+        if self.case_number:
+            return text
+        found = _DNR.fullmatch(text)
+        if not self.heading:
+            found = _DNR.search(text) or _BARE_NUMBER.search(text)
+        if found is None:
+            return text
+        self.case_number = found["number"].replace("–", "-")
+        return f"{text[: found.start()]} {text[found.end() :]}".strip(" \t,-–")
+
+    def _opened(self, text: str, *, bold: bool) -> str:
+        """Note which part a line opens, and return what is left of it."""
+        if found := _SENT.match(text):
+            self._part = _Part.SENT
+        elif _PROPOSED.match(text):
+            self._part = _Part.PROPOSAL
+        elif found := decides(text):
+            self._part, self._led, self._marked = _Part.DECISION, bool(found["verb"]), False
+            rest = text[found.end() :]
+            if self._led and rest and not (ATT.match(rest) or ":" in found["verb"]):
+                self._led = rest.lower().rstrip(":") == "att"
+                return "" if self._led else text[found.start("verb") :]
+        elif (found := _ABOUT.match(text)) or self._is_subheading(text, bold=bold):
+            self._part = _Part.TEXT
+        return text[found.end() :] if found else text
+
+    def _is_subheading(self, text: str, *, bold: bool) -> bool:
+        """Say whether a line heads more text; some offices write their decisions in bold."""
+        sentence = not self.clauses or ATT.match(text) or text.endswith(".")
+        return bool(_OTHER.match(text)) or (
+            bold and not (self._part is _Part.DECISION and sentence)
+        )
+
+    def _decided(self, text: str) -> bool:
+        """Take a line as a part of the decision, if it is one."""
+        bare = _bare(text)
+        att = ATT.match(bare)
+        if self._part is not _Part.DECISION:
+            if self._part is _Part.PROPOSAL or not text.startswith(("att\t", "att ")):
+                return False
+        elif self._marked and not att and bare == one_line(text):
+            return False
+        self._marked = bool(att) or bare != one_line(text)
+        clause = bare[att.end() :] if att else bare
+        if not att and (self._led and _INFINITIVE.match(clause)):
+            clause = clause[0].lower() + clause[1:]
+        if not self.clauses:
+            self.plain = not att and clause[:1].isupper()
+        if self.plain:
+            self.clauses.append(bare)
+        else:
+            self.clauses.append(_JOINT.sub("", clause))
+        return True
+
+
+def _bare(text: str) -> str:
+    """Return a line without its bullet or number."""
+    mark = BULLET.match(text) or COUNTED.match(text)
+    return one_line(text[mark.end() :] if mark else text)

@@ -1,0 +1,295 @@
+"""An office's own register: cases with their records, a row for each record. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from datetime import date
+from typing import Any
+
+from app.association.domain.charter import pattern_as_written
+from app.kernel import reading
+from app.kernel.texts import one_line
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
+from app.moving_in.domain.source import Cell, Head, Line, Source, heads, key
+from app.registry.domain import OthersNumber, case_number, read_others_number
+
+SENTENCES = {
+    "moving_in.case_taken": (
+        "Numret {number} är redan ett annat ärende här: {heading}. Ändra numret, eller ta inte "
+        "med ärendet."
+    ),
+    "moving_in.case_undated": "Fyll i när ärendet öppnades. Det har ingen handling med datum.",
+}
+_NAMES = {
+    "number": "Diarienummer, Diarienr, Dnr, Ärendenummer, Ärendenr, Ärende-id, Diarie",
+    "year": "År, Diarieår, Årtal",
+    "record_number": "Handling nr, Handlingsnr, Handlingsnummer, Aktbilaga, Doknr",
+    "serial": "Löpnr, Löpnummer, Nr, Nummer",
+    "both": "Ärende/handling, Ärende och handling, Ärendemening/handling, Rubrik/innehåll",
+    "heading": "Ärendemening, Ärenderubrik, Ärende, Ärendenamn, Rubrik, Ämne, Titel",
+    "content": "Innehåll, Handling, Handlingsrubrik, Dokument, Beskrivning, Avser, Gäller",
+    "direction": "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp",
+    "closed_on": (
+        "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, Stängt"
+    ),
+    "state": "Status, Läge",
+    "opened_on": "Öppnat, Öppnad, Startdatum, Påbörjat",
+    "in": "Inkom, Inkommen, Inkommet, Inkommande, Ankomstdatum, Ink, In",
+    "out": "Utgående, Skickat, Skickad, Expedierat, Utg, Ut",
+    "made": "Upprättad, Upprättat, Uppr",
+    "dated": "Datum, Handlingsdatum, Dat, Registrerad, Registreringsdatum, Regdatum, Dag",
+    "party": (
+        "Från/Till, Till/Från, Avs/mott, Avsändare/mottagare, Avsändare eller mottagare, "
+        "Korrespondent"
+    ),
+    "sender": "Avsändare, Från, Avs",
+    "receiver": "Mottagare, Till, Mott",
+    "counterpart": "Motpart, Part, Sökande",
+    "secrecy": "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig",
+}
+_COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
+_DIRECTIONS = {"in": "Inkommen", "out": "Utgående", "made": "Upprättad"}
+_SAID = (
+    ("made", re.compile(r"upp.*|up|int.*|egen|ö")),
+    ("in", re.compile(r"i|in|ink.*|mottag.*")),
+    ("out", re.compile(r"u|ut|utg.*|exp.*|skicka.*|sän[td].*")),
+)
+_NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen"}
+_YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
+_STILL_OPEN = {*_NO, "pågår", "pågående", "öppet", "öppen", "aktivt"}
+_OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
+_SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
+_PLAIN_PATTERN = "{year}-{serial:02d}"  # of a year and a serial in two columns
+UNKNOWN_PARTY = "Framgår inte"
+UNKNOWN_PROVISION = "Bestämmelsen framgår inte av det tidigare diariet"
+
+GROUPS = (
+    Group(
+        "numbering",
+        "Nya diarienummer",
+        (Field("pattern", "Mönster", required=True),),
+        title=("pattern",),
+    ),
+    Group(
+        "case",
+        "Ärenden",
+        (
+            Field("number", "Diarienummer", required=True),
+            Field("heading", "Ärendemening", required=True),
+            Field("counterpart", "Motpart"),
+            Field("opened_on", "Öppnat", Type.DAY),
+            Field("closed", "Avslutat", Type.YES),
+            Field("closed_on", "Avslutat den", Type.DAY),
+            Field("confidential", "Sekretess", Type.YES),
+            Field("provision", "Bestämmelse om sekretess"),
+        ),
+        title=("number", "heading"),
+    ),
+    Group(
+        "record",
+        "Handlingar",
+        (
+            Field("dated", "Datum", Type.DAY, required=True),
+            Field("direction", "Riktning", Type.CHOICE, required=True, choices=_DIRECTIONS),
+            Field("counterpart", "Från eller till"),
+            Field("content", "Innehåll", required=True),
+        ),
+        title=("dated", "content"),
+    ),
+)
+
+
+def _heads(source: Source) -> list[Head]:
+    return [
+        head
+        for head in heads(source, _COLUMNS, at_least=3)
+        if {"number", "serial"} & {*head.columns}
+        and {"both", "heading", "content"} & {*head.columns}
+    ]
+
+
+def recognise(source: Source) -> float:
+    """Say how sure it is that a source is a register."""
+    named = {name for head in _heads(source) for name in head.columns}
+    if not named:
+        return 0
+    own = named & {"direction", "party", "sender", "in", "closed_on", "secrecy"}
+    return 0.9 if own or "diari" in source.name.lower() else 0.4
+
+
+def read(source: Source, _context: Context) -> Iterator[Row]:
+    """Yield each case with its records, wherever in the file they stand."""
+    cases: dict[str, list[tuple[Head, Line]]] = {}
+    for head in _heads(source):
+        number = ""
+        for line in head.below:
+            own = _number(head, line)
+            between = len(line.filled) == 1 and line.at(0).text  # a month, a page number
+            if not between and not (_SUM.match(line.text) and not _dated(head, line).text):
+                number = own or number
+                cases.setdefault(number, []).append((head, line))
+    rows = [_case(number, lines) for number, lines in cases.items()]
+    if following := _next_number(rows):
+        pattern = pattern_as_written(_pattern(rows))
+        yield Row(
+            "numbering", {"pattern": pattern}, f"Efter filens sista nummer kommer {following}."
+        )
+    yield from sorted(rows, key=lambda row: (_read(row) or (0, 0))[:2])
+
+
+def _number(head: Head, line: Line) -> str:
+    """Return the case's number as the office wrote it, before Excel made a day of it."""
+    cell = head.cell(line, "number" if "number" in head.columns else "serial")
+    if isinstance(cell.value, date):
+        return f"{cell.value:%Y-%m}"
+    text = re.sub(r"^(?i:dnr)[.:]?\s*", "", one_line(cell.text)).replace("–", "-")
+    if text.isdecimal() and len(text) < len("2025"):
+        title = " ".join([head.table.name, *(one.text for one in head.above)])
+        day = _day(_dated(head, line))
+        years = re.findall(r"\b(?:19|20)\d\d\b", f"{head.text(line, 'year')} {title} {day}")
+        return case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
+    if month := re.fullmatch(r"(20\d\d-(?:0\d|1[0-2]))-01", text):
+        return month[1]
+    of_a_record = _OF_A_RECORD.fullmatch(text)
+    return of_a_record[1] if of_a_record else text
+
+
+def _day(cell: Cell) -> date | str:
+    """Return a cell's day, or its text for somebody to correct."""
+    with suppress(reading.UnreadableError):
+        return reading.day(cell.text)
+    return cell.text
+
+
+def _dated(head: Head, line: Line) -> Cell:
+    cells = (head.cell(line, name) for name in ("dated", *_DIRECTIONS))
+    return next((cell for cell in cells if cell.text), Cell())
+
+
+def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
+    def said(name: str) -> str:
+        return next(filter(None, (one_line(head.text(line, name)) for head, line in lines)), "")
+
+    head, first = lines[0]
+    heading, doubts = said("heading") or said("both") or said("content"), {}
+    shared = not (said("heading") and said("content"))  # the two have one column
+    if shared and ": " in heading and "both" in head.columns:
+        heading = heading.rpartition(": ")[0]
+    records = [one for head, line in lines if (one := _record(head, line, heading))]
+    counterpart = said("counterpart")
+    if not ("counterpart" in head.columns and _has_parties(head)):
+        came = records[0] if records and records[0]["direction"] == "in" else None
+        counterpart = came["counterpart"] if came else counterpart if not records else ""
+    others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", heading}
+    if others and not shared:
+        doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
+    closed = said("closed_on") or said("state")
+    secrecy = next((t for h, line in lines if key(t := h.text(line, "secrecy")) not in _NO), "")
+    if key(secrecy) in _YES:
+        doubts["provision"] = "Det står inte vilken bestämmelse sekretessen stöder sig på."
+    values = {
+        "number": number,
+        "heading": heading,
+        "counterpart": counterpart,
+        "opened_on": said("opened_on"),
+        "closed": key(closed) not in _STILL_OPEN,
+        "closed_on": closed if re.search(r"\d{2}", closed) else "",
+        "confidential": bool(secrecy),
+        "provision": "" if key(secrecy) in _YES else secrecy,
+    }
+    return Row("case", values, first.text, head.table.where(first), doubts, tuple(records))
+
+
+def _has_parties(head: Head) -> bool:
+    return bool({"party", "sender", "receiver"} & {*head.columns})
+
+
+def _record(head: Head, line: Line, heading: str) -> Row | None:
+    """Return the record on a line; None when the line only names the case."""
+    day, doubts = _dated(head, line), {}
+    content = one_line(head.text(line, "content") or head.text(line, "both"))
+    if not day.text and content in ("", heading):
+        return None
+    if "content" not in head.columns:
+        content = (content or one_line(head.text(line, "heading"))).removeprefix(f"{heading}: ")
+    direction = _direction(head, line)
+    names = ("party", "receiver" if direction == "out" else "sender")
+    party = next(filter(None, (head.text(line, name) for name in names)), "")
+    party = party if _has_parties(head) else head.text(line, "counterpart")
+    party = party if key(party) else ""  # a dash
+    if not party and direction in ("in", "out"):
+        doubts["counterpart"] = (
+            f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
+        )
+    values = {"dated": _day(day), "direction": direction, "counterpart": party}
+    values["content"] = content or heading
+    return Row("record", values, line.text, head.table.where(line), doubts)
+
+
+def _direction(head: Head, line: Line) -> str:
+    """Return what a column says, or which of several columns is filled."""
+    text = head.text(line, "direction")
+    for direction, words in _SAID:
+        if words.fullmatch(key(text)):
+            return direction
+    filled = [name for name in _DIRECTIONS if head.text(line, name)]
+    if not filled and {"sender", "receiver"} <= {*head.columns}:
+        sides = (("in", "sender"), ("out", "receiver"))
+        filled = [way for way, name in sides if key(head.text(line, name))] or ["made"]
+    return filled[0] if len(filled) == 1 else text
+
+
+def opened_on(row: Row) -> date | None:
+    """Return the day that a case was opened: as it is said, or that of its first record."""
+    days = [row["opened_on"]], [one["dated"] for one in row.of("record")], [row["closed_on"]]
+    known = ([day for day in some if isinstance(day, date)] for some in days)
+    return next((min(some) for some in known if some), None)
+
+
+def _read(row: Row) -> OthersNumber | None:
+    day = opened_on(row)
+    return read_others_number(row["number"], day.year if day else date.max.year)
+
+
+def _pattern(rows: Sequence[Row]) -> str:
+    """Return how the latest year's numbers are written; "2025-07" tells more than "2025-13"."""
+    numbers = list(filter(None, map(_read, rows)))
+    year = max((one.year for one in numbers), default=0)
+    latest = [one for one in numbers if one.year == year]
+    fits = Counter(
+        pattern
+        for pattern in sorted({one.pattern for one in latest}, key=len, reverse=True)
+        for one in latest
+        if _written(pattern, one) == _written(one.pattern, one)
+    )
+    return fits.most_common(1)[0][0] if fits else ""
+
+
+def _written(pattern: str, number: OthersNumber) -> str:
+    return case_number(pattern, year=number.year, serial=number.serial)
+
+
+def _next_number(cases: Sequence[Row]) -> str | None:
+    last = max(filter(None, map(_read, cases)), default=None)
+    return _written(_pattern(cases), last._replace(serial=last.serial + 1)) if last else None
+
+
+def as_json(rows: Sequence[Row]) -> dict[str, Any]:
+    """Return the cases of one file, and the number that follows them."""
+    cases = taken(rows, "case")
+    told = ("number", "heading", "counterpart", "closed_on", "confidential")
+    return {
+        "cases": [
+            {name: plain(row[name]) for name in told}
+            | {
+                "records": [
+                    {n: plain(v) for n, v in one.values.items()} for one in row.of("record")
+                ]
+            }
+            for row in cases
+        ],
+        "next_number": _next_number(cases),
+    }

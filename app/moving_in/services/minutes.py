@@ -1,0 +1,86 @@
+"""Earlier minutes: the file goes into the register, and the series of §§ goes on after it."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.earlier import queries as earlier
+from app.earlier import services as keeping
+from app.kernel import counters
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.minutes import queries as own
+from app.minutes.domain.terms import counter_name, series_of
+from app.moving_in.domain import minutes
+from app.moving_in.domain.rows import Row
+from app.moving_in.domain.source import key
+from app.moving_in.services.kind import Kind, Made, Saving
+
+
+def _body_id(session: Session, row: Row) -> int:
+    bodies = association.bodies(session)
+    for body in bodies:
+        if key(body.name) == key(row["body"]):
+            return body.id
+    known = ", ".join(body.name for body in bodies)
+    raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=known)
+
+
+def _known(saving: Saving, _row: Row) -> str:
+    found = earlier.with_file(saving.session, saving.content)
+    return f"Filen finns redan, som protokoll från {found.held_on}." if found else ""
+
+
+def _save(saving: Saving, row: Row) -> None:
+    session, facts = saving.session, minutes.facts_of(row)
+    body_id, year = _body_id(session, row), facts.held_on.year
+    series = counter_name(series_of(body_id, year))
+    counters.locked(session, series)  # no § is given between the question and the answer
+    numbers = {one.number for one in facts.paragraphs}
+    if given := numbers & own.numbers_in(session, body_id, year):
+        raise DomainError(
+            "moving_in.minutes_number", number=min(given), body=row["body"], year=year
+        )
+    keeping.keep(
+        session,
+        actor=saving.actor,
+        body_id=body_id,
+        facts=facts,
+        filename=saving.name,
+        content=saving.content,
+    )
+    counters.continue_from(session, series, _highest(session, body_id, year))
+
+
+def _highest(session: Session, body_id: int, year: int) -> int:
+    borne = earlier.numbers(session, body_id, year) | own.numbers_in(session, body_id, year)
+    return max(borne, default=0)
+
+
+def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
+    ids = made.get("earlier_minutes", ())
+    found = [earlier.minutes(session, minutes_id) for minutes_id in ids]
+    series = sorted({(one.body_id, one.held_on.year) for one in found})
+    keeping.take_out(session, actor=actor, minutes_ids=ids, record_ids=made.get("record", ()))
+    for body_id, year in series:
+        name = counter_name(series_of(body_id, year))
+        counters.fall_back(session, name, partial(_highest, session, body_id, year))
+
+
+KIND = Kind(
+    name="minutes",
+    label="Tidigare protokoll",
+    hint="Justerade protokoll i Word eller PDF, en fil för varje sammanträde.",
+    groups=minutes.GROUPS,
+    read=minutes.read,
+    recognise=minutes.recognise,
+    as_json=minutes.as_json,
+    known=_known,
+    save=_save,
+    keeps_file=True,
+    take_back=_take_back,
+    shown_at="minutes.latest_decisions",
+)

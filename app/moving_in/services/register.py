@@ -1,0 +1,133 @@
+"""An office's own register: its cases keep their numbers, and new ones follow them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.association import services as associations
+from app.association.domain.charter import Charter, pattern_as_kept, pattern_as_written
+from app.kernel import clock, counters, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.moving_in.domain import register
+from app.moving_in.domain.rows import Row
+from app.moving_in.domain.source import key
+from app.moving_in.services.kind import Kind, Made, Saving
+from app.registry import queries as cases
+from app.registry import services as registry
+from app.registry.domain import Confidentiality, Direction, read_others_number, series
+
+if TYPE_CHECKING:
+    from app.registry.models import Case
+
+_DIRECTIONS = {"in": Direction.IN, "out": Direction.OUT, "made": Direction.INTERNAL}
+
+
+def _missing(session: Session, case: Case, row: Row) -> list[Row]:
+    """Return the records that a case lacks.
+
+    Raises:
+        DomainError: on ``number``, when it has neither the heading nor any of the records.
+    """
+    there = Counter((one.dated, key(one.content)) for one in cases.records(session, case.id))
+    missing = []
+    for one in row.of("record"):
+        there[same := (one["dated"], key(one["content"]))] -= 1
+        if there[same] < 0:
+            missing.append(one)
+    if missing == row.of("record") and key(case.heading) != key(row["heading"]):
+        raise DomainError(
+            "moving_in.case_taken", field="number", number=case.number, heading=case.heading
+        )
+    return missing
+
+
+def _known(saving: Saving, row: Row) -> str:
+    if row.group == "numbering":
+        pattern = association.charter(saving.session).case_pattern
+        if pattern not in (Charter().case_pattern, pattern_as_kept(row["pattern"], "serial")):
+            return (
+                f"Förbundet har redan valt mönstret {pattern_as_written(pattern)}. Det ändras inte."
+            )
+        return (
+            "Så numreras ärendena redan." if pattern_as_written(pattern) == row["pattern"] else ""
+        )
+    found = cases.find_case(saving.session, row["number"])
+    if found is None or _missing(saving.session, found, row):
+        return ""
+    return f"Ärendet {found.number} finns redan i diariet."
+
+
+def _save(saving: Saving, row: Row) -> None:
+    session, actor = saving.session, saving.actor
+    if row.group == "numbering":
+        pattern = pattern_as_kept(row["pattern"], "serial")
+        charter = replace(association.charter(session), case_pattern=pattern)
+        associations.change_settings(session, actor=actor, charter=charter)
+        return
+    found = cases.find_case(session, row["number"])
+    case = found or _open(saving, row)
+    for one in _missing(session, found, row) if found else row.of("record"):
+        direction = _DIRECTIONS[one["direction"]]
+        unknown = "" if direction is Direction.INTERNAL else register.UNKNOWN_PARTY
+        registry.register_record(
+            session,
+            actor=actor,
+            case_id=case.id,
+            direction=direction,
+            dated=one["dated"],
+            counterpart=one["counterpart"] or unknown,
+            content=one["content"],
+            moved_in=True,
+        )
+    if (row["confidential"] or row["provision"]) and not case.confidentiality_provision:
+        provision = row["provision"] or register.UNKNOWN_PROVISION
+        mark = Confidentiality(provision, association.get_association(session).name, clock.today())
+        registry.mark_case(session, actor=actor, case_id=case.id, mark=mark)
+
+
+def _open(saving: Saving, row: Row) -> Case:
+    session, actor, day = saving.session, saving.actor, register.opened_on(row)
+    if day is None:
+        raise DomainError("moving_in.case_undated", field="opened_on")
+    if number := read_others_number(row["number"], day.year):
+        counters.continue_from(session, series(number.year), number.serial)
+    case = registry.adopt_case(
+        session,
+        actor=actor,
+        number=row["number"],
+        heading=row["heading"],
+        opened_on=day,
+        counterpart=row["counterpart"],
+    )
+    closed = f", där det avslutades {row['closed_on']}" if row["closed_on"] else ""
+    sentence = f"flyttade in ärendet från det tidigare diariet{closed}"
+    history.note(session, actor=actor, action="registry.move_in", subject=case, sentence=sentence)
+    if row["closed"] or closed:
+        registry.close_case(session, actor=actor, case_id=case.id)
+    return case
+
+
+def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
+    case_ids, record_ids = made.get("case_file", ()), made.get("record", ())
+    registry.strike(session, actor=actor, case_ids=case_ids, record_ids=record_ids)
+
+
+KIND = Kind(
+    name="register",
+    label="Diarium",
+    hint="En lista med diarienummer, ärendemening och datum, en rad för varje handling.",
+    groups=register.GROUPS,
+    read=register.read,
+    recognise=register.recognise,
+    as_json=register.as_json,
+    known=_known,
+    save=_save,
+    take_back=_take_back,
+    shown_at="registry.index",
+)
