@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association import services as associations
 from app.association.domain.charter import Charter, pattern_as_kept, pattern_as_written
+from app.followup import queries as followup
 from app.kernel import clock, counters, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -40,7 +41,8 @@ def _missing(session: Session, case: Case, row: Row) -> list[Row]:
         there[same := (one["dated"], key(one["content"]))] -= 1
         if there[same] < 0:
             missing.append(one)
-    if missing == row.of("record") and key(case.heading) != key(row["heading"]):
+    other = missing == row.of("record") and key(case.heading) != key(row["heading"])
+    if other and not followup.moved_in_with(session, case.id):  # whose heading was made up here
         raise DomainError(
             "moving_in.case_taken", field="number", number=case.number, heading=case.heading
         )
