@@ -432,6 +432,14 @@ class SettingsForm(Form):
             "protokoll är justerat."
         ),
     )
+    papers_by_link = BooleanField(
+        "Länken i kallelsen öppnar handlingarna utan inloggning",
+        description=(
+            "Varje ledamot och ersättare får en egen länk, som gäller till 30 dagar efter "
+            "sammanträdet. Det som är sekretessmarkerat visas aldrig där. Slår du av detta slutar "
+            "länkarna att fungera."
+        ),
+    )
     arrivals_by_mail = BooleanField(
         "Brev till kansliet när något kommer in",
         description="Det som kommer tätt står i samma brev. Breven går på vardagar.",

@@ -9,7 +9,7 @@ from app.documents.services import register_renderer
 from app.kernel import errors, menu, worker
 from app.kernel.hooks import tasks
 from app.meetings import domain, policies, queries, routes, services
-from app.meetings.domain import replying
+from app.meetings.domain import by_link, replying
 from app.meetings.queries.meetings import own_cases
 from app.meetings.routes.agenda import author_tasks
 from app.meetings.routes.tasks import reply_tasks, summons_tasks
@@ -30,6 +30,7 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     errors.add_sentences(replying.SENTENCES)
+    errors.add_sentences(by_link.SENTENCES)
     routes.init_app(app)
     register_renderer("kallelse", services.render_summons)
     case_panels.subscribe(meeting_panel)

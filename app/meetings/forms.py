@@ -237,6 +237,15 @@ class CopyForm(Form):
     with_annexes = BooleanField("Kopiera även bilagorna")
 
 
+class CopyAgendaForm(Form):
+    """Which items of the last meeting the agenda begins with."""
+
+    items = SelectMultipleField(
+        "Ärenden", [InputRequired("Välj minst ett ärende.")], coerce=chosen_id, choices={}
+    )
+    with_texts = BooleanField("Kopiera även bakgrund och förslag")
+
+
 class AuthorsForm(Form):
     """Who may write an item with the office."""
 
@@ -285,6 +294,13 @@ class SendForm(Form):
 
     after_version = Version()
     late_accepted = BooleanField("Skicka kallelsen trots att den är sen")
+    with_packet = BooleanField(
+        "Bifoga hela handlingspaketet som PDF",
+        description=(
+            "Högst 10 MB. Breven går till alla när paketet är klart, oftast inom några minuter. "
+            "Blir det större, eller tar det mer än en kvart, går de utan."
+        ),
+    )
     release_reason = ReleaseReason()
 
 

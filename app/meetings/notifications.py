@@ -49,6 +49,15 @@ _CLOSED = (
     "sekretess."
 )
 
+_CLOSED_IN_PART = (
+    "Kallelsen är inte bifogad, eftersom något i den kan omfattas av sekretess. Den delen läses "
+    "efter inloggning."
+)
+_OWN_LINK = (
+    "Länken till handlingarna är din egen och behöver ingen inloggning. Skicka den inte vidare."
+)
+_ATTACHED = "Kallelsen är bifogad som Word-dokument."
+
 _NOT_BY_CALENDAR = "Ett svar från kalendern kommer inte fram till Klubba."
 
 _CANCELLATION = """Hej {name}
@@ -108,6 +117,7 @@ class Letter:
     context: Mapping[str, Any] = field(default_factory=dict)
     file: FileVersion | None = None  # what is attached
     closed: bool = False  # something in it may be secret: it is read after logging in
+    own_link: bool = False  # the link is this reader's own, and needs no login
 
 
 def calendar(
@@ -154,7 +164,7 @@ def _event(meeting: Meeting, letter: Letter, reply_link: str, *, cancelled: bool
     if description := _description(meeting, letter, reply_link):
         event.add("description", description)
     event.add("transp", "OPAQUE")
-    if letter.link:
+    if letter.link and not letter.own_link:  # calendars are shared
         event.add("url", letter.link)
     organiser = vCalAddress(f"mailto:{letter.organiser}")
     organiser.params["CN"] = vText(letter.association)
@@ -173,7 +183,7 @@ def _attendee(person: Convenee) -> vCalAddress:
 
 def _description(meeting: Meeting, letter: Letter, reply_link: str) -> str:
     reply = f"Svara om du kommer: {reply_link}\n{_NOT_BY_CALENDAR}" if reply_link else ""
-    parts = [reply, meeting.details, meeting.digital_link, letter.link]
+    parts = [reply, meeting.details, meeting.digital_link, "" if letter.own_link else letter.link]
     return "\n\n".join(part for part in parts if part)
 
 
@@ -194,7 +204,6 @@ def send(
     cancelled = letter.kind is SummonsKind.CANCELLATION
     text = _cancellation if cancelled else partial(_text, reply_link=reply_link)
     method, event = calendar(meeting, letter, person, reply_link)
-    names = ("sha256", "filename", "media_type")
     return queue_mail(
         session,
         recipient=person.email,
@@ -202,7 +211,7 @@ def send(
         body=text(meeting, letter, person),
         subject_type=Summons.__tablename__,
         subject_id=sent.id,
-        attachments=[{name: getattr(letter.file, name) for name in names}] if letter.file else (),
+        attachments=[_attachment(letter.file)] if letter.file else (),
         calendar=event,
         calendar_method=method,
     )
@@ -238,13 +247,31 @@ def _text(meeting: Meeting, letter: Letter, person: Convenee, reply_link: str) -
         link_line=f"\nDelta digitalt: {meeting.digital_link}" if meeting.digital_link else "",
         details=f"\n{meeting.details}" if meeting.details else "",
         changes=f"\n\nDet här är nytt:{changes}" if changes else "",
-        document=_CLOSED if letter.closed else "Kallelsen är bifogad som Word-dokument.",
+        document=_about_papers(letter),
         convener=context["sammankallande"],
         address=_address("Läs handlingarna", letter.link),
         reply=_address("Svara om du kommer", reply_link),
         calendar=f" {_NOT_BY_CALENDAR}" if reply_link else "",
         association=letter.association,
     )
+
+
+def _about_papers(letter: Letter) -> str:
+    if letter.own_link:
+        return f"{_OWN_LINK} {_CLOSED_IN_PART if letter.closed else _ATTACHED}"
+    return _CLOSED if letter.closed else _ATTACHED
+
+
+def enclose(message: OutboxMessage, packet: FileVersion) -> None:
+    """Add the packet to a letter of the summons that has not left."""
+    message.attachments = [*message.attachments, _attachment(packet)]
+    message.body = message.body.replace(
+        _ATTACHED, f"{_ATTACHED[:-1]} och alla handlingar som en PDF."
+    )
+
+
+def _attachment(file: FileVersion) -> dict[str, str]:
+    return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
 
 
 def _when(context: Mapping[str, Any]) -> str:

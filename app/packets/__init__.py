@@ -6,7 +6,9 @@ from flask import Flask
 
 from app.kernel import errors, worker
 from app.meetings.services import paper_panels
+from app.meetings.services.by_link import packet_wanted
 from app.packets import domain, routes
+from app.packets.services import asking
 
 
 def init_app(app: Flask) -> None:
@@ -15,6 +17,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     worker.long_work.subscribe(make_packets)
     worker.long_work.subscribe(copy_annexes)
+    packet_wanted.subscribe(asking.for_letters)
     paper_panels.subscribe(routes.paper_panel)
 
 

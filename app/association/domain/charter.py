@@ -194,6 +194,7 @@ class Charter:
 
     summons_days: int = 7  # rule SUM
     summons_reminder_days: int = 3  # before the meeting, to those who have not opened it
+    papers_by_link: bool = False  # each one's link in the summons opens them without a login
     application_days: int = 42  # before a meeting: the last day to apply
     group_days: int = 21  # before a meeting: the preparatory group meets
     paragraph_pattern: str = "§ {number}"  # rule NUM
@@ -266,6 +267,7 @@ SETTINGS: Mapping[str, Mapping[str, tuple[str, str]]] = {
     "Kallelse och dagordning": {
         "summons_days": ("Arbetsordningen", "dagar före"),
         "summons_reminder_days": ("Förbundets val", "dagar före"),
+        "papers_by_link": ("Förbundets val", ""),
         "opening_items": ("Arbetsordningen", ""),
         "closing_items": ("Arbetsordningen", ""),
     },

@@ -35,13 +35,22 @@ from app.meetings.domain import (
     planned_beyond,
     starting_times,
 )
-from app.meetings.forms import AnnexForm, AuthorForm, AuthorsForm, CopyForm, ItemForm, RenameForm
+from app.meetings.forms import (
+    AnnexForm,
+    AuthorForm,
+    AuthorsForm,
+    CopyAgendaForm,
+    CopyForm,
+    ItemForm,
+    RenameForm,
+)
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
 from app.meetings.routes.day import BOTH, meeting_for, pages
 from app.meetings.routes.parts import times_of
 from app.meetings.routes.planning import waiting_part
+from app.meetings.services import copying
 from app.registry import services as registry
 
 _AGENDA = "/<day:day>/dagordning"
@@ -443,6 +452,32 @@ def copy_item(day: date) -> Answer:
         words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
         return see_done(words, "meetings.item", day=day, item_id=made.id)
     return form.rendered("meetings/copy_item.html", meeting=meeting, others=others, source=source)
+
+
+@pages.route("/<day:day>/dagordning/som-forra", methods=BOTH)
+@requires(PLAN_MEETINGS)
+def copy_agenda(day: date) -> Answer:
+    """Begin the agenda with that of the last meeting; every item is ticked."""
+    meeting, session = meeting_for(day, PLAN_MEETINGS), db.session()
+    others = queries.meetings_to_copy_from(session, meeting)
+    source = next((one for one in others if one.hours.begins < meeting.hours.begins), None)
+    rows = copying.missing(session, meeting, source) if source else []
+    form = CopyAgendaForm(data={"items": [row.id for row in rows]})
+    form.items.choices = {str(row.id): row.heading for row in rows}
+    if (
+        source
+        and form.validate_on_submit()
+        and form.does(
+            copying.copy_agenda,
+            actor=acting(),
+            meeting=meeting,
+            source=source,
+            item_ids=form.items.data or (),
+            with_texts=bool(form.with_texts.data),
+        )
+    ):
+        return see_done("Ärendena är inlagda. Läs igenom dem.", "meetings.agenda", day=day)
+    return form.rendered("meetings/copy_agenda.html", meeting=meeting, source=source)
 
 
 def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

@@ -11,7 +11,8 @@ from flask import render_template, request, url_for
 from app.association import queries as association_queries
 from app.documents.domain import DOCX
 from app.kernel import clock, db, ui
-from app.kernel.authz import acting, requires
+from app.kernel.authz import acting, requires, way
+from app.kernel.errors import sentence
 from app.kernel.mail_states import REFUSED
 from app.kernel.settings import full_address, settings
 from app.kernel.web import Answer, download, download_stored, see_done
@@ -32,11 +33,12 @@ from app.meetings.forms import SendForm
 from app.meetings.models import Meeting, Summons
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.queries import Convenee, RecipientRow, sending
+from app.meetings.queries.by_link import can_log_in, readers
 from app.meetings.routes.day import meeting_for, pages
 from app.meetings.routes.parts import sendings_part
 from app.meetings.routes.replying import reply_link
 from app.meetings.routes.words import facts_of, put_right
-from app.meetings.services import summoning
+from app.meetings.services import by_link, summoning
 from app.release import queries as release
 
 _SUMMONS = "/<day:day>/kallelse"
@@ -137,6 +139,9 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
     opened = sum(row["opened"][0] == "done" for row in rows)
     inside = release.undecided(session, finds_in_summons(context))
     in_annexes = release.undecided(session, release.in_files(session, annex_files(whole.annexes)))
+    able, linked = can_log_in(session), readers(session, meeting)
+    no_login = [one for one in who.told if one.email and one.person_id not in able]
+    no_packet = by_link.obstacle(session, meeting, context)
     return form.rendered(
         "meetings/summons.html",
         meeting=meeting,
@@ -152,7 +157,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         removed=who.removed,
         missing=[
             *put_right(meeting, before_sending(facts_of(whole, days))),
-            *_outside_reach(who.told),
+            *_outside_reach(meeting, no_login, linked),
             *(
                 lack
                 for panel in services.workspace_panels(session, meeting, acting())
@@ -161,7 +166,9 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         ],
         inside=inside,
         in_annexes=in_annexes,
-        no_login=_no_login(who.told) if inside else [],
+        no_login=[one.name for one in no_login],
+        linked=bool(linked),
+        no_packet=no_packet and sentence(no_packet),
         rows=rows,
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=reminder(meeting),
@@ -169,20 +176,19 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
     )
 
 
-def _outside_reach(called: Sequence[Convenee]) -> list[PanelLack]:
-    """Say who will get the letter and cannot log in to read the papers."""
-    names = _no_login(called)
-    if not names:
+def _outside_reach(
+    meeting: Meeting, no_login: Sequence[Convenee], linked: set[int]
+) -> list[PanelLack]:
+    """Say how many will get the letter and cannot log in, and offer to invite them."""
+    if not no_login:
         return []
-    who = names[0] if len(names) == 1 else f"{len(names)} av dem som kallas"
-    text = f"{who} kan inte logga in och läsa handlingarna. Bjud in under Personer"
-    return [PanelLack(text, url_for("accounts.people"), "warning")]
-
-
-def _no_login(called: Sequence[Convenee]) -> list[str]:
-    """Return those who get the letter but cannot log in."""
-    known = queries.possible_authors(db.session())
-    return [one.name for one in called if one.email and one.person_id not in known]
+    who = no_login[0].name if len(no_login) == 1 else f"{len(no_login)} av dem som kallas"
+    so = " och läsa handlingarna"
+    if all(one.person_id in linked for one in no_login):
+        so = ", men läser handlingarna genom länken i kallelsen"
+    back = url_for("meetings.summons", day=meeting.day)
+    href = way("accounts.invite_all", next=back) or url_for("accounts.people")
+    return [PanelLack(f"{who} kan inte logga in{so}. Bjud in", href, "warning")]
 
 
 def _panels(meeting: Meeting) -> list[PaperPanel]:
@@ -211,10 +217,13 @@ def send(day: date) -> Answer:
         link=full_address(url_for("meetings.workspace", day=day)),
         reply_link=reply_link,
         release_reason=form.release_reason.data or "",
+        with_packet=bool(form.with_packet.data),
     ):
         words = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
             words = "Kallelsen är registrerad. Breven ligger som filer: ingen e-post är inställd."
+        if form.with_packet.data:
+            words = "Kallelsen är registrerad i diariet. Breven går när handlingspaketet är klart."
         return see_done(words, "meetings.workspace", day=day)
     return _preview(meeting, form)
 

@@ -34,11 +34,13 @@ from app.meetings.domain import (
     last_summons_day,
     summons_is_late,
 )
+from app.meetings.domain.by_link import PACKET_WAIT
 from app.meetings.domain.changes import only_called_changed
 from app.meetings.domain.journey import annex_files, finds_in_summons
 from app.meetings.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.notifications import ABOUT, Letter
 from app.meetings.queries import Convenee, RecipientRow, sending
+from app.meetings.services import by_link
 from app.meetings.services.agenda import begin_agenda, case_left, following, step, wait_again
 from app.meetings.services.replying import LinkOf, ask
 from app.registry import services as registry
@@ -121,6 +123,7 @@ def send_summons(
     link: str = "",
     reply_link: LinkOf | None = None,
     release_reason: str = "",
+    with_packet: bool = False,
 ) -> Summons:
     """Freeze the summons, register it and put one mail per recipient in the outbox.
 
@@ -128,11 +131,12 @@ def send_summons(
     already, it is returned and nothing is sent again. ``link`` is the meeting's page for the mail,
     and ``reply_link`` makes the address where one answers from a token. What may have to stay
     inside is read after logging in, unless ``release_reason`` says why it may go by plain mail.
+    ``with_packet`` the letters wait until the worker has made the packet.
 
     Raises:
         DomainError: on ``late_accepted`` when the sending is late and nobody has said that it
             shall be sent all the same (rule SUM); ``summons.nothing_changed``; what the
-            meeting's machine says no to.
+            meeting's machine says no to; why the packet cannot go with it.
     """
     queries.lock_meeting(session, meeting.id)
     newest = queries.last_summons(session, meeting.id)
@@ -156,12 +160,24 @@ def send_summons(
     letter = replace(letter, context=context, closed=closed, file=None if closed else file)
     links = ask(session, meeting=meeting, called=called, link_of=reply_link)
     _mail(session, meeting, sent, letter, who.told, links, who.new)
+    if with_packet:
+        _wait_for_packet(session, actor, meeting, sent)
     _keep(session, sent, who.kept)
     gone = replace(letter, kind=SummonsKind.CANCELLATION, file=None)
     for person in who.removed:  # so that the meeting leaves their calendars
         if person.email:
             notifications.send(session, meeting=meeting, letter=gone, person=person, sent=sent)
     return sent
+
+
+def _wait_for_packet(
+    session: Session, actor: Actor | None, meeting: Meeting, sent: Summons
+) -> None:
+    if obstacle := by_link.obstacle(session, meeting, sent.data):
+        raise obstacle
+    for message in messages_about(session, subject_type=Summons.__tablename__, subject_id=sent.id):
+        message.next_try_at = clock.now() + PACKET_WAIT
+    by_link.packet_wanted(session, actor, meeting)
 
 
 def _stays_inside(
@@ -253,6 +269,7 @@ def _record(
     Every one after the first is a later version in people's calendars.
     """
     if version > 1:
+        by_link.let_go(session, meeting, "ett nytt brev följde innan det var klart")
         meeting.calendar_sequence += 1
     sent = Summons(
         meeting_id=meeting.id,
@@ -310,15 +327,17 @@ def _mail(
 
     For the ``new`` (person ids) it is the first letter, whatever it is to the others.
     """
+    own_links = by_link.links(session, meeting) if sent.file_version_id else {}
     for person in people:
         message = None
+        own = replace(letter, kind=SummonsKind.FIRST) if person.person_id in new else letter
+        if person.person_id in own_links:
+            own = replace(own, link=own_links[person.person_id], own_link=True)
         if person.email:
             message = notifications.send(
                 session,
                 meeting=meeting,
-                letter=replace(letter, kind=SummonsKind.FIRST)
-                if person.person_id in new
-                else letter,
+                letter=own,
                 person=person,
                 sent=sent,
                 reply_link=links.get(person.person_id, ""),
@@ -424,8 +443,10 @@ def _remind(session: Session, meeting: Meeting) -> None:
         return
     link = full_address(MEETING_PATH.format(day=meeting.day.address))
     people = list(_unopened(session, meeting, sending.deliveries(session, sent.id)))
+    own_links = by_link.links(session, meeting)
     for person in people:
-        notifications.remind(session, meeting=meeting, sent=sent, person=person, link=link)
+        own = own_links.get(person.person_id, link)
+        notifications.remind(session, meeting=meeting, sent=sent, person=person, link=own)
     if people:
         who = counted(len(people), "en person", "personer")
         sentence = f"påminde {who} som inte hade öppnat kallelsen"

@@ -102,3 +102,8 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
         sentence="beställde hela handlingspaketet som PDF",
     )
     return packet
+
+
+def for_letters(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+    """Ask for the packet that the letters of a summons wait for."""
+    ask(session, actor=actor, meeting=meeting)

@@ -7,9 +7,10 @@ import logging
 from datetime import date
 from pathlib import Path
 from tempfile import TemporaryFile
-from typing import BinaryIO
+from typing import TYPE_CHECKING, BinaryIO
 
 from sqlalchemy.exc import IntegrityError
+from sqlalchemy.orm import Session
 
 from app.documents import services as documents
 from app.documents.domain import PDF, extension_of
@@ -23,12 +24,18 @@ from app.kernel.settings import full_address
 from app.kernel.storage import folder as folder_for
 from app.kernel.storage import storage
 from app.meetings import queries as meetings
+from app.meetings.queries.by_link import waiting_for_packet
+from app.meetings.services import by_link
 from app.packets import documents as pdf
 from app.packets import queries
 from app.packets.documents import PaperPdf, Unreadable
 from app.packets.domain import Contents, Paper, Way, way_of
 from app.packets.models import Packet, PdfCopy
-from app.packets.services.asking import contents_of, summons_as_word
+from app.packets.services.asking import ask, contents_of, summons_as_word
+from app.release.services.files import look_at_next
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
 
 log = logging.getLogger(__name__)
 
@@ -131,11 +138,14 @@ def _make(turn: Turn) -> None:
         meeting_id = session.get_one(Packet, turn.row_id).meeting_id
         meeting = meetings.meeting(session, meeting_id)
         contents, word = contents_of(session, meeting), summons_as_word(session, meeting)
-    with packets.held(turn) as (_, packet):
+    with packets.held(turn) as (session, packet):
+        awaited = bool(waiting_for_packet(session, meeting_id))
         packet.fingerprint = contents.fingerprint()
         packet.of_draft = contents.summons_version is None
         packet.done_papers = 0
         packet.total_papers = 1 + len(contents.papers)
+    while awaited and look_at_next():  # no annex goes by mail before it has been looked through
+        _tell(turn, 0)
     with folder_for("packet") as folder, TemporaryFile() as file:
         summons = _part(office_pdf(word, ".docx"), "", folder / "kallelse.pdf")
         parts = []
@@ -172,3 +182,15 @@ def _finish(turn: Turn, contents: Contents, file: BinaryIO, *, pages: int, left_
         packet.pages = pages
         packet.left_out = left_out
         packet.finished_at = clock.now()
+        _give_to_letters(session, packet, stored)
+
+
+def _give_to_letters(session: Session, packet: Packet, file: FileVersion) -> None:
+    """Let a summons that waits have it; one that was begun before the summons is made anew."""
+    meeting = packet.meeting
+    if not waiting_for_packet(session, meeting.id):
+        return
+    if packet.fingerprint == contents_of(session, meeting).fingerprint():
+        by_link.attach(session, meeting, file)
+    else:
+        ask(session, actor=None, meeting=meeting)

@@ -1,0 +1,93 @@
+"""The summons and its annexes behind each one's own link, for a board without logins."""
+
+from __future__ import annotations
+
+from flask import Blueprint, Response, render_template, url_for
+
+from app.kernel import db
+from app.kernel.authz import PUBLIC, requires
+from app.kernel.errors import NotFound
+from app.kernel.web import Answer, download_stored
+from app.meetings import queries, services
+from app.meetings.domain import MeetingState
+from app.meetings.domain.by_link import LASTS, without
+from app.meetings.models import Meeting, Summons
+from app.meetings.queries import AnnexRow
+from app.meetings.queries.by_link import withheld
+from app.meetings.services import by_link
+
+pages = Blueprint("by_link", __name__, url_prefix="/handlingar/<int:meeting_id>/<token>")
+
+_GONE = 410
+_LAPSED = (
+    "Länken är felaktig eller gäller inte längre. Den gäller så länge du har uppdraget, till "
+    f"{LASTS.days} dagar efter sammanträdet. Logga in för att läsa handlingarna, eller hör av dig "
+    "till kansliet."
+)
+
+
+class _LapsedError(Exception):
+    """The link leads nowhere; why is not told, since anybody may ask."""
+
+
+@pages.errorhandler(_LapsedError)
+def _lapsed(_error: _LapsedError) -> Answer:
+    return render_template("meetings/reply_lapsed.html", reason=_LAPSED), _GONE
+
+
+@pages.after_request
+def _unlisted(answer: Response) -> Response:
+    answer.headers["X-Robots-Tag"] = "noindex, nofollow"
+    return answer
+
+
+def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
+    """Return the meeting, its newest summons, and the id of the person whose link it is."""
+    session = db.session()
+    sent = queries.last_document(session, meeting_id)
+    meeting = queries.meeting(session, meeting_id) if sent else None
+    person_id = by_link.reader(session, meeting, token) if meeting else None
+    if sent is None or meeting is None or person_id is None:
+        raise _LapsedError
+    return meeting, sent, person_id
+
+
+def _annexes(meeting: Meeting, sent: Summons) -> list[AnnexRow]:
+    session = db.session()
+    closed = withheld(session, meeting, sent.data).files
+    papers = queries.there(queries.sent_papers(session, meeting, sent.version))
+    return [one for one in papers.annexes if one.sha256 not in closed]
+
+
+@pages.get("")
+@requires(PUBLIC)
+def papers(meeting_id: int, token: str) -> Answer:
+    """Show the newest summons without what may be secret."""
+    meeting, sent, _ = _behind(meeting_id, token)
+    closed, annexes = withheld(db.session(), meeting, sent.data), _annexes(meeting, sent)
+    here = {"meeting_id": meeting_id, "token": token}
+    return render_template(
+        "meetings/by_link.html",
+        meeting=meeting,
+        cancelled=meeting.state is MeetingState.CANCELLED,
+        d=without(sent.data, closed),
+        closed=closed,
+        files=annexes,
+        links={
+            str(one.number): url_for("by_link.annex", number=one.number, **here) for one in annexes
+        },
+        until=meeting.hours.last_day + LASTS,
+    )
+
+
+@pages.get("/bilaga/<int:number>")
+@requires(PUBLIC)
+def annex(meeting_id: int, token: str, number: int) -> Answer:
+    """Give an annex as it was sent; one that may be secret is not there."""
+    meeting, sent, person_id = _behind(meeting_id, token)
+    found = queries.numbered(_annexes(meeting, sent), number)
+    if found is None:
+        raise NotFound
+    # Not at the page itself, which mail scanners open.
+    services.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
+    return download_stored(found)
