@@ -129,12 +129,12 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
     page = office.get(SUMMONS)
     assert "men läser handlingarna genom länken" in page.words
     (offer,) = (one for one in page.tree.iter("a") if "Bjud in" in "".join(one.itertext()))
-    assert world.chair.person.name in office.get(offer.get("href")).words
+    assert world.chair.person.family_name in office.get(offer.get("href")).words
 
 
 def send(office):
     return office.post(
-        SUMMONS, data=office.get(SUMMONS).form(SUMMONS) | {"with_packet": "y", "after_version": "0"}
+        SUMMONS, data={"with_packet": "y", "after_version": "0"}
     )
 
 
@@ -160,7 +160,7 @@ def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office,
     [({"annex": PROVISION}, "sekretessmarkerat"), ({"large": True}, "gränsen är 10 MB")],
 )
 def test_no_packet_goes_with_what_is_secret_or_too_large(add, office, outbox, paper, why):
-    padding = b"\n" * LARGEST_PACKET * paper.get("large", False)
+    padding = b"\n" * LARGEST_PACKET * paper.get("large", False) + b"%%EOF"
     add("Anbudet", annex=paper.get("annex", ""), content=drawn("Anbudet") + padding)
     page = office.get(SUMMONS)
     assert why in page.words
