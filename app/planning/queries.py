@@ -67,6 +67,12 @@ def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
     return session.scalars(select(PlannedMeeting.held_on).where(made).order_by("held_on")).all()
 
 
+def last_planned(session: Session) -> int | None:
+    """Return the year of the plan that got a day last, or None."""
+    years = select(MeetingPlan.year).join(MeetingPlan.days)
+    return session.scalar(years.order_by(PlannedMeeting.id.desc()).limit(1))
+
+
 def held(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
     """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
     within = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))

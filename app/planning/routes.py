@@ -69,6 +69,13 @@ def this_year() -> Answer:
     return see_other("planning.year", year=clock.today().year)
 
 
+@pages.get("/senaste")
+@requires(SEE_PLAN)
+def latest() -> Answer:
+    """Go to the plan that got a day last."""
+    return see_other("planning.year", year=queries.last_planned(db.session()) or clock.today().year)
+
+
 @pages.get(YEAR)
 @requires(SEE_PLAN)
 def year(year: int) -> Answer:

@@ -50,5 +50,5 @@ KIND = Kind(
     known=_known,
     save=_save,
     in_the_way=_in_the_way,
-    shown_at="planning.this_year",
+    shown_at="planning.latest",
 )
