@@ -9,7 +9,7 @@ from functools import lru_cache
 from typing import Any
 
 from flask import Flask, current_app
-from markupsafe import Markup
+from markupsafe import Markup, escape
 
 from app.kernel import assets, clock, money
 from app.kernel.authz import csrf_token, current_actor, way
@@ -21,6 +21,10 @@ from app.kernel.occasion import told_apart
 from app.kernel.words import capfirst, day_words
 
 _REMEMBERED = 1024  # frames of pages, some 2 kB each
+# Markup and what is typed or chosen are passed over; the group is a date in text.
+_DATE = re.compile(
+    r"<(?:textarea.*?</textarea|select.*?</select|[^>]*)>|\b(\d{4}-\d\d-\d\d)\b", re.DOTALL
+)
 
 
 association_of_page: Hook[[], Any] = Hook("ui.association")
@@ -75,6 +79,14 @@ def lines(text: str | None) -> Markup:
     return Markup("<br>").join((text or "").splitlines())
 
 
+def whole_dates(text: object) -> Markup:
+    """Keep each "2017-02-24" on one line: a browser breaks lines at hyphens."""
+    kept = _DATE.sub(
+        lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], escape(text)
+    )
+    return Markup(kept)  # noqa: S704 -- escaped above
+
+
 def events(entries: Iterable[AuditEntry]) -> list[dict[str, Any]]:
     """Return log rows as the component ``event_list`` wants them, with the texts they replaced."""
     return [
@@ -110,6 +122,7 @@ FILTERS: dict[str, Callable[..., Any]] = {
     "capfirst": capfirst,
     "events": events,
     "lines": lines,
+    "whole_dates": whole_dates,
     "short_name": short_name,
 }
 

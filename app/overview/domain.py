@@ -93,6 +93,7 @@ class When(StrEnum):
     LATE = "Försenat"
     SOON = "Den här veckan och nästa"
     MEETING = "Inför sammanträdet"
+    LATER = "Längre fram"
     ANY_TIME = "När det passar"
 
 
@@ -102,8 +103,10 @@ def when(task: Task, today: date, meeting: date | None) -> When:
         return When.LATE
     if meeting and (task.due == meeting or meeting_of(task) == address_of(meeting)):
         return When.MEETING
+    if task.due is None:  # only what has no last day can wait for when it suits
+        return When.ANY_TIME
     next_sunday = today + timedelta(days=13 - today.weekday())
-    return When.SOON if task.due and task.due <= next_sunday else When.ANY_TIME
+    return When.SOON if task.due <= next_sunday else When.LATER
 
 
 def waits_for_others(task: Task, today: date) -> bool:

@@ -51,6 +51,7 @@ class CaseRow(NamedTuple):
     responsible: str
     records: int
     late: int  # records that were registered too late (rule O1)
+    latest: tuple[date, str] | None  # the day and the content of its newest record
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,8 +141,24 @@ def cases(
         *among, *_narrowing(session, wanted)
     )
     found = db.rows(session, asked).mappings().all()
-    late = _late_in(session, [row["id"] for row in found])
-    return [CaseRow(**row, late=late.get(row["id"], 0)) for row in found]
+    ids = [row["id"] for row in found]
+    late = _late_in(session, ids)
+    latest = {r.case_id: (r.dated, r.content) for r in db.rows(session, _newest(case_ids=ids))}
+    return [
+        CaseRow(**row, late=late.get(row["id"], 0), latest=latest.get(row["id"])) for row in found
+    ]
+
+
+@prepared
+def _newest(*, case_ids: Sequence[int]) -> Statement:
+    newest = (
+        select(Record.id)
+        .where(Record.case_id == Case.id, _RECORD_STANDS)
+        .order_by(Record.dated.desc(), Record.serial.desc())
+        .limit(1)
+    )
+    of_each = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
+    return select(Record.case_id, Record.dated, Record.content).where(Record.id.in_(of_each))
 
 
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:

@@ -7,7 +7,7 @@
 import { NEVER_KEPT, restore } from "./restoring.js";
 import { say } from "./saying.js";
 
-/** @typedef {{saved: string, version?: string, fields: [string, string][]}} Copy */
+/** @typedef {{saved: string, version?: string, to?: string, fields: [string, string][]}} Copy */
 
 /**
  * The beginning of the names of the copies of a page or thing; of every copy when none is named.
@@ -64,8 +64,9 @@ const trimmed = (fields) => JSON.stringify(
 export function keep(form) {
   if ("forgotten" in document.documentElement.dataset) return;
   const version = form.elements.version?.value;
+  const to = "anywhere" in form.dataset ? form.action : undefined; // unsent.js may send it from another page
   try {
-    localStorage.setItem(keyOf(form), JSON.stringify({ saved: new Date().toISOString(), version, fields: texts(form) }));
+    localStorage.setItem(keyOf(form), JSON.stringify({ saved: new Date().toISOString(), version, to, fields: texts(form) }));
   } catch { /* private mode or full: the server copy is all there is */ }
 }
 
@@ -106,7 +107,7 @@ function ask(form, copy) {
   const when = new Date(copy.saved).toLocaleString("sv-SE", { dateStyle: "medium", timeStyle: "short" });
   const notice = document.createElement("div");
   const key = `${keyOf(form)}#${copy.saved}`;
-  localStorage.setItem(key, JSON.stringify(copy));
+  localStorage.setItem(key, JSON.stringify({ ...copy, to: undefined }));
   notice.className = "notice notice-warning";
   notice.setAttribute("role", "status");
   notice.innerHTML = '<div class="notice-text"><p></p><p class="buttons"><button type="button" class="button button-secondary">'

@@ -3,7 +3,7 @@
  * how far that has come. The keeping itself is done by papers-worker.js.
  * @module offline
  */
-const NO_NET = "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du har den här sidan öppen med nät igen.";
+const NO_NET = "Ingen kontakt. Du läser det som är sparat på den här enheten, och dina anteckningar skickas när du öppnar Klubba med nät igen.";
 
 /** Everything of the page itself: style sheets, scripts, the symbol. */
 const parts = () => performance.getEntriesByType("resource")

@@ -131,5 +131,6 @@ async function keep({ parts, papers }, tell) {
 }
 
 self.addEventListener("message", (event) => {
-  event.waitUntil(keep(event.data, (state) => event.source?.postMessage(state)));
+  const tell = (state) => event.source?.postMessage(state);
+  event.waitUntil(event.data === "renew" ? renew() : keep(event.data, tell));
 });

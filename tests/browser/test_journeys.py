@@ -5,17 +5,20 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Page, Response, expect
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import code_counter
 from app.accounts.services.strong import code_at
 from app.kernel import clock as kernel_clock
+from app.kernel.outbox import OutboxMessage
 from tests.browser import acts
 from tests.browser.test_every_page import browser_of
-from tests.browser.test_reading import board_with_papers, login
+from tests.browser.test_reading import PAGE, READY, board_with_papers, eventually, login
 from tests.factories import cycle
 from tests.factories.people import PASSWORD, create_world
 from tests.support import demonstration as loaded
@@ -66,6 +69,31 @@ def test_from_the_first_page_to_the_papers_is_one_step(walker: Any) -> None:
     page.get_by_role("link", name="Läs handlingarna").first.click()
     expect(page.get_by_role("heading", level=1)).to_contain_text("Handlingar till styrelsen")
     assert len(way.pages) == 2
+
+
+def link_in_the_summons(app: Any) -> str:
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        letters = "\n".join(session.scalars(select(OutboxMessage.body)))
+    return re.findall(rf"https?://[^/\s]+({PAPERS}\S*)", letters)[0]
+
+
+@pytest.mark.parametrize("way_in", ["/", "/oversikt", "the summons"])
+def test_without_network_the_papers_are_the_first_page(walker: Any, app: Any, way_in: str) -> None:
+    page, way = walker(board_with_papers, "Kent")
+    address = link_in_the_summons(app) if way_in == "the summons" else way_in
+    page.goto(PAGE)  # at home, the evening before
+    expect(page.locator("[data-worker]")).to_have_text(READY)
+    eventually(
+        page,
+        """async () => (await navigator.serviceWorker.getRegistrations())
+            .filter((one) => one.active?.state === "activated").length === 2""",
+    )
+    page.context.set_offline(True)
+    way.pages.clear()
+    page.goto(address)
+    expect(page.get_by_role("heading", level=1)).to_contain_text("Handlingar till styrelsen")
+    expect(page.locator("[data-worker]")).to_contain_text("Ingen kontakt")
+    assert [urlsplit(one).path for one in way.pages] == [PAGE]
 
 
 def frozen(session: Session) -> None:

@@ -68,7 +68,7 @@ def board_with_papers(session: Session) -> None:
                 filename=name,
                 content=content,
             )
-    make.send_summons(session, world, meeting)
+    make.send_summons(session, world, meeting, link=f"https://klubba.example{DAY}")
 
 
 def login(app: Any, name: str) -> Any:
@@ -191,19 +191,25 @@ def test_everything_can_be_read_without_network_and_what_is_written_is_sent_late
     expect(note).to_have_value("Fråga hur det går")
 
 
-@pytest.mark.parametrize("way", ["/", "/oversikt", DAY])
-def test_without_network_every_way_in_leads_to_what_is_kept(reader: Any, way: str) -> None:
+def test_a_note_without_network_is_sent_from_whichever_page_is_opened_next(
+    reader: Any, app: Any
+) -> None:
     page = reader()
     expect(page.locator("[data-worker]")).to_have_text(READY)
-    eventually(
-        page,
-        """async () => (await navigator.serviceWorker.getRegistrations())
-            .filter((one) => one.active?.state === "activated").length === 2""",
-    )
     page.context.set_offline(True)
-    page.goto(way)
-    expect(page).to_have_url(re.compile(f"{PAGE}$"))
-    expect(page.get_by_role("heading", level=1)).to_contain_text("Handlingar till styrelsen")
+    own_note(page, 5).fill("Fråga hur det går")
+    own_note(page, 5).press("Tab")
+    expect(page.locator("[data-save-state]")).to_contain_text("Ingen kontakt")
+    page.goto("about:blank")
+    page.context.set_offline(False)
+    assert notes(app) == []
+
+    page.goto("/oversikt")
+    eventually(
+        page, f"async () => (await (await caches.match('{PAGE}')).text()).includes('hur det går')"
+    )
+    assert notes(app) == ["Fråga hur det går"]
+    assert "hur det går" not in page.evaluate("JSON.stringify(localStorage)")
 
 
 def test_what_a_browser_may_clear_is_said(reader: Any) -> None:

@@ -36,6 +36,7 @@ from app.documents.kinds import (
 )
 from app.documents.kinds.reports import INSATSRAPPORT, LAGET
 from app.kernel.components import Components
+from app.kernel.ui import FILTERS
 from tests.support.page_lint import problems, text_of
 
 ROOT = Path(__file__).parents[3]
@@ -73,7 +74,7 @@ def page(name: str, data: dict[str, Any]) -> str:
         trim_blocks=True,
         lstrip_blocks=True,
     )
-    environment.filters["laid_out"] = laid_out
+    environment.filters.update(FILTERS, laid_out=laid_out)
     environment.globals["way"] = lambda *_, **__: ""  # nobody in particular reads these pages
     partial = environment.get_template(PAGES[KINDS[name]]).render(d=data)
     return (

@@ -64,6 +64,18 @@ def test_an_empty_register_says_what_to_do_first(office):
     assert "Lägg upp ett ärende" in page.words
 
 
+def test_the_list_tells_what_happened_last_in_each_case(office, db_session, case):
+    register(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
+    register(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
+    services.open_case(db_session, actor=None, heading="Utan handlingar")
+
+    words = office.get("/diarium").words
+
+    assert "2017-02-14 Komplettering" in words
+    assert "i efterhand" not in words
+    assert "2017-02-15 Ärendet öppnades" in words
+
+
 def test_the_list_shows_cases_with_their_state(office, db_session, case):
     register(db_session, case, dated=date(2017, 2, 1))
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import UTC, date, datetime, time
 
 import pytest
+from markupsafe import Markup
 
 from app.kernel import ui
 
@@ -33,3 +34,16 @@ def test_swedish_dates_and_times(write, value, text):
 )
 def test_what_is_not_known_is_a_dash(write):
     assert write(None) == "—"
+
+
+@pytest.mark.parametrize(
+    ("text", "html"),
+    [
+        ("<b> 2017-02-24.", '&lt;b&gt; <span class="nowrap">2017-02-24</span>.'),
+        (Markup('<a href="/2017-02-24">i dag</a>'), '<a href="/2017-02-24">i dag</a>'),
+        (Markup("<textarea>\n2017-02-24</textarea>"), "<textarea>\n2017-02-24</textarea>"),
+        (7, "7"),
+    ],
+)
+def test_a_date_in_text_is_kept_on_one_line_and_nothing_else_is_touched(text, html):
+    assert ui.whole_dates(text) == html

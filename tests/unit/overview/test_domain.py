@@ -34,7 +34,7 @@ def test_the_same_thing_from_two_places_is_one() -> None:
         (-1, When.LATE),
         (0, When.SOON),
         (11, When.SOON),  # the Sunday of next week
-        (12, When.ANY_TIME),
+        (12, When.LATER),
         (20, When.MEETING),
         (None, When.ANY_TIME),
     ],

@@ -1,0 +1,35 @@
+/**
+ * Sends what was written in a form with data-anywhere and never reached the server, from whichever
+ * page its writer opens next. What the server refuses stays for its own page, which shows both texts.
+ * @module unsent
+ */
+import { prefixOf } from "./kept.js";
+
+const TURN = "klubba-unsent";
+
+/** @param {string} token of this login */
+async function sendAll(token) {
+  for (const [key, text] of Object.entries(localStorage)) {
+    if (!key.startsWith(`${prefixOf()}${document.body.dataset.person}:`) || !text.startsWith("{")) continue;
+    /** @type {import("./kept.js").Copy} */
+    const { to, ...copy } = JSON.parse(text);
+    if (!to) continue;
+    const body = new URLSearchParams([...copy.fields, ["version", copy.version], ["csrf_token", token]]);
+    const answer = await fetch(to, { method: "POST", body, headers: { Accept: "application/json" } });
+    if (answer.ok && !answer.redirected) {
+      localStorage.removeItem(key);
+      // The page that is kept for reading without network has to show it too.
+      (await navigator.serviceWorker?.getRegistration(to))?.active?.postMessage("renew");
+    } else if (answer.status > 401 && answer.status < 500) localStorage.setItem(key, JSON.stringify(copy));
+  }
+}
+
+/** A page with such forms sends its own texts, so while one is open no other page does. */
+export async function send() {
+  const token = document.querySelector("[name=csrf_token]")?.value;
+  if (document.querySelector("[data-anywhere]")) {
+    await navigator.locks.request(TURN, { mode: "shared" }, () => new Promise(() => {}));
+  } else if (token) {
+    await navigator.locks.request(TURN, { ifAvailable: true }, (turn) => turn && sendAll(token));
+  }
+}
