@@ -69,7 +69,7 @@ def this_year() -> Answer:
     return see_other("planning.year", year=clock.today().year)
 
 
-@pages.get("/senaste")
+@pages.get("/sammantraden/plan/senaste")
 @requires(SEE_PLAN)
 def latest() -> Answer:
     """Go to the plan that got a day last."""
