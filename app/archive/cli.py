@@ -37,10 +37,10 @@ def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- c
         raise click.ClickException(sentence(error)) from error
     with db.new_session() as session, db.committing(session):
         services.note_export(session, actor=None, exported=exported)
-    _tell(exported)
+    _print_exported(exported)
 
 
-def _tell(exported: Exported) -> None:
+def _print_exported(exported: Exported) -> None:
     package = exported.package
     records = sum(len(one.records) for one in package.aggregations)
     files = sum(1 for _ in package.files)

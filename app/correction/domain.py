@@ -67,7 +67,7 @@ def check(wanted: Wanted, row: Mapping[str, Any]) -> None:
     for field in ("was", "should_be"):
         if len(getattr(wanted, field)) > LONGEST:
             raise DomainError("correction.too_long", field=field, most=LONGEST)
-    if not any(wanted.was in text for text in said(row)):
+    if not any(wanted.was in text for text in texts_of(row)):
         raise DomainError("correction.not_said", field="was", label=row["nummer"])
     if wanted.was == wanted.should_be:
         raise DomainError("correction.same", field="should_be")
@@ -75,7 +75,7 @@ def check(wanted: Wanted, row: Mapping[str, Any]) -> None:
         raise DomainError("correction.no_reason", field="reason")
 
 
-def said(row: Mapping[str, Any]) -> list[str]:
+def texts_of(row: Mapping[str, Any]) -> list[str]:
     """Return every text of a § in the frozen data, with white space as one space."""
     return [
         _plain(text)

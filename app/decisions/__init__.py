@@ -23,7 +23,7 @@ def init_app(app: Flask) -> None:
     decided_in.subscribe(reading.decided_in)
     decisions_published.subscribe(reading.granted_pages)
     services.announced_grants.subscribe(reading.announced_grants)
-    worker.now_and_then.subscribe(services.tell)
+    worker.now_and_then.subscribe(services.queue_letters)
     worker.now_and_then.subscribe(services.tidy)
     for door, label, order in (
         (menu.OWN, menu.PUBLIC_PAGES, 73),

@@ -100,7 +100,7 @@ def tidy(session: Session) -> None:
     _forget_letters(session)
 
 
-def tell(session: Session) -> None:
+def queue_letters(session: Session) -> None:
     """Send a letter about each notice that has gone up to all who want them; by the worker."""
     waiting = queries.untold(session)
     if not waiting:

@@ -28,7 +28,7 @@ from app.disclosure.domain import (
     check_words,
     findings,
     hides_more,
-    holding,
+    in_force,
     last_day_default,
     masked,
     numbers_left,
@@ -115,7 +115,7 @@ def gather(session: Session, meeting_id: int) -> Treatment:
         frozen, signed=_signed(version), corrections=_corrections(session, meeting_id)
     )
     marks = queries.marks(session, [data["dnr"], *(one["dnr"] for one in data["paragrafer"])])
-    held = holding(queries.decisions(session, version.id))
+    held = in_force(queries.decisions(session, version.id))
     return Treatment(version, data, findings(data, marks), held)
 
 
@@ -396,14 +396,16 @@ def unpublish(session: Session, *, actor: Actor, meeting_id: int, reason: str) -
         raise DomainError("disclosure.no_unpublish_reason", field="reason")
     for one in shown:
         _take_away(one, actor, reason.strip())
-    _tell(session, actor, shown[0], f"avpublicerade protokollet: {reason.strip()}")
+    _note_unpublished(session, actor, shown[0], f"avpublicerade protokollet: {reason.strip()}")
 
 
 def unpublish_ended(session: Session) -> None:
     """Take away what has been published for its time; run by the worker, again and again."""
     for one in queries.ended(session, clock.today()):
         _take_away(one, None, ENDED)
-        _tell(session, None, one, f"avpublicerade protokollet, version {one.number}: tiden är ute")
+        _note_unpublished(
+            session, None, one, f"avpublicerade protokollet, version {one.number}: tiden är ute"
+        )
 
 
 def seal_published(session: Session) -> None:
@@ -418,7 +420,9 @@ def _take_away(one: PublishedVersion, actor: Actor | None, reason: str) -> None:
     one.unpublish_reason = reason
 
 
-def _tell(session: Session, actor: Actor | None, one: PublishedVersion, sentence: str) -> None:
+def _note_unpublished(
+    session: Session, actor: Actor | None, one: PublishedVersion, sentence: str
+) -> None:
     history.note(
         session,
         actor=actor,

@@ -215,7 +215,7 @@ def letter(
     parts = [
         "Hej",
         _OPENING.format(day=day, board=board, association=association),
-        *(_told(one) for one in paragraphs),
+        *(_decided_words(one) for one in paragraphs),
         f"Protokollet justerades den {day_words(attested_on)}.",
         f"Så överklagar du\n{appeal_text}" if refused else "",
         contact,
@@ -225,7 +225,7 @@ def letter(
     return Letter(heading, "\n\n".join(filter(None, parts)) + "\n")
 
 
-def _told(one: Decided) -> str:
+def _decided_words(one: Decided) -> str:
     lines = [f"{one.label} {one.heading}"]
     if len(one.clauses) == 1:
         lines.append(f"{one.lead} att {one.clauses[0].rstrip('.')}.")

@@ -32,7 +32,7 @@ from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
-from app.kernel.mail_states import SENT, told
+from app.kernel.mail_states import SENT, letter_state
 from app.kernel.outbox import OutboxMessage, letter_of
 from app.kernel.ui import long_date
 from app.kernel.web import Answer, download_stored, see_done, see_other
@@ -213,7 +213,7 @@ def send(day: date) -> Answer:
                 release_reason=form.release_reason.data or "",
             )
         if not form.summary_errors:
-            return see_done(_told(done), "dispatch.index", day=day)
+            return see_done(_outcome_words(done), "dispatch.index", day=day)
     rows = [
         (name, labels, found[name], fields)
         for name, _, labels in lines
@@ -248,7 +248,7 @@ def _nothing(chosen: list[Section]) -> str:
     return SENTENCES["dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"]
 
 
-def _told(done: Outcome) -> str:
+def _outcome_words(done: Outcome) -> str:
     parts = []
     if done.mails:
         parts.append(
@@ -344,7 +344,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     links = []
     for row in queries.about_case(session, case.id):
         if row.way is Way.MAIL:
-            letter = told(row.sent_at, row.failed_at, row.last_error)
+            letter = letter_state(row.sent_at, row.failed_at, row.last_error)
             mark, word = letter.mark, letter.word
         else:
             state = state_of(Sent(row.way, posted_on=row.posted_on))

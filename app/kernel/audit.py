@@ -269,7 +269,7 @@ class Report:
 def verify(session: Session) -> Report:
     """Verify the log and everything that capabilities subscribe; writes nothing."""
     begun = time_time.monotonic()
-    found = [*verify_chain(session), *_told(session)]
+    found = [*verify_chain(session), *_verified_by_others(session)]
     return Report(
         looked=tuple(one.what for one in found),
         findings=tuple(finding for one in found for finding in one.findings),
@@ -278,7 +278,7 @@ def verify(session: Session) -> Report:
     )
 
 
-def _told(session: Session) -> Iterator[Verified]:
+def _verified_by_others(session: Session) -> Iterator[Verified]:
     """Ask every subscriber; one that cannot even read what it is to verify has found something."""
     for subscriber in verifications:
         try:

@@ -179,7 +179,7 @@ def make_engine(url: str) -> Engine:
     engine = create_engine(
         url, pool_pre_ping=not sqlite, hide_parameters=True, query_cache_size=COMPILED
     )
-    event.listen(engine, "handle_error", _tell_no_rows)
+    event.listen(engine, "handle_error", _keep_rows_out_of_errors)
     if sqlite:
         event.listen(engine, "connect", _prepare_sqlite)
         event.listen(engine, "begin", _begin_sqlite)
@@ -201,7 +201,7 @@ def _refuse_other_letters(dbapi: Any, _record: object) -> None:
         raise psycopg.OperationalError(f"server_encoding={encoding}") from None
 
 
-def _tell_no_rows(context: ExceptionContext) -> None:
+def _keep_rows_out_of_errors(context: ExceptionContext) -> None:
     """Keep what people have written out of logs: PostgreSQL tells the whole row in its DETAIL."""
     for error in filter(None, (context.original_exception, context.sqlalchemy_exception)):
         error.args = tuple(

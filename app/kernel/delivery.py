@@ -41,12 +41,12 @@ def deliver_one(settings: Settings, mailer: Mailer) -> bool:
     with db.new_session() as session:
         if resting:
             with db.committing(session):
-                outbox.hold(session, resting[0], until=resting[1])
+                outbox.postpone(session, resting[0], until=resting[1])
             return False
         try:
             mailer.open()
         except HaltedError as halted:
-            _hold(session, halted)
+            _postpone(session, halted)
             return False
         with db.committing(session):
             message = outbox.claim(session)
@@ -64,7 +64,7 @@ def _send(session: Session, settings: Settings, mailer: Mailer, message: OutboxM
             outbox.release(message, told, rest=halted.rest)
         if not halted.others:
             mailer.close()
-            _hold(session, halted)
+            _postpone(session, halted)
         return halted.others
     except RefusedError as error:
         return _note(session, message, str(error), final=True)
@@ -104,9 +104,9 @@ def _note(session: Session, message: OutboxMessage, error: str, *, final: bool =
     return True
 
 
-def _hold(session: Session, halted: HaltedError) -> None:
+def _postpone(session: Session, halted: HaltedError) -> None:
     if not halted.rest:
         return  # told to stop: the next worker goes on at once
     log.warning("Inga brev kan skickas. %s", halted)
     with db.committing(session):
-        outbox.hold(session, str(halted), until=clock.now() + halted.rest)
+        outbox.postpone(session, str(halted), until=clock.now() + halted.rest)

@@ -49,14 +49,14 @@ def kept(session: Session) -> Report | None:
     found = signs.left(session)
     if Program.CHECK not in found:
         return None
-    now = worker.told(session, found.get(Program.WORKER))
+    now = worker.condition_of(session, found.get(Program.WORKER))
     return _report(found[Program.CHECK], now)
 
 
 def standing_still(session: Session) -> list[Condition]:
     """Return what somebody must see to now; what was seen long ago may have been mended."""
     found = signs.left(session)
-    now = worker.told(session, found.get(Program.WORKER))
+    now = worker.condition_of(session, found.get(Program.WORKER))
     check = found.get(Program.CHECK)
     if check is None or clock.now() - check.at > _STALE:
         return health.stopped([now])

@@ -75,7 +75,7 @@ class Told:
         return f"{self.word}. {self.why}" if self.why else self.word
 
 
-def told(sent_at: datetime | None, failed_at: datetime | None, error: str | None) -> Told:
+def letter_state(sent_at: datetime | None, failed_at: datetime | None, error: str | None) -> Told:
     """Return how a letter is from what its row in the outbox says."""
     noted = error or ""
     if sent_at:

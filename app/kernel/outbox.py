@@ -25,7 +25,7 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from app.kernel import clock
 from app.kernel.db import Base
 from app.kernel.hiding import LetterText
-from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, Told, told
+from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, Told, letter_state
 from app.kernel.storage import NAMES_FILES
 
 LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one letter
@@ -97,7 +97,7 @@ def queue_mail(
 
 def letter_of(message: OutboxMessage) -> Told:
     """Return how far a letter has come, as pages show it."""
-    return told(message.sent_at, message.failed_at, message.last_error)
+    return letter_state(message.sent_at, message.failed_at, message.last_error)
 
 
 def _waiting() -> tuple[ColumnElement[bool], ...]:
@@ -169,7 +169,7 @@ def _kept_in_mind(message: OutboxMessage, error: str | None) -> str | None:
     return UNCERTAIN if message.last_error == UNCERTAIN else error
 
 
-def hold(session: Session, error: str, *, until: datetime) -> None:
+def postpone(session: Session, error: str, *, until: datetime) -> None:
     """Let every due letter wait for the installation; no try is counted."""
     session.execute(
         update(OutboxMessage)
@@ -187,20 +187,20 @@ def at_rest(session: Session) -> tuple[str, datetime] | None:
     """Return why nothing is sent now and until when, or None when letters may be tried."""
     row = session.execute(
         select(OutboxMessage.last_error, OutboxMessage.next_try_at)
-        .where(*_held(), OutboxMessage.next_try_at > clock.now())
+        .where(*_postponed(), OutboxMessage.next_try_at > clock.now())
         .order_by(OutboxMessage.next_try_at)
         .limit(1)
     ).first()
     return (str(row.last_error).removeprefix(STANDS_STILL), row.next_try_at) if row else None
 
 
-def _held() -> tuple[ColumnElement[bool], ...]:
+def _postponed() -> tuple[ColumnElement[bool], ...]:
     return *_waiting(), OutboxMessage.last_error.startswith(STANDS_STILL)
 
 
 def wake(session: Session) -> None:
     """Let what waits for the installation be tried at once: it may have been mended."""
-    session.execute(update(OutboxMessage).where(*_held()).values(next_try_at=clock.now()))
+    session.execute(update(OutboxMessage).where(*_postponed()).values(next_try_at=clock.now()))
 
 
 def send_again(message: OutboxMessage) -> None:

@@ -83,7 +83,7 @@ def _date(found: re.Match[str], typed: str, meant: int | None) -> date:
     if year is None:
         raise UnreadableError(f"Skriv året också, till exempel {found[0]} {_nearest_year(month)}.")
     whole = _whole_year(year)
-    if len(year) == len("17") and whole and _says_which_is_the_year(found):
+    if len(year) == len("17") and whole and _has_clear_year(found):
         year = whole
     if len(year) != len("2017") or int(year) not in _YEARS:
         raise UnreadableError(
@@ -110,7 +110,7 @@ def _whole_year(year: str) -> str:
     return f"20{year}" if near else ""
 
 
-def _says_which_is_the_year(found: re.Match[str]) -> bool:
+def _has_clear_year(found: re.Match[str]) -> bool:
     """Say whether 1/3-27 or 1 mars 27 was written, and not 01-03-27 or 1/3/27."""
     if found.re is _DAY_FIRST:
         return found["then"].strip() != found["sign"]

@@ -215,12 +215,12 @@ def begin(app: Flask) -> None:
     found = faults(given)
     refused = [f for f in found if f.refused and (serving or _is_about_places(given, f))]
     if not refused and not (serving and given.production):
-        _tell(found if serving else ())
+        _report(found if serving else ())
         return
     set_up = has_association(given.database_url)
     if set_up is False and refused:
         raise SettingsError(_refusal([*refused, *(f for f in found if not f.refused)]))
-    _tell(found if serving else ())
+    _report(found if serving else ())
     if set_up is False:
         log.warning("%s", invitation(given))
 
@@ -241,7 +241,7 @@ def _refusal(found: Iterable[Fault]) -> str:
     return "\n".join(("Klubba startar inte, eftersom inställningar saknas eller är fel.", *lines))
 
 
-def _tell(found: Iterable[Fault]) -> None:
+def _report(found: Iterable[Fault]) -> None:
     for fault in found:
         log.warning("%s %s", fault.sentence, fault.advice)
 

@@ -97,7 +97,7 @@ def _parted(text: str) -> Iterator[str]:
     begins = _beginning(lines)
     clause, listed = "", False
     for before, line in pairwise(["", *lines]):
-        listed = (listed or before.endswith(":")) and not _says_att(line)
+        listed = (listed or before.endswith(":")) and not _begins_with_att(line)
         if not clause or (begins(line) and not listed and not _goes_on(before, line)):
             yield _LEADS_ON.sub("", clause)
             clause = _ATT.sub("", unmarked(line))
@@ -110,21 +110,21 @@ def _goes_on(before: str, line: str) -> bool:
     """Say whether a line was broken by its width, and not where the next att-sats begins."""
     if line != unmarked(line):
         return False
-    if _says_att(line) and _LEADS_ON.search(before):
+    if _begins_with_att(line) and _LEADS_ON.search(before):
         return False
     return _UNFINISHED.search(before) is not None
 
 
 def _beginning(lines: Sequence[str]) -> Callable[[str], bool]:
     """Return what tells the first line of an att-sats from those that go on."""
-    if any(map(_says_att, lines[1:])):
-        return _says_att
+    if any(map(_begins_with_att, lines[1:])):
+        return _begins_with_att
     if any(line != unmarked(line) for line in lines):
         return lambda line: line != unmarked(line)
     return lambda _line: True
 
 
-def _says_att(line: str) -> bool:
+def _begins_with_att(line: str) -> bool:
     return _ATT.match(unmarked(line)) is not None
 
 

@@ -293,7 +293,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "rubrik": one.heading,
         "dnr": one.case_number,
         "omedelbart_justerad": immediate_sentence(one),
-        "narvaro": told_at(facts, one.place),
+        "narvaro": opening_sentences(facts, one.place),
         "jav": list(recusal_sentences(facts, one.place)),
         "bakgrund": prose(one.background, marked=one.marked_up),
         "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
@@ -321,7 +321,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
     }
 
 
-def told_at(facts: MinutesFacts, place: int) -> list[str]:
+def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return what is told first at a §: its order, doors, who comes and goes, adjournments."""
     return [
         *course_sentences(facts, place),

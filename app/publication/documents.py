@@ -108,7 +108,7 @@ def closing_context(
         "nedtaget_av": _by(down_by),
         "forvaras": posting.kept_at,
         "visning": [*_how(posting, shown, tolerance), *vouched],
-        "uppehall": [_pause(one) for one in shown.pauses if _told(one)] if shown else [],
+        "uppehall": [_pause(one) for one in shown.pauses if _is_notable(one)] if shown else [],
         "fingeravtryck": minutes.sha256,
         "underskrift": {"namn": signed_by[0], "roll": signed_by[1]},
     }
@@ -150,7 +150,7 @@ def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterato
     yield f"Ett uppehåll på högst {duration(tolerance)} bryter inte överklagandetiden."
 
 
-def _told(pause: Pause) -> bool:
+def _is_notable(pause: Pause) -> bool:
     return pause.length >= NOTABLE
 
 

@@ -92,7 +92,7 @@ def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Lett
     )
 
 
-def _held(session: Session, version_id: int, signer: Actor | None = None) -> MinutesVersion:
+def _locked(session: Session, version_id: int, signer: Actor | None = None) -> MinutesVersion:
     """Return the version, with its meeting locked, while it waits for signatures.
 
     Raises:
@@ -118,7 +118,7 @@ def comment(
         DomainError: ``review.not_open``, ``review.no_text`` on ``text``,
             ``review.no_such_paragraph``.
     """
-    version = _held(session, version_id)
+    version = _locked(session, version_id)
     if not text.strip():
         raise DomainError("review.no_text", field="text")
     label = _label(session, version, paragraph_id)
@@ -174,7 +174,7 @@ def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``.
     """
-    version = _held(session, version_id, actor)
+    version = _locked(session, version_id, actor)
     if queries.mark(session, version_id=version.id, person_id=actor.person_id) is None:
         session.add(
             ReviewMark(
@@ -190,7 +190,7 @@ def take_back_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``.
     """
-    version = _held(session, version_id, actor)
+    version = _locked(session, version_id, actor)
     found = queries.mark(session, version_id=version.id, person_id=actor.person_id)
     if found is not None:
         session.delete(found)
@@ -205,7 +205,7 @@ def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> R
     Raises:
         DomainError: ``review.not_open``, ``review.not_signer``, ``review.no_reason`` on ``reason``.
     """
-    version = _held(session, version_id, actor)
+    version = _locked(session, version_id, actor)
     if not reason.strip():
         raise DomainError("review.no_reason", field="reason")
     made = ReviewRefusal(

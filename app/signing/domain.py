@@ -317,7 +317,7 @@ class Returned:
     named: tuple[int, ...]
 
 
-def told(
+def as_returned(
     pages: Sequence[Page], added: Sequence[str], seals: Sequence[Checked], people: dict[int, str]
 ) -> Returned:
     """Tell what a returned file shows, when every page that was sent is still whole in it."""

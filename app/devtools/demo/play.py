@@ -75,7 +75,7 @@ class Player:
                     stage.act()
         self.half_signed(demo, meeting, day)
         if _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED):
-            self.tell(demo, day + timedelta(days=demo.signed_after + 2))
+            self.send_letters(demo, day + timedelta(days=demo.signed_after + 2))
 
     def next_day(self, days: int) -> date:
         """Return a working day so many days from today, after the last one; 0 is today itself."""
@@ -219,7 +219,7 @@ class Player:
         sent = {item.heading: "\n".join(item.dispatch_to) for item in demo.items}
         self.close(meeting, sent)
 
-    def tell(self, demo: DemoMeeting, day: date) -> None:
+    def send_letters(self, demo: DemoMeeting, day: date) -> None:
         """Tell the applicants; what was granted becomes agreements."""
         for item in demo.items:
             if item.application:

@@ -10,7 +10,7 @@ from app.disclosure.domain.masking import (
     check_words,
     findings,
     hides_more,
-    holding,
+    in_force,
     masked,
     numbers_left,
     occurrences,

@@ -133,7 +133,7 @@ def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[Finding]:
         front = _register(data["dnr"], marks)
         yield _confidentiality("dnr", "Första sidan", [front], marks[data["dnr"]])
     for place, one in enumerate(data["paragrafer"]):
-        grounds = [*_register_of(one, marks), *_told(one)]
+        grounds = [*_register_of(one, marks), *_secrecy_grounds(one)]
         if grounds:
             provisions = marks.get(one["dnr"], ())
             path = f"paragrafer.{place}"
@@ -164,7 +164,7 @@ def _register(number: str, marks: Marks) -> str:
     return f"Ärendet {number} är sekretessmarkerat i diariet ({provisions})."
 
 
-def _told(one: Mapping[str, Any]) -> Iterator[str]:
+def _secrecy_grounds(one: Mapping[str, Any]) -> Iterator[str]:
     """Say what in the text of the § speaks of secrecy, each ground once."""
     told = dict.fromkeys(_grounds_in(one))
     yield from told
@@ -187,7 +187,7 @@ _NO_REASON = {
 _SHORTEST = 2  # letters that may be masked by hand
 
 
-def holding(decisions: Iterable[Decision]) -> dict[str, Decision]:
+def in_force(decisions: Iterable[Decision]) -> dict[str, Decision]:
     """Return the decision that holds about each key: the latest, unless it was undone."""
     latest = {one.key: one for one in decisions}
     return {key: one for key, one in latest.items() if one.verdict is not Verdict.UNDONE}

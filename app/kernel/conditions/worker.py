@@ -32,10 +32,10 @@ def live(session: Session) -> None:
 def worker() -> Iterator[Condition]:
     """Say whether the worker does its rounds."""
     with reading() as session:
-        yield told(session, signs.left(session).get(Program.WORKER))
+        yield condition_of(session, signs.left(session).get(Program.WORKER))
 
 
-def told(session: Session, sign: Sign | None) -> Condition:
+def condition_of(session: Session, sign: Sign | None) -> Condition:
     """Say it of its last sign."""
     # A new installation has some minutes to start it.
     since = sign.at if sign else session.scalar(select(func.min(AuditEntry.at)))

@@ -423,7 +423,7 @@ def schema(form: Format) -> Json:
         "format": {"const": form.name},
         "version": {"enum": list(range(1, form.version + 1))},
         form.key: _ref(form.root),
-        **{name: _held(form, part) for name, part in form.parts.items()},
+        **{name: _part_schema(form, part) for name, part in form.parts.items()},
         **lists,
     }
     inline = [link.part for link in form.links.values() if isinstance(link, Inline)]
@@ -455,10 +455,10 @@ def _list(items: Json, least: int) -> Json:
     return {"type": "array", "items": items} | ({"minItems": least} if least else {})
 
 
-def _held(form: Format, part: Part | Parts) -> Json:
+def _part_schema(form: Format, part: Part | Parts) -> Json:
     """Describe the list, the object or the texts that a part is in the file."""
     if not isinstance(part, Part):
-        inside = {name: _held(form, inner) for name, inner in part.items()}
+        inside = {name: _part_schema(form, inner) for name, inner in part.items()}
         return closed(inside, inside.keys() - form.later.keys())
     if part.shape:
         return part.shape()
@@ -471,7 +471,7 @@ def _row(form: Format, part: Part) -> Json:
     fields = {one.key: _field(part, one) for one in form.fields(part)}
     needed = [one.key for one in form.fields(part) if is_needed(one.column)]
     about = (inspect_inspect.getdoc(part.model) or "").partition("\n")[0]
-    below = {name: _held(form, inner) for name, inner in part.parts.items()}
+    below = {name: _part_schema(form, inner) for name, inner in part.parts.items()}
     needed += below.keys() - form.later.keys()
     return {"description": about, **closed(fields | below, needed)}
 

@@ -83,7 +83,7 @@ def connect(settings: Settings, connecting: float, greeting: float) -> smtplib.S
             client.close()
             raise
     except LOST as error:
-        raise HaltedError(_told(error, settings)) from error
+        raise HaltedError(_cause_words(error, settings)) from error
     return client
 
 
@@ -100,7 +100,7 @@ def _secure(client: smtplib.SMTP, settings: Settings) -> None:
         client.ehlo_or_helo_if_needed()
 
 
-def _told(error: Exception, settings: Settings) -> str:
+def _cause_words(error: Exception, settings: Settings) -> str:
     """Return the cause and what to do about it."""
     host, port = settings.smtp_host, settings.smtp_port
     match error:
@@ -268,23 +268,23 @@ def _bytes(text: str) -> bytes:
 
 def _plain(server: smtplib.SMTP, name: bytes, password: bytes) -> Reply:
     shown = _coded(b"\0" + name + b"\0" + password)
-    return _say(server, f"AUTH PLAIN {shown}")
+    return _send_line(server, f"AUTH PLAIN {shown}")
 
 
 def _login(server: smtplib.SMTP, name: bytes, password: bytes) -> Reply:
-    reply = _say(server, "AUTH LOGIN")
+    reply = _send_line(server, "AUTH LOGIN")
     for part in (name, password):
         if reply.code == _LOGIN_GO_ON:
-            reply = _say(server, _coded(part))
+            reply = _send_line(server, _coded(part))
     return reply
 
 
 def _cram(server: smtplib.SMTP, name: bytes, password: bytes) -> Reply:
-    reply = _say(server, "AUTH CRAM-MD5")
+    reply = _send_line(server, "AUTH CRAM-MD5")
     if reply.code != _LOGIN_GO_ON:
         return reply
     digest = hmac.new(password, b64decode(reply.text), "md5").hexdigest()
-    return _say(server, _coded(name + b" " + digest.encode()))
+    return _send_line(server, _coded(name + b" " + digest.encode()))
 
 
 _WAYS: dict[str, Callable[[smtplib.SMTP, bytes, bytes], Reply]] = {
@@ -309,16 +309,16 @@ def _with_token(
 
 def _xoauth2(server: smtplib.SMTP, mailbox: str, token: str) -> Reply:
     shown = f"user={mailbox}\x01auth=Bearer {token}\x01\x01".encode()
-    reply = _say(server, f"AUTH XOAUTH2 {_coded(shown)}")
+    reply = _send_line(server, f"AUTH XOAUTH2 {_coded(shown)}")
     # A refusal comes in two steps: its reason, and after an empty line the answer itself.
-    return _say(server, "") if reply.code == _LOGIN_GO_ON else reply
+    return _send_line(server, "") if reply.code == _LOGIN_GO_ON else reply
 
 
 def _coded(shown: bytes) -> str:
     return b64encode(shown).decode()
 
 
-def _say(server: smtplib.SMTP, line: str) -> Reply:
+def _send_line(server: smtplib.SMTP, line: str) -> Reply:
     server.send(line.encode() + b"\r\n")
     return Reply.of(*server.getreply())
 

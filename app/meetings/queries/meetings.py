@@ -23,7 +23,7 @@ from app.kernel.db import Statement, ask, prepared
 from app.kernel.errors import NotFound
 from app.kernel.finding import numbers_shown
 from app.kernel.history import AuditEntry
-from app.kernel.mail_states import Told, told
+from app.kernel.mail_states import Told, letter_state
 from app.kernel.notation import keys_for
 from app.kernel.occasion import Occasion, address_of
 from app.meetings.domain import (
@@ -194,7 +194,7 @@ class RecipientRow(NamedTuple):
     @property
     def letter(self) -> Told:
         """Return how far the mail has come."""
-        return told(self.gone_at, self.failed_at, self.last_error)
+        return letter_state(self.gone_at, self.failed_at, self.last_error)
 
 
 class SummonsRow(NamedTuple):

@@ -150,7 +150,7 @@ def events(day: date) -> Answer:
     """Show everything that has happened, the newest first."""
     meeting, actor = meeting_for(day, READ_MEETINGS), acting()
     whole = queries.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
-    part = events_part(_told(whole), everything=actor.may(READ_AGENDA, meeting))
+    part = events_part(_story(whole), everything=actor.may(READ_AGENDA, meeting))
     return render_template("meetings/events.html", meeting=meeting, events=part)
 
 
@@ -159,7 +159,7 @@ def _marks(whole: MeetingWhole) -> tuple[str, ...]:
     return tuple(marks.get(item.id, "") for item in whole.items) if marks else ()
 
 
-def _told(whole: MeetingWhole) -> tuple[StoryRow, ...]:
+def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
     """Return what has happened; what is written after the summons to those who may read it."""
     events = whole.story.events  # the newest first
     if whole.sent is None:

@@ -158,12 +158,18 @@ def give_answer(
     row.answered_at, row.answered_by = clock.now(), actor.name if actor else row.person.name
     session.flush()
     if changed:
-        _note(session, actor, meeting, "answered", _told(actor, row, ANSWER_WORDS[answer].lower()))
+        _note(
+            session,
+            actor,
+            meeting,
+            "answered",
+            _log_sentence(actor, row, ANSWER_WORDS[answer].lower()),
+        )
         _settle(session, meeting, link_of=link_of, by=row)
     return row
 
 
-def _told(actor: Actor | None, row: Reply, word: str) -> str:
+def _log_sentence(actor: Actor | None, row: Reply, word: str) -> str:
     if actor is None:
         return f"tog emot svar på kallelsen från {row.person.name}: {word}"
     if actor.person_id == row.person_id:
@@ -187,7 +193,9 @@ def _settle(
     left = {regular for _, regular in found.released} | {by.person_id if by else 0}
     for regular in found.unserved:
         if regular in left:  # those who have been told before are not told again
-            post.tell(of[regular], "Det finns ingen ersättare kvar att fråga. Kansliet ser det.")
+            post.queue_to_regular(
+                of[regular], "Det finns ingen ersättare kvar att fråga. Kansliet ser det."
+            )
     session.flush()
 
 
@@ -214,10 +222,10 @@ class _Post:
         known = _KNOWN if row.answer is not None else ""
         link, other = self._line("Svara här", row), regular.person.name
         self._send(row, "Kan du tjänstgöra?", _ASKED, other=other, known=known, link=link)
-        self.tell(regular, f"{row.person.name} har frågats om att tjänstgöra för dig.")
+        self.queue_to_regular(regular, f"{row.person.name} har frågats om att tjänstgöra för dig.")
         self._log(f"frågade {row.person.name} om att tjänstgöra för {other}")
 
-    def tell(self, regular: Reply, found: str) -> None:
+    def queue_to_regular(self, regular: Reply, found: str) -> None:
         """Tell a regular who has been asked instead, or that nobody is left to ask."""
         link = self._line("Ändra ditt svar om du ändå kan komma", regular)
         self._send(regular, "Ditt svar är mottaget.", _TOLD, found=found, link=link)

@@ -263,7 +263,7 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
             change.question,
         )
         groups.setdefault(alike, []).append((person, change))
-    found = [_told(facts, group) for group in groups.values()]
+    found = [_group_sentence(facts, group) for group in groups.values()]
     if duty_recused(facts, place):
         found += leading_sentences(facts, place)
     return found
@@ -276,7 +276,7 @@ def _begun(facts: MinutesFacts, place: int) -> Iterator[Told]:
                 yield person, change
 
 
-def _told(facts: MinutesFacts, group: Sequence[Told]) -> str:
+def _group_sentence(facts: MinutesFacts, group: Sequence[Told]) -> str:
     people = [person for person, _ in group]
     change = group[0][1]
     names = listed([person.name for person in people])

@@ -18,7 +18,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, saved, see_other, unsaved, wants_json
 from app.meetings.domain import MeetingState
 from app.minutes import queries, services
-from app.minutes.documents import told_at
+from app.minutes.documents import opening_sentences
 from app.minutes.domain.acts import acts
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.roster import recusal_sentences
@@ -70,7 +70,7 @@ class Room:
             if self.at and here
             else 0,
             "planned": self.planned.get(paragraph.id),
-            "told": told_at(facts, place)
+            "told": opening_sentences(facts, place)
             + leaving_sentences(facts, place)
             + recusal_sentences(facts, place),
             "happened": acts(facts, place),

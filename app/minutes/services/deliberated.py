@@ -102,7 +102,9 @@ class LockedParagraph:
             for field, label, name in texts
             if getattr(mine, name) != getattr(theirs, name)
         ]
-        return differing or [("shown", *self._said(part, mine), self._said(part, theirs)[1])]
+        return differing or [
+            ("shown", *self._label_and_words(part, mine), self._label_and_words(part, theirs)[1])
+        ]
 
     def saved(
         self, session: Session, actor: Actor | None, part: ActKind, row: Any, row_id: int
@@ -111,20 +113,20 @@ class LockedParagraph:
         before = self.stored(part, row_id)
         session.add(row)
         session.flush()
-        said = [] if before is None else [self._said(part, before)]
+        said = [] if before is None else [self._label_and_words(part, before)]
         verb = "skrev in" if before is None else "ändrade"
         self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=said)
 
     def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
         """Take the row away and tell what it said in the log (rule O4)."""
-        said = self._said(part, self.stored(part, row_id))
+        said = self._label_and_words(part, self.stored(part, row_id))
         if part is ActKind.PROPOSITION:
             self.keep_turns(session, row_id)
         session.delete(session.get_one(_ROWS[part], row_id))
         session.flush()
         self.note(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
 
-    def _said(self, part: ActKind, thing: Any) -> tuple[str, str]:
+    def _label_and_words(self, part: ActKind, thing: Any) -> tuple[str, str]:
         return ACT_WORDS[part], act_words(self.facts, self.place, part, thing)
 
     def moved(

@@ -134,7 +134,7 @@ def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posti
     )
 
 
-def hold_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
+def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
     """Let a notice that the program took for broken count as it was put up, with the same days.
 
     What was set of a notice is never changed back, so another one with the same days follows it.
@@ -328,7 +328,7 @@ def answer(
     if shown:
         _vouch(session, actor, found, pauses)
         if found.broken_at is not None:
-            hold_after_all(session, actor=actor, posting=found)
+            count_after_all(session, actor=actor, posting=found)
         return
     if found.broken_at is None:
         mark_broken(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id)

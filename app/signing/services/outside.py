@@ -144,11 +144,11 @@ def work_on_next() -> bool:
         taken = requests.take(session)
     if taken is None:
         return False
-    requests.quietly(taken[0], lambda: _work_and_tell(taken[0]))
+    requests.quietly(taken[0], lambda: _work_and_keep_faults(taken[0]))
     return True
 
 
-def _work_and_tell(turn: Turn) -> None:
+def _work_and_keep_faults(turn: Turn) -> None:
     """Do the next thing; whatever goes wrong is told on the page, or tried again."""
     try:
         _work(turn)

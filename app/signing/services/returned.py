@@ -21,7 +21,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing
 from app.signing import queries
-from app.signing.domain import Checked, Proven, Returned, Unreadable, in_words, told
+from app.signing.domain import Checked, Proven, Returned, Unreadable, as_returned, in_words
 from app.signing.services.recording import (
     TITLES,
     note,
@@ -57,7 +57,7 @@ def receive_signed(
         raise DomainError("signing.returned_kind", field="file")
     compared = _compared(documents.content(made.file_version), content)
     people = {one.person_id: one.name for one in waiting(version)}
-    found = told(compared.pages, compared.added, _seals(content), people)
+    found = as_returned(compared.pages, compared.added, _seals(content), people)
     kept = documents.store(
         session,
         actor=actor,

@@ -102,7 +102,7 @@ class Remote:
         """
         from app.signing.services import cms  # noqa: PLC0415
 
-        told = self._told(order, answer)
+        told = self._checked_answer(order, answer)
         if told.get("status") != "signed":
             raise self._no("refused_there", message=str(told.get("message") or "inget skäl angavs"))
         if told.get("digest") != {"algorithm": "SHA-256", "value": order.sha256}:
@@ -119,7 +119,7 @@ class Remote:
         evidence = Evidence(f"underskrift-{order.reference[:8]}.p7s", CMS, signature)
         return Proven({signer.person_id: clock.today()}, "certificate", evidence)
 
-    def _told(self, order: Order, answer: Mapping[str, Any]) -> dict[str, Any]:
+    def _checked_answer(self, order: Order, answer: Mapping[str, Any]) -> dict[str, Any]:
         """Return the service's answer, when it is the service's, about this request, and fresh."""
         from app.signing.services import cms  # noqa: PLC0415
 

@@ -62,7 +62,7 @@ def test_nothing_begins_before_the_button_is_pressed(client, db_session, world, 
 
     assert client.get(link).status_code == 200  # as a mail scanner does
     cycle.attested(db_session, world)
-    services.tell(db_session)
+    services.queue_letters(db_session)
 
     assert letter.recipient == EVA
     assert [one.recipient for one in outbox()].count(EVA) == 1
@@ -77,7 +77,7 @@ def test_each_notice_is_one_letter_that_leads_to_it(
     meeting, _ = cycle.attested(db_session, world)
     before = len(outbox())
     for _ in range(3):
-        services.tell(db_session)
+        services.queue_letters(db_session)
         db_session.flush()
 
     [letter] = outbox()[before:]
@@ -94,13 +94,13 @@ def test_a_notice_put_up_anew_is_told_of_with_its_new_last_day(
 ):
     clock.move(hours=1)
     meeting, _ = cycle.attested(db_session, world)
-    services.tell(db_session)
+    services.queue_letters(db_session)
     [posting] = queries.postings_of(db_session, meeting.id)
     about = {"actor": cycle.office(world), "meeting_id": meeting.id, "posting_id": posting.id}
     publication.mark_broken(db_session, **about)
     clock.move(days=1)
     publication.post_anew(db_session, posted_on=now.today(), **about)
-    services.tell(db_session)
+    services.queue_letters(db_session)
 
     told = [one.body.partition("Sista dagen")[2] for one in outbox()[-2:]]
     assert told[0].startswith(f" att överklaga är den {long_date(posting.last_day)}.")

@@ -61,7 +61,9 @@ def test_letters_that_wait_although_the_server_is_right_are_told(app, db_session
         subject_id=1,
     )
     db_session.flush()
-    outbox.hold(db_session, "Servern kräver inloggning.", until=clock.now() + timedelta(minutes=5))
+    outbox.postpone(
+        db_session, "Servern kräver inloggning.", until=clock.now() + timedelta(minutes=5)
+    )
     db_session.commit()
     with smtp.serving(tmp_path, security="starttls") as box:
         found = look(settings_to(app, box))

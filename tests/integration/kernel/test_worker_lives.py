@@ -42,13 +42,13 @@ def test_a_worker_that_falls_silent_is_told_by_the_health_page(client, work, clo
 
 
 def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clock):
-    assert condition.told(db_session, None).state is State.RIGHT
+    assert condition.condition_of(db_session, None).state is State.RIGHT
 
     about = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
     done = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}
     db_session.add(AuditEntry(at=clock.move(), **about, **done))
     clock.move(minutes=6)
-    line = condition.told(db_session, None)
+    line = condition.condition_of(db_session, None)
     assert line.state is State.STOPPED
     assert "har aldrig varit igång" in line.sentence
 

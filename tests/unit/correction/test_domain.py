@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.correction.domain import LONGEST, Wanted, check, said, sentence, title
+from app.correction.domain import LONGEST, Wanted, check, sentence, texts_of, title
 from app.kernel.errors import DomainError
 
 ROW = {
@@ -32,8 +32,8 @@ def test_rule_unl_what_is_wrong_has_to_stand_in_the_paragraph():
 
 
 def test_rule_unl_the_bare_number_of_the_paragraph_is_no_text_of_it():
-    assert "62" not in said(ROW)
-    assert "§ 62" in said(ROW)
+    assert "62" not in texts_of(ROW)
+    assert "§ 62" in texts_of(ROW)
 
 
 @pytest.mark.parametrize(

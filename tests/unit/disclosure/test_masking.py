@@ -24,7 +24,7 @@ from app.disclosure.domain import (
     findings,
     hides_more,
     highlighted,
-    holding,
+    in_force,
     last_day_default,
     mark_of,
     mask_word,
@@ -56,7 +56,7 @@ def mask(start, end, kind=Kind.TELEPHONE, path=TEXT, provision=""):
 
 
 def held(*decisions):
-    return holding(decisions)
+    return in_force(decisions)
 
 
 def code(act, *args, **values):

@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 
 import pytest
 
-from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, summary, told
+from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, letter_state, summary
 
 NOW = datetime(2017, 2, 15, 12, tzinfo=UTC)
 
@@ -25,11 +25,11 @@ NOW = datetime(2017, 2, 15, 12, tzinfo=UTC)
     ],
 )
 def test_each_state_has_its_words(row, sentence):
-    assert told(*row).sentence == sentence
+    assert letter_state(*row).sentence == sentence
 
 
 def test_a_letter_without_an_answer_is_neither_sent_nor_refused():
-    assert told(None, NOW, UNCERTAIN).word == "Oklart om det kom fram"
+    assert letter_state(None, NOW, UNCERTAIN).word == "Oklart om det kom fram"
 
 
 @pytest.mark.parametrize(
@@ -42,13 +42,18 @@ def test_a_letter_without_an_answer_is_neither_sent_nor_refused():
 )
 def test_what_earlier_versions_noted_is_read_as_an_answer(noted):
     expected = "Servern tog inte emot brevet. Svaret var: 550 5.1.1 User unknown"
-    assert told(None, NOW, noted).why == expected
+    assert letter_state(None, NOW, noted).why == expected
 
 
 def test_a_summary_counts_as_sent_only_what_has_left():
-    letters = [told(NOW, None, None)] * 12 + [told(None, NOW, "Full.")] * 2 + [told(None, None, "")]
+    letters = (
+        [letter_state(NOW, None, None)] * 12
+        + [letter_state(None, NOW, "Full.")] * 2
+        + [letter_state(None, None, "")]
+    )
 
     assert summary(letters) == "12 av 15 brev har gått iväg, 2 kom inte fram"
     assert (
-        summary([told(NOW, None, KEPT)] * 15) == "0 av 15 brev har gått iväg, 15 finns bara som fil"
+        summary([letter_state(NOW, None, KEPT)] * 15)
+        == "0 av 15 brev har gått iväg, 15 finns bara som fil"
     )

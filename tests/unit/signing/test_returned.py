@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import pytest
 
-from app.signing.domain import Checked, in_words, told
+from app.signing.domain import Checked, as_returned, in_words
 
 
 class Page(NamedTuple):
@@ -20,7 +20,7 @@ SEAL = Checked("Underskrift AB", whole=True, valid=True, trusted=False, in_force
 
 
 def test_what_was_sent_and_is_whole_is_confirmed_and_what_is_added_is_to_be_read():
-    found = told(
+    found = as_returned(
         [Page(1, ("Verifikat", "0912"), True), Page(2, ("Verifikat", "0912"), True), Page(3)],
         ["Undertecknat av Bo Erik Almqvist med e-legitimation"],
         [SEAL],
@@ -43,8 +43,8 @@ def test_what_was_sent_and_is_whole_is_confirmed_and_what_is_added_is_to_be_read
 def test_a_broken_or_missing_seal_and_a_drawing_are_to_be_looked_at():
     broken = Checked("Bluff", whole=False, valid=True, trusted=False, in_force=True, at=None)
 
-    drawn = told([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
-    bare = told([Page(1)], [], [], {})
+    drawn = as_returned([Page(1, more=True)], ["x" * 30 + " y" * 400], [broken], {})
+    bare = as_returned([Page(1)], [], [], {})
 
     assert drawn.look[0] == "På sidan 1 är något ritat som inte fanns där."
     assert drawn.look[1].endswith(" …”")
