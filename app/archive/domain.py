@@ -22,6 +22,7 @@ class RecordKind(StrEnum):
     PROOF = "Bevis om anslag"
     DELEGATED = "Beslut utanför sammanträde"
     PER_CAPSULAM = "Beslut per capsulam"
+    EARLIER = "Inflyttat protokoll"  # goes as it came: no PDF is made of it
 
 
 @dataclass(frozen=True, slots=True)

@@ -9,6 +9,7 @@ from sqlalchemy import extract, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.documents.models import FileVersion
+from app.earlier.models import EarlierMinutes
 from app.kernel.history import AuditEntry
 from app.meetings.models import Meeting
 from app.minutes.domain.terms import ATTESTED
@@ -61,7 +62,8 @@ def years(session: Session) -> list[int]:
     """Return the years that have attested minutes, the newest first."""
     year = extract("year", Meeting.held_on)
     found = session.scalars(select(year).where(Meeting.state.in_(sorted(ATTESTED))).distinct())
-    return sorted((int(one) for one in found), reverse=True)
+    earlier = session.scalars(select(extract("year", EarlierMinutes.held_on)).distinct())
+    return sorted({int(one) for one in (*found, *earlier)}, reverse=True)
 
 
 def exports(session: Session) -> Sequence[AuditEntry]:

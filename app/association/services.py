@@ -494,7 +494,7 @@ def edit_association(
         _note(session, actor, association, "edit", "ändrade förbundets uppgifter", **earlier)
 
 
-def change_settings(session: Session, *, actor: Actor, charter: Charter) -> None:
+def change_settings(session: Session, *, actor: Actor | None, charter: Charter) -> None:
     """Keep what the charter and the rules of procedure decide; only what differs is stored.
 
     Raises:

@@ -119,6 +119,13 @@ def _in(year: int) -> ColumnElement[bool]:
     return EarlierMinutes.held_on.between(date(year, 1, 1), date(year, 12, 31))
 
 
+def of_year(session: Session, year: int) -> Sequence[EarlierMinutes]:
+    """Return the minutes of a year."""
+    return session.scalars(
+        select(EarlierMinutes).where(_in(year)).order_by(EarlierMinutes.id)
+    ).all()
+
+
 def numbers(session: Session, body_id: int, year: int) -> set[int]:
     """Return the § numbers that a body's earlier minutes of a year bear."""
     asked = select(EarlierParagraph.number).join(EarlierParagraph.minutes)

@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Subquery, case, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
+from app.applications import queries as applications
 from app.applications.domain import Part, agreeing
 from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
 from app.applications.domain.budget import Budget, budget_of
@@ -27,7 +28,7 @@ from app.applications.queries.applications import TOPIC
 from app.applications.queries.changing import InForce
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.actor import Actor, Permission
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Hook
@@ -173,7 +174,13 @@ def initiative_of(session: Session, application_id: int) -> Initiative | None:
 def moved_in_with(session: Session, case_id: int) -> int | None:
     """Return the application id of the initiative that was moved in with a case, or None."""
     own = select(Initiative.application_id).filter_by(case_id=case_id, moved_in=True)
-    return session.scalar(own)
+    return db.remembered(session, f"moved in with {case_id}", lambda: session.scalar(own))
+
+
+def granted_in(session: Session, case_id: int) -> int | None:
+    """Return the id of the application that a case is about, also one that was moved in."""
+    application = applications.application_of_case(session, case_id)
+    return application.id if application else moved_in_with(session, case_id)
 
 
 def open_initiatives(session: Session) -> dict[int, Initiative]:

@@ -9,7 +9,6 @@ from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
-from app.applications import queries as applications
 from app.applications.domain import Direction, applicants_word
 from app.applications.queries import changing, deciding
 from app.applications.queries.applications import readable
@@ -202,8 +201,7 @@ def initiative_link(session: Session, application_id: int, actor: Actor) -> Pane
 
 def initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way from a case to the initiative that it led to."""
-    application = applications.application_of_case(session, case.id)
-    carried = application.id if application else queries.moved_in_with(session, case.id)
+    carried = queries.granted_in(session, case.id)
     link = initiative_link(session, carried, actor) if carried else None
     return CasePanel("Insats", (link,)) if link else CasePanel()
 

@@ -18,7 +18,7 @@ import app
 from app.archive import documents as texts
 from app.archive import queries
 from app.archive.documents import METS, XLINK, Entry, erms, index
-from app.archive.domain import FileFacts, PackageFacts, written
+from app.archive.domain import FileFacts, PackageFacts, RecordKind, written
 from app.archive.services.papers import Paper, archival_pdf, bundles, gather
 from app.association import queries as association
 from app.documents import services as documents
@@ -42,6 +42,7 @@ def prepare(year: int) -> int:
                 told = minutes.attested_version(session, version)
                 signing.make_attested_document(session, None, told)
         wanted = [paper for one in bundles(session, year) for paper in one.papers]
+        wanted = [paper for paper in wanted if paper.kind is not RecordKind.EARLIER]
         waiting = [paper for paper in wanted if archival_pdf(session, paper) is None]
         for paper in waiting:
             sealing.ask(session, source=paper.source, sealed=paper.sealed)

@@ -30,11 +30,13 @@ from app.association import queries as association
 from app.correction import queries as correction
 from app.delegation import queries as delegation
 from app.documents import queries as documents
+from app.earlier import queries as earlier
 from app.kernel import clock
 from app.kernel.occasion import told_apart
 from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
 from app.per_capsulam import queries as per_capsulam
 from app.publication import queries as publication
+from app.registry import queries as registry
 from app.sealing import queries as sealing
 from app.signing import services as signing
 from app.signing.domain import how_signed
@@ -185,7 +187,45 @@ def bundles(session: Session, year: int) -> list[Bundle]:
         _meeting(session, list(own))
         for _, own in groupby(versions, key=lambda version: version.meeting_id)
     ]
-    return sorted([*meetings, *outside(session, year)], key=lambda one: (one.held_on, one.key))
+    found = [*meetings, *outside(session, year), *_earlier(session, year)]
+    return sorted(found, key=lambda one: (one.held_on, one.key))
+
+
+def _earlier(session: Session, year: int) -> Iterator[Bundle]:
+    """Give the minutes from before Klubba, of whose signatures nothing is known here."""
+    for one in earlier.of_year(session, year):
+        records = [row for row in registry.records(session, one.case_id) if row.moved_in]
+        marks = [mark_of(one.case)] if one.case.confidentiality_provision else []
+        marks += [
+            MarkFacts(row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}.")
+            for row in records
+            if row.provision
+        ]
+        files = [documents.file_version(session, file.id) for row in records for file in row.files]
+        yield Bundle(
+            key=f"earlier case {one.case_id}",
+            title=f"{one.body.name}, sammanträde {one.held_on}",
+            folder_name=f"{one.body.name} inflyttat {one.case_id}",
+            body_name=one.body.name,
+            held_on=one.held_on,
+            case_number=one.case.number,
+            papers=tuple(_as_it_came(file, one.held_on) for file in files),
+            marks=tuple(marks),
+        )
+
+
+def _as_it_came(file: FileVersion, day: date) -> Paper:
+    return Paper(
+        key=f"earlier file {file.id}",
+        kind=RecordKind.EARLIER,
+        title=file.document.title,
+        decided_on=day,
+        source=file,
+        sealed=False,
+        others=(Other(file, "original", "Filen som den flyttades in"),),
+        created=file.created_at,
+        sha256=file.sha256,
+    )
 
 
 def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
@@ -336,7 +376,8 @@ def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> PackageFac
         f"{record.title} saknar arkivexemplar"
         for one in made
         for record in one.records
-        if not any(file.path.endswith(f"/{ARCHIVAL}.pdf") for file in record.files)
+        if record.kind is not RecordKind.EARLIER
+        and not any(file.path.endswith(f"/{ARCHIVAL}.pdf") for file in record.files)
     )
     return PackageFacts(
         name=package_name(head.organisation_number, year, complete=not missing),

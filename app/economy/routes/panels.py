@@ -156,7 +156,8 @@ def initiative_panel(session: Session, found: Initiative, actor: Actor) -> Initi
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way from a decision to what has been paid on it."""
     links = []
-    for one in queries.paid_by_case(session, case.id) if actor.may(SEE_PAYMENTS) else ():
+    shown = actor.may(SEE_PAYMENTS) and followup.granted_in(session, case.id)
+    for one in queries.paid_by_case(session, case.id) if shown else ():
         own = [part for part in one.parts if part.application.case_id == case.id]
         cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in own))
         page = url_for("money.show", initiative_id=one.initiative_id)
