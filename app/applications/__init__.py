@@ -13,7 +13,15 @@ from app.applications.routes.tasks import (
     preparation_tasks,
 )
 from app.applications.routes.workspace import application_panel, matter_panel
-from app.applications.services import calls, deciding, paper, preparing, proposing, reminding
+from app.applications.services import (
+    calls,
+    changing,
+    deciding,
+    paper,
+    preparing,
+    proposing,
+    reminding,
+)
 from app.kernel import errors, menu, worker
 from app.kernel.authz import PUBLIC
 from app.kernel.hooks import tasks
@@ -67,6 +75,8 @@ def init_app(app: Flask) -> None:
     matter_regained.subscribe(proposing.regained)
     matters_waiting.subscribe(proposing.waiting)
     matter_called.subscribe(proposing.call_up)
+    matters_waiting.subscribe(changing.declines_waiting)
+    matter_called.subscribe(changing.call_up_decline)
     returns_itself.subscribe(deciding.returns_itself)
     matter_panels.subscribe(matter_panel)
     recusal_hints.subscribe(preparing.board_hints)

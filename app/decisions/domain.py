@@ -34,14 +34,17 @@ class Award(NamedTuple):
     granted_ore: int
     applied_ore: int
     summary: str = ""  # of what was granted, in the applicant's words
+    change: str = ""  # what it changes in an earlier grant: "Avslut i förtid"
 
     @property
     def headline(self) -> str:
-        """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where no money is told."""
+        """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where nothing is told."""
+        to = f" till {self.change.lower()}" if self.change else ""
         if self.outcome not in GRANTED:
-            return f"{self.name} får nej"
+            return f"{self.name} får nej{to}"
         if self.granted_ore <= 0:
-            return ""
+            partly = "delvis " if self.outcome is Outcome.GRANTED_IN_PART else ""
+            return f"{self.name} får {partly}ja{to}" if to else ""
         part = (
             f" av sökta {kronor(self.applied_ore)}" if self.applied_ore > self.granted_ore else ""
         )

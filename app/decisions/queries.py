@@ -13,9 +13,12 @@ from typing import NamedTuple
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from app.applications.domain import Outcome
+from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome
+from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.states import GRANTED
 from app.applications.models import Application, Submission
+from app.applications.queries.applications import TOPIC
+from app.applications.queries.deciding import goes_on_from_marked
 from app.association.models import Body, NoticeBoard
 from app.decisions.domain import Award
 from app.decisions.models import Subscription
@@ -46,18 +49,30 @@ class AwardRow(NamedTuple):
     applied_ore: int
     summary: str | None
     published: bool  # the minutes have been at some time, though they may be taken away
+    application_id: int
+    kind: Kind
+    topic: str | None
+    former_owner: str | None
 
     @property
     def award(self) -> Award:
         """Return what everybody may be told of it."""
         return Award(
             without_numbers(self.name),
-            without_numbers(self.organisation),
+            without_numbers(self.former_owner or self.organisation),
             self.outcome,
             self.granted_ore,
             self.applied_ore,
             without_numbers(self.summary or "") if self.outcome in GRANTED else "",
+            self.change,
         )
+
+    @property
+    def change(self) -> str:
+        """Return what it changes in an earlier grant, or nothing."""
+        if self.topic:
+            return TOPIC_WORDS[Topic(self.topic)]
+        return KIND_WORDS[self.kind] if self.kind in INHERITING else ""
 
     @property
     def told_alone(self) -> bool:
@@ -65,7 +80,7 @@ class AwardRow(NamedTuple):
 
         Minutes that have been published decide what is told, also when they were taken away.
         """
-        return not self.published and self.outcome in GRANTED and self.granted_ore > 0
+        return not self.published and self.outcome in GRANTED and bool(self.award.headline)
 
 
 def awards(
@@ -79,7 +94,7 @@ def awards(
 
     ``records`` are those of the decisions asked for, when it is not all.
 
-    Nothing is told of a case with a confidentiality mark (rules O2, O3).
+    Nothing is told of a case with a confidentiality mark, nor of changes to it (rules O2, O3).
     """
     frozen = aliased(MinutesVersion)
     published = (
@@ -108,6 +123,10 @@ def awards(
             Application.applied_ore,
             Submission.content["sections"]["initiative"]["summary"].as_string().label("summary"),
             published.exists().label("published"),
+            Application.id.label("application_id"),
+            Application.kind,
+            TOPIC.label("topic"),
+            Application.own_form[("change", "owner")].as_string().label("former_owner"),
         )
         .join(Case, Case.id == Application.case_id)
         .join(RecordFile, RecordFile.record_id == Application.decision_record_id)
@@ -131,7 +150,13 @@ def awards(
         statement = statement.where(RecordFile.record_id.in_(records))
     if until is not None:
         statement = statement.where(Meeting.held_on <= until)
-    return db.read(session, AwardRow, statement)
+    return [
+        row
+        for row in db.read(session, AwardRow, statement)
+        if not (
+            row.change and goes_on_from_marked(session.get_one(Application, row.application_id))
+        )
+    ]
 
 
 class NoticedRow(NamedTuple):

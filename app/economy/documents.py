@@ -96,7 +96,13 @@ def afterwards(row: PaymentRequest) -> dict[str, Any]:
     paid_on = row.payment.paid_on if row.payment else None
     ended = {RequestState.PAID: f"utbetald {paid_on}", RequestState.WITHDRAWN: "återtagen"}
     how = ended.get(row.state, "stoppad" if row.payment else "avslagen")
-    said = {"dokumenttyp": f"Rekvisition, {how}", "belopp_rubrik": AMOUNT_WORDS[row.state]}
+    said: dict[str, Any] = {
+        "dokumenttyp": f"Rekvisition, {how}",
+        "belopp_rubrik": AMOUNT_WORDS[row.state],
+    }
+    if not paid_on:  # nothing was taken from what is left
+        said["rader"] = [one | {"kvar": "–"} for one in row.frozen["rader"]]
+        said["summa"] = row.frozen["summa"] | {"kvar": "–"}
     return row.frozen | said
 
 

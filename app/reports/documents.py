@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
+from app.applications.domain.differences import day_words
 from app.association.domain import Letterhead, letterhead
 from app.documents.engine import prose
 from app.figures.domain import (
@@ -80,7 +81,7 @@ def report_context(
         } | {"ongoing": [ongoing(every, one) for one in GENDERS]}
         when = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
         parts.append(_participants(f"Deltagare {when}", sheet, flow, every))
-    whole = f" och för hela insatsen, {initiative.starts_on} – {initiative.ends_on}"
+    whole = f" och för hela insatsen sedan den {day_words(initiative.starts_on)}"
     return {
         "forbund": letterhead(association),
         "dokumenttyp": period.name,

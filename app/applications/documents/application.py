@@ -355,6 +355,7 @@ def declining_context(
     """Return the data of the note that an applicant declines, in the vocabulary of ANSOKAN."""
     facts = {
         "Sökande": application.applicant,
+        "Ansökan gällde": application.kind_words,
         "Avstår från": f"Beslutet i {application.paragraph_label}, {application.decided_on}",
         "Anmält av": by,
     }

@@ -25,7 +25,8 @@ from app.kernel import clock
 _HOW = (
     (
         "Skriv i rutorna, och låt rubriker och frågor stå som de står. Välj genom att klicka i en "
-        "kryssruta eller skriva x efter alternativet. Lägg till rader i tabellerna om ni behöver."
+        "kryssruta eller skriva x efter alternativet. Lägg till rader i tabellerna om ni behöver. "
+        "En stor ruta rymmer 10\u00a0000 tecken, om inget annat står."
     ),
     (
         "Spara blanketten som Word-fil. Börja sedan på en ansökan under Sök medel och välj ”Läs in "

@@ -81,6 +81,9 @@ LARGEST_WHOLE = 999_999_999
 LARGEST_ORE = 10_000_000_000_000
 """A hundred thousand million kronor; more is a slip of the hand."""
 
+CUT = "[avkortat]"
+"""Ends an answer from a Word form that was too long."""
+
 TELEPHONE = "telephone"
 YES_NO_WORDS = {"yes": "Ja", "no": "Nej"}
 _Reader = Callable[[Field, Any, Path, Faults], Any]

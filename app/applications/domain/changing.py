@@ -503,7 +503,7 @@ def declined(granted: Mapping[int, int]) -> ShownTable:
     sums = {f"för {year}": ore for year, ore in granted.items()}
     rows = (
         (f"{'Återfört' if ore < 0 else 'Beviljat'} {what}", kronor(abs(ore)), kronor(0))
-        for what, ore in (sums | {"sammanlagt": sum(sums.values())}).items()
+        for what, ore in (sums | {"i det här beslutet": sum(sums.values())}).items()
         if ore
     )
     return ShownTable(_COLUMNS, (("Beslutet", "Ska genomföras", "Genomförs inte"), *rows))

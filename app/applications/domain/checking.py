@@ -15,6 +15,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.applications.domain import budget
+from app.applications.domain.answering import CUT
 from app.applications.domain.form import (
     BUDGET,
     PURPOSES,
@@ -76,11 +77,13 @@ def _is_asked(form: AnyForm, lack: Lack) -> bool:
 
 
 def _required(section: Section, content: Content) -> Iterator[Lack]:
-    if section.key == BUDGET:
-        return
     answers = content.get(section.key) or {}
     for field in section.fields:
-        yield from _lacks_of(section, field, answers.get(field.name))
+        if CUT in str(answers.get(field.name)):
+            text = f"Svaret under ”{field.label}” var för långt. Korta det, och ta bort {CUT}."
+            yield error(section.key, field.name, "cut", text)
+        if section.key != BUDGET:
+            yield from _lacks_of(section, field, answers.get(field.name))
 
 
 def _lacks_of(section: Section, field: Field, value: Any) -> Iterator[Lack]:

@@ -13,6 +13,8 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from app.applications.domain.answering import (
+    COST_TEXT,
+    CUT,
     FINANCIER,
     YES_NO_WORDS,
     numbers_in,
@@ -24,7 +26,7 @@ from app.applications.domain.form import BUDGET, Answers, Content, Field, Sectio
 from app.applications.domain.refusals import Faults
 from app.applications.domain.states import INHERITING
 from app.applications.domain.tailoring import AnyForm, sections
-from app.kernel import reading
+from app.kernel import reading, texts
 from app.kernel.errors import DomainError
 from app.kernel.reading import UnreadableError
 from app.kernel.texts import folded
@@ -46,6 +48,7 @@ Block = str | Table
 """A paragraph, or a table as the texts of its cells."""
 
 _AMOUNT = Field("ore", "Belopp i kronor", Sort.WHOLE)
+_KEYS = {"period", "year", "financier"}  # rows are put together by these: half of one is another
 _BUDGET_HELP = {
     "costs": "En rad för varje kostnad och år eller fas. Summor räknas ut när blanketten läses in.",
     "financing": "Egna medel, andra finansiärer och bidrag i annat än pengar.",
@@ -78,7 +81,7 @@ def _columns(table: Field) -> tuple[Field, ...]:
     return {
         "costs": (
             Field("category", "Slag", Sort.CHOICE, choices=table.choices),
-            Field("text", "Vad kostnaden är", Sort.LINE, required=False),
+            Field("text", "Vad kostnaden är", Sort.LINE, required=False, limit=COST_TEXT.limit),
             Field("financier", "Betalas av", Sort.LINE, required=False),
             Field("period", "År eller fas", Sort.LINE),
             _AMOUNT,
@@ -214,6 +217,15 @@ class _Part:
 
     def _value(self, question: Field, text: str, where: str) -> dict[str, Any]:
         """Return the answer under its name, or nothing."""
+        is_words = question.sort in {Sort.TEXT, Sort.LINE} and question.name not in _KEYS
+        if (
+            is_words
+            and len(whole := texts.clean(_READERS.get(question.sort, _one_line)(text)))
+            > question.limit
+        ):
+            text = _shortened(whole, question.limit)
+            told = f"Svaret är {len(whole)} tecken och får vara högst {question.limit}."
+            self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {CUT}.")
         try:
             value = _read(question, text) if _plain(text).strip("-–—") else None
         except UnreadableError as error:
@@ -254,6 +266,12 @@ def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
             for (category, text, payer), amounts in costs.items()
         ],
     }
+
+
+def _shortened(text: str, limit: int) -> str:
+    """Return what fits, cut between words and marked, so that it is not sent as it is."""
+    fits = text[: limit - len(CUT) - 1]
+    return f"{fits.rpartition(' ')[0].rstrip() or fits} {CUT}"
 
 
 def _one_line(text: str) -> str:

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import and_, or_, select
+from sqlalchemy import and_, exists, or_, select
 from sqlalchemy.orm import Session
 
 from app.applications.domain import ApplicationState, Part, changing
@@ -15,7 +15,7 @@ from app.applications.domain.changing import STILL_CHANGED, Change, Grant, Line,
 from app.applications.domain.form import Content, ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, granted_after
 from app.applications.domain.states import GRANTED, UNDECIDED
-from app.applications.models import Application, Collaborator
+from app.applications.models import Application, Collaborator, RecordedDecision
 from app.applications.queries import deciding
 from app.applications.queries.applicant import granted_of
 from app.applications.queries.whole import counting_answers
@@ -93,6 +93,17 @@ def under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Appl
         )
         .order_by(Application.id)
     ).all()
+
+
+def declined_untold(session: Session) -> Sequence[Application]:
+    """Return the grants that have been declined, and that no later § has noted."""
+    noted = exists().where(
+        RecordedDecision.case_id == Application.case_id,
+        RecordedDecision.meeting_on > Application.decided_on,
+        RecordedDecision.meeting_on >= Application.declined_on,
+    )
+    declined = select(Application).where(Application.declined_on.is_not(None), ~noted)
+    return session.scalars(declined.order_by(Application.declined_on, Application.id)).all()
 
 
 def drafts(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:

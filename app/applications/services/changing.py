@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import date
 
 from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
 from app.applications.documents import application as papers
 from app.applications.domain import ApplicationEvent, Part
-from app.applications.domain.changing import Change, Topic
+from app.applications.domain.changing import Change, Topic, as_text, declined
+from app.applications.domain.differences import day_words
 from app.applications.models import Application
 from app.applications.queries import changing, deciding
 from app.applications.queries.applicant import application_for_update
-from app.applications.services import agreeing, collaborating
+from app.applications.services import agreeing, collaborating, proposing
 from app.applications.services.drafting import create_draft, refuse_personal_numbers
 from app.applications.services.recording import advance, news, put_in_case
 from app.documents import services as documents
@@ -22,7 +24,8 @@ from app.documents.kinds import ANSOKAN
 from app.kernel import clock
 from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
-from app.registry.domain import Direction
+from app.registry import services as registry
+from app.registry.domain import AgendaMatter, Direction
 
 
 def begin_change(
@@ -95,7 +98,8 @@ def may_decline(session: Session, actor: Actor, application: Application) -> boo
 def decline(session: Session, *, actor: Actor, application_id: int, reason: str) -> Application:
     """Say no to what was granted, before it is signed for; the frame has it back (rule FRAME).
 
-    It is the applicant's own act and needs no §. It is registered, and both sides are told.
+    It is the applicant's own act and needs no §. It is registered, both sides are told, and it
+    waits for an agenda: the board is to know that its decision is not carried out.
 
     Raises:
         DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
@@ -135,3 +139,39 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     )
     news(session, actor, application, title)
     return application
+
+
+def declines_waiting(session: Session) -> tuple[AgendaMatter, ...]:
+    """Return the declined grants that the board has not been told of and no agenda has."""
+    return tuple(
+        _told_to_board(session, one, day)
+        for one in changing.declined_untold(session)
+        if (day := one.declined_on)
+        and not any(
+            meeting.held_on >= day and meeting.held_on != one.decided_on
+            for meeting in proposing.standing_on(session, one)
+        )
+    )
+
+
+def _told_to_board(session: Session, application: Application, day: date) -> AgendaMatter:
+    table = as_text(declined(deciding.granted_by_year(session, [application.id])))
+    return AgendaMatter(
+        case_id=deciding.case_id_of(application),
+        heading=f"Meddelande om avstående, {application.title}",
+        background=(
+            f"{application.applicant} anmälde den {day_words(day)} att de avstår från det som "
+            f"beviljades i {application.decision_words}. Ramen för insatser är ändrad efter det."
+            f"\n\n{table}"
+        ),
+        clauses=("lägga meddelandet till handlingarna",),
+    )
+
+
+def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+    """Put a declined grant on a meeting's agenda, and say whether it waited for one."""
+    for matter in declines_waiting(session):
+        if matter.case_id == case_id:
+            registry.matter_placed(session, actor, meeting_id, matter)
+            return True
+    return False

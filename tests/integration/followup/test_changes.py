@@ -15,6 +15,7 @@ from app.applications.domain import ApplicationEvent, DecisionKind, Kind, Part
 from app.applications.domain.changing import Topic
 from app.applications.models import Application
 from app.applications.queries import deciding
+from app.applications.queries.changing import declined_untold
 from app.applications.services import agreeing, changing, drafting, lettering, proposing
 from app.applications.services.recording import advance
 from app.economy import queries as economy
@@ -460,7 +461,9 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     agreement = story.offer(made)
     assert story.frame == FIRST
 
-    assert "Beviljat sammanlagt 600 000 kr 0 kr" in rows_of(story.owner.get(f"{here}/avsta"))
+    assert "Beviljat i det här beslutet 600 000 kr 0 kr" in rows_of(
+        story.owner.get(f"{here}/avsta")
+    )
     story.owner.post(f"{here}/avsta", data={"reason": "ESF sade nej."})
 
     assert (story.frame, agreement.state) == ({}, "given_up")
@@ -473,6 +476,40 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     assert deciding.to_tell(story.session) == deciding.to_agree(story.session) == []
     with pytest.raises(DomainError, match=r"change\.declined"):
         agreeing.begin_agreement(story.session, **own)
+
+
+@pytest.mark.both_databases
+def test_a_declined_grant_is_told_to_the_board_once(applied):
+    story, made, session = applied, applied.first, applied.session
+    story.decide(made)
+    story.owner.post(f"/ansokningar/{made.id}/avsta", data={"reason": "ESF sade nej."})
+    meeting = create_meeting(session, story.world, held_on=time.today() + timedelta(days=9))
+    agenda = story.office.get(f"/sammantraden/{meeting.held_on}/dagordning")
+    assert "Meddelande om avstående, Vägen vidare" in agenda.words
+    address = f"/sammantraden/{meeting.held_on}/dagordning/vantar"
+
+    taken = [story.office.post(address, data={"do": f"case:{made.case_id}"}) for _ in range(2)]
+
+    assert [one.status_code for one in taken] == [303, 404]
+    board.opened(session, story.world, meeting)
+    board.attested(session, story.world, meeting)
+    assert board.clauses_of(session, meeting, made.case_id) == (
+        "lägga meddelandet till handlingarna",
+    )
+    assert (declined_untold(session), story.frame, made.outcome) == ([], {}, "granted")
+    assert "Avstådd" in story.office.get(f"/ansokningar/{made.id}").words
+
+
+def test_the_public_reads_of_changes_without_new_money_unless_the_initiative_is_marked(story):
+    story.decide(story.send(story.write("time", ends_on="2020-12-31")))
+    headline = "Vägen vidare får ja till förlängning utan nya medel"
+    (link,) = (one for one in story.owner.get("/beslut").tree.iter("a") if one.text == headline)
+    assert "Nya medel 0 kr" in plain(story.owner.get(link.get("href")).words)
+
+    case = story.first.case
+    case.confidentiality_provision = case.confidentiality_authority = "OSL"
+    case.confidentiality_marked_on = time.today()
+    assert "Vägen vidare" not in story.owner.get("/beslut").words
 
 
 def test_the_agreement_has_the_lines_of_the_paragraph_and_needs_its_initiative(story):

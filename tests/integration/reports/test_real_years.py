@@ -60,23 +60,26 @@ def row(total, women, men, others=0, referred=None, **reasons):
 
 
 FAULTS = {
-    "2021: 11 + 11 + 1 printed as 22": (
+    "2021-026: 11 + 11 + 1 printed as 22": (
         row(22, 11, 11, 1),
         "ger 23 deltagare under perioden, men er lista har 22",
     ),
-    "2021: 15 ended and 21 ongoing of 34": (
+    "2021-027: 15 ended and 21 ongoing of 34": (
         row(34, 15, 19, unknown_reason=15) | {"own_ongoing": 21},
         "ger 19 pågående vid slutet, men er lista har 21",
     ),
-    "2021: 224 + 170 printed as 395": (row(395, 0, 0, 224) | {"volume": 170}, "ger 394 deltagare"),
+    "2021-028: 224 + 170 printed as 395": (
+        row(395, 0, 0, 224) | {"volume": 170},
+        "ger 394 deltagare under perioden, men er lista har 395",
+    ),
     # Printed in per cent, entered as of a hundred people.
-    "2021: referrers are 95 %": (row(100, 0, 0, 100, (65, 0, 6, 9, 15)), "Det fattas 5."),
-    "2021: referrers are 87 %": (row(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det fattas 13."),
-    "2024: 67 referred of 69": (
+    "2021-030: referrers are 95 %": (row(100, 0, 0, 100, (65, 0, 6, 9, 15)), "Det fattas 5."),
+    "2021-031: referrers are 87 %": (row(100, 0, 0, 100, (50, 0, 0, 0, 37)), "Det fattas 13."),
+    "2024-023: 67 referred of 69": (
         row(69, 37, 32, 0, (12, 33, 10, 12)),
         "är 69, men de remitterade blir 67",
     ),
-    "2024: 50 referred of 71": (
+    "2024-024: 50 referred of 71": (
         row(71, 39, 32, 0, (26, 11, 8, 5)),
         "är 71, men de remitterade blir 50",
     ),
@@ -144,11 +147,15 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, ent
     assert not {n for one in outside.lines.values() for n in one.values()} & {1, 2, 3, 4}
 
 
-def test_2021_gives_the_printed_rows(db_session, enter):
+def test_2021_gives_the_printed_rows_and_their_own_sum(db_session, enter):
+    """The print's total of 395 is no sum of its rows, and is refused by itself (2021-028)."""
     for name, (*people, ended) in Y2021.items():
         enter(name, 2021, row(*people, unknown_reason=ended or 0))
     lines = year_of(db_session, 2021).results.lines.values()
     assert [printed(one) for one in lines] == list(Y2021.values())
+    enter("I, utan den som är för mycket", 2021, row(22, 11, 11))
+    enter("J, utan de pågående", 2021, row(34, 15, 19, unknown_reason=15))
+    assert year_of(db_session, 2021).results.whole["participants"] == 437
 
 
 def test_each_sum_that_was_printed_wrong_is_refused_with_its_numbers(enter):

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import date
+
 import pytest
 
+from app.applications.domain.checking import missing
 from app.applications.domain.form import Sort
 from app.applications.domain.paper import bring_in, printed
 from app.applications.domain.tailoring import MORE, Form, OwnQuestion
@@ -103,3 +106,20 @@ def test_a_cost_without_a_known_kind_keeps_its_amount():
     costs = [(one["category"], one["text"]) for one in content["budget"]["costs"]]
     assert costs == [("staff", "Coach"), ("staff", "Chef"), ("other", "Fika")]
     assert "Raden är med, som ”Övrigt”" in left[-1]
+
+
+@pytest.mark.parametrize(
+    ("title", "block"),
+    [
+        ("Behov och analys", [["Behov"], ["Många ord. " * 1000]]),
+        ("Insatsen", [["Insatsens namn", "Många ord. " * 100]]),
+        ("Risker", [["Risk", "Åtgärd"], ["Många ord. " * 100, "Inget"]]),
+        ("Budget", [COSTS, ["Personal", "Många ord. " * 100, "", "2017", "5"]]),
+    ],
+)
+def test_an_answer_that_is_too_long_comes_in_as_far_as_it_fits_and_is_not_sent_so(title, block):
+    content, [left] = read(title, block)
+    assert "Många ord. Många ord." in str(content)
+    assert "Början är med" in left
+    lacks = missing(Form(), content, today=date(2017, 2, 1), goes_on=False)
+    assert [one.level for one in lacks if one.code == "cut"] == ["error"]
