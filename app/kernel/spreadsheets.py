@@ -77,11 +77,15 @@ def as_xlsx(title: str, head: Sequence[str], rows: Iterable[Row], *, made_on: da
         }
     )
     sheet = book.add_worksheet(title[:31])
+    heading = {"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}
+    right = {"align": "right", "indent": 1}  # clear of the next column's text
     formats = {
-        "head": book.add_format({"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}),
+        "head": book.add_format(heading),
+        "head of numbers": book.add_format(heading | right),
+        "number": book.add_format(right),
         "day": book.add_format({"num_format": "yyyy-mm-dd", "align": "left"}),
-        "money": book.add_format({"num_format": "#,##0"}),
-        "ore": book.add_format({"num_format": "#,##0.00"}),
+        "money": book.add_format({"num_format": "#,##0", **right}),
+        "ore": book.add_format({"num_format": "#,##0.00", **right}),
     }
     sheet.write_row(0, 0, head, formats["head"])
     widths = [len(label) for label in head]
@@ -89,8 +93,10 @@ def as_xlsx(title: str, head: Sequence[str], rows: Iterable[Row], *, made_on: da
     for count, row in enumerate(rows, start=1):
         for column, cell in enumerate(row):
             widths[column] = max(widths[column], _write(sheet, count, column, cell, formats))
+            if isinstance(cell, Ore | int):
+                sheet.write_string(0, column, head[column], formats["head of numbers"])
     for column, width in enumerate(widths):
-        sheet.set_column(column, column, min(width, _WIDEST) + 2)
+        sheet.set_column(column, column, min(width, _WIDEST) + 3)
     sheet.freeze_panes(1, 0)
     sheet.set_paper(9)  # A4
     sheet.set_landscape()
@@ -119,7 +125,7 @@ def _write(
         sheet.write_datetime(row, column, datetime(cell.year, cell.month, cell.day), formats["day"])  # noqa: DTZ001 -- a day in a sheet has no zone
         return len("2017-02-24")
     if isinstance(cell, int):
-        sheet.write_number(row, column, cell)
+        sheet.write_number(row, column, cell, formats["number"])
         return len(str(cell))
     text = without_numbers(cell)
     sheet.write_string(row, column, text)

@@ -150,6 +150,9 @@ def test_rule_pay_a_payment_is_struck_by_two(desk, outbox):
     assert "Posten står kvar" in desk.fill(desk.director, page, do="keep").words
 
     desk.fill(desk.clerk, page, note="Fel insats")
+    own = adjusting.Entry(desk.actors[desk.owner], desk.found, 4, "")
+    with pytest.raises(DomainError, match=r"payment\.own"):
+        adjusting.strike(desk.session, own, row=entry)
     assert "Posten är struken" in desk.fill(desk.director, page).words
     assert desk.money.paid == 0
 
@@ -163,6 +166,8 @@ def test_what_was_paid_before_the_upgrade_is_unknown_until_the_office_has_said(d
     assert "Registrera vad som redan är utbetalt" in desk.clerk.get(desk.home).words
 
     desk.enter("tidigare", **typed)
+    again = desk.clerk.post(f"{desk.home}/pengar/tidigare", data=desk.sent, follow_redirects=True)
+    assert "har ändrats" in again.words
 
     assert not any("Okänt" in desk.chair.get(one).words for one in pages)
     assert "Rekvirera upp till" in desk.owner.get(desk.home).words

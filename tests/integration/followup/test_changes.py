@@ -16,7 +16,14 @@ from app.applications.domain.changing import Topic
 from app.applications.models import Application
 from app.applications.queries import deciding
 from app.applications.queries.changing import declined_untold
-from app.applications.services import agreeing, changing, drafting, lettering, proposing
+from app.applications.services import (
+    agreeing,
+    changing,
+    collaborating,
+    drafting,
+    lettering,
+    proposing,
+)
 from app.applications.services.recording import advance
 from app.economy import queries as economy
 from app.economy.models import LineChange
@@ -298,6 +305,8 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     public = plain(story.owner.get("/beviljade-insatser").words)
     assert "Sökande Medlefors folkhögskola Ny huvudman Älvby kommun" in public
     assert public.count("med Älvby kommun som huvudman") == 2
+    collaborating.add(story.session, story.actor, made, story.user.person, Part.WRITE)
+    assert story.owner.get(f"/insatser/{found.id}").status_code == 200
 
 
 def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
