@@ -35,5 +35,8 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **samples_sealing.BY_ENDPOINT,
     **samples_signing.BY_ENDPOINT,
     **samples_year.BY_ENDPOINT,
+    # The demonstration has not moved in; test_earlier_minutes looks at the page.
+    "earlier.read": lambda _session: [],
+    "earlier.file": lambda _session: [],
 }
 WITH_A_QUESTION = samples_board.WITH_A_QUESTION
