@@ -84,6 +84,9 @@ SENTENCES = {
         "eller be kansliet om en ny länk."
     ),
     "accounts.invitation_expired": "Länken har gått ut. Be kansliet om en ny.",
+    "accounts.address_shared": (
+        "{name} har samma e-postadress som {other}. Ge dem var sin adress, eller ta bort krysset."
+    ),
     "accounts.email_taken": (
         "E-postadressen används redan av {name}. Två personer kan inte logga in med samma adress."
     ),

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from wtforms import StringField
+from wtforms import SelectMultipleField, StringField
+from wtforms.validators import InputRequired
 from wtforms.widgets import EmailInput, HiddenInput, TelInput
 
 from app.accounts.services import PersonFacts
@@ -119,3 +120,9 @@ class PersonForm(Form):
         """Return what was typed, as the service wants it."""
         names = PersonFacts.__dataclass_fields__
         return PersonFacts(**{name: self[name].data or "" for name in names})
+
+
+class InviteAllForm(Form):
+    """Who of those without a login shall be invited."""
+
+    people = SelectMultipleField("Personer", [InputRequired("Kryssa för minst en person.")])

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -135,6 +136,23 @@ def person(session: Session, person_id: int) -> PersonRow:
     if not found:
         raise NotFound
     return found[0]
+
+
+def same_person(session: Session, name: str, email: str) -> PersonRow | None:
+    """Return somebody in the register who is this one.
+
+    That is who has the name, unless each has an address of its own; or who has the address and
+    the name with a word more or less. Several people may be reached at an office's one address.
+    """
+    words, address = set(re.findall(r"\w+", name.casefold())), email.lower()
+    for one in people(session):
+        theirs = set(re.findall(r"\w+", one.name.casefold()))
+        addresses = {one.email.lower(), one.login_email or ""} - {""}
+        if address in addresses and (words <= theirs or theirs <= words):
+            return one
+        if words == theirs and not (address and addresses):
+            return one
+    return None
 
 
 def person_entity(session: Session, person_id: int) -> Person:

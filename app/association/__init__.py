@@ -12,7 +12,16 @@ from app.kernel import errors, menu, ui
 from app.kernel.hooks import tasks
 from app.sealing.services import sealing_name
 
-_PEOPLE = ("people", "person", "new_person", "edit_person", "invite", "close_user", "remove_person")
+_PEOPLE = (
+    "people",
+    "person",
+    "new_person",
+    "edit_person",
+    "invite",
+    "invite_all",
+    "close_user",
+    "remove_person",
+)
 
 
 def init_app(app: Flask) -> None:

@@ -150,7 +150,7 @@ class AssignmentForm(Form):
 
     nobody = "Ingen"
 
-    person_id = SelectField("Person", [InputRequired("Välj en person.")])
+    person_id: Any = SelectField("Person", [InputRequired("Välj en person.")])
     role = _one_of("Roll", "Välj en roll.", Role, {})
     member_organisation_id = SelectField("Medlem", [Optional()], coerce=_number_or_none)
     appointed_by = Text(
@@ -168,8 +168,9 @@ class AssignmentForm(Form):
         roles: Iterable[Role],
     ) -> None:
         """Fill the choices."""
-        names = {str(p.id): f"{p.family_name}, {p.given_name}" for p in people}
-        self.person_id.choices = {"": "Välj en person"} | names
+        if self.person_id is not None:
+            names = {str(p.id): f"{p.family_name}, {p.given_name}" for p in people}
+            self.person_id.choices = {"": "Välj en person"} | names
         self.member_organisation_id.choices = {"": self.nobody} | {
             str(m.id): m.name for m in members
         }
@@ -180,7 +181,7 @@ class AssignmentForm(Form):
         if self.valid_from.data is None:
             raise ValueError("the form has not been validated")
         return SeatValues(
-            person_id=int(self.person_id.data),
+            person_id=int(self.person_id.data) if self.person_id is not None else 0,
             role=self.role.data,
             valid_from=self.valid_from.data,
             valid_to=self.valid_to.data,
@@ -213,6 +214,30 @@ class BoardSeatForm(SeatForm):
         [InputRequired("Välj vilken medlem platsen hör till.")],
         coerce=_number_or_none,
     )
+
+
+class NewcomerForm(SeatForm):
+    """A person who is not in the register yet, with a seat in a body."""
+
+    person_id = None
+    given_name = Text("Förnamn", "Fyll i förnamnet.", limit=100)
+    family_name = Text("Efternamn", "Fyll i efternamnet.", limit=100)
+    email = EmailAddress("E-postadress")
+    telephone = Text("Telefon", limit=50, widget=TelInput())
+
+    def to_facts(self) -> PersonFacts:
+        """Return the person, as the services want it."""
+        names = ("given_name", "family_name", "email", "telephone")
+        return PersonFacts(*(self[name].data or "" for name in names))
+
+    def to_values(self, body_id: int | None) -> SeatValues:
+        """Return the seat; the order that was suggested is for a substitute only."""
+        values = super().to_values(body_id)
+        return values if values.role is Role.SUBSTITUTE else replace(values, order_of_call=0)
+
+
+class BoardNewcomerForm(NewcomerForm, BoardSeatForm):
+    """A new person in the board."""
 
 
 class SetUpCodeForm(Form):

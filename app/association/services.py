@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
-from app.accounts.services import PersonFacts, create_first_login
+from app.accounts.services import PersonFacts, create_first_login, create_person
 from app.association import queries
 from app.association.domain import (
     ROLE_WORDS,
@@ -203,6 +203,18 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> Se
     return seat
 
 
+def person_for(session: Session, *, actor: Actor | None, facts: PersonFacts) -> int:
+    """Return the id of a person, who is added unless the register has this one already."""
+    known = accounts.same_person(session, facts.name, facts.email)
+    return known.id if known else create_person(session, actor=actor, facts=facts).id
+
+
+def add_newcomer(session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues) -> Seat:
+    """Add a person together with a seat; raises DomainError as ``add_seat`` does."""
+    person_id = person_for(session, actor=actor, facts=facts)
+    return add_seat(session, actor=actor, values=replace(values, person_id=person_id))
+
+
 def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValues) -> None:
     """Change a seat; it is ended by its last day.
 
@@ -226,6 +238,17 @@ def _keep_office(session: Session, field: str | None = None) -> None:
         raise DomainError("association.nobody_left", field=field)
 
 
+def _is_used(session: Session, seat: Seat) -> bool:
+    acted = seat.body_id is None and queries.acted_in(session, seat)
+    return acted or any(seat_used(session, seat))
+
+
+def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
+    """Return who holds those of the seats that something has followed from."""
+    seats = (session.get(Seat, one) for one in seat_ids)
+    return [seat.person.name for seat in seats if seat and _is_used(session, seat)]
+
+
 def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     """Remove a seat that was entered by mistake and that nothing has followed from.
 
@@ -234,12 +257,11 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     """
     seat = queries.one(session, Seat, seat_id)
     name = seat.person.name
-    acted = seat.body_id is None and queries.acted_in(session, seat)
-    if acted or any(seat_used(session, seat)):
+    if _is_used(session, seat):
         raise DomainError("association.seat_used", name=name)
     sentence = f"tog bort platsen för {name}, som hade lagts till av misstag"
     before = {field: str(getattr(seat, field)) for field in SeatValues.__dataclass_fields__}
-    _note(session, actor, seat, "remove_seat", sentence, before=before)
+    _note(session, actor, seat, "remove_seat", sentence, before=before, gone=True)
     session.delete(seat)
     session.flush()
     if seat.role in OFFICE:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
+from itertools import takewhile
 from typing import Any, Protocol, TypeVar, cast
 
 from sqlalchemy import Index, Table, select
@@ -173,13 +174,19 @@ def events(session: Session, subject: HasIdentity, *, limit: int = 100) -> Seque
 def events_of(
     session: Session, table: str, row_id: int, *, limit: int = 100
 ) -> Sequence[AuditEntry]:
-    """Return the log rows about one row of a table, newest first."""
-    return session.scalars(
+    """Return the log rows about one row of a table, newest first.
+
+    SQLite gives a removed row's id to the next one: ``gone=True`` ends what is told of the former.
+    """
+    found = session.scalars(
         select(AuditEntry)
         .where(AuditEntry.subject_type == table, AuditEntry.subject_id == row_id)
         .order_by(AuditEntry.id.desc())
         .limit(limit)
     ).all()
+    if since := list(takewhile(lambda entry: not entry.details.get("gone"), found)):
+        return since
+    return found
 
 
 def changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:

@@ -4,10 +4,24 @@ from __future__ import annotations
 
 from flask import Flask
 
-from app.kernel import errors
-from app.moving_in import domain
+from app.kernel import errors, menu, worker
+from app.moving_in import cli, domain, routes
+from app.moving_in.services import drafting, saving
 
 
-def init_app(_app: Flask) -> None:
+def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.cli.add_command(cli.commands)
+    worker.long_work.subscribe(saving.save_next)
+    worker.now_and_then.subscribe(worker.seldom(drafting.discard_forgotten, 3600))
+    menu.add_place(
+        app,
+        menu.OWN,
+        "Flytta in",
+        "moving_in.index",
+        order=73,
+        needed=domain.MOVE_IN,
+        covers=("moving_in.",),
+    )

@@ -268,6 +268,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
 LEFT: Mapping[str, str] = {
     "association": "the association's own address and telephone",
     "login_attempt": "counts wrong passwords by a key for some minutes",
+    "move": "who saved an import; the log tells the same with a sentence",
     "passkey_challenge": "what a passkey was asked, for minutes; the log tells what came of it",
     "pending_login": "a login between password and code, for minutes",
     "state_change": "the log tells the same with a sentence",

@@ -29,6 +29,7 @@ const wanted = [
   ["[data-reading]", "./reading.js"],
   ["[data-worker]", "./offline.js"],
   ["[data-search]", "./search.js"],
+  ["[data-bring]", "./bring.js"],
   ["[data-bookmark]", "./bookmark.js"],
 ];
 

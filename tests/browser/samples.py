@@ -318,6 +318,7 @@ BY_ARGUMENTS: dict[frozenset[str], Maker] = {
     frozenset({"person_id"}): _people,
     frozenset({"body_id"}): _every(Body, "body_id"),
     frozenset({"member_id"}): _every(MemberOrganisation, "member_id"),
+    frozenset({"move_id"}): lambda _session: [{"move_id": 1}],  # seen in test_moving_in
     frozenset({"seat_id"}): _every(Seat, "seat_id"),
     frozenset({"board_id"}): _every(NoticeBoard, "board_id"),
     frozenset({"case_id"}): _cases,

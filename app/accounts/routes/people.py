@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 from flask import flash, render_template, request, url_for
 
 from app.accounts import queries, services
 from app.accounts.domain import MANAGE_PEOPLE, SEE_PEOPLE, local_target
-from app.accounts.forms import ForgottenForm, InviteForm, PersonForm
+from app.accounts.forms import ForgottenForm, InviteAllForm, InviteForm, PersonForm
+from app.accounts.queries import LoginState
 from app.accounts.routes.signing_in import go, pages
 from app.kernel import clock, db, history
 from app.kernel.authz import PUBLIC, acting, requires
@@ -16,6 +19,7 @@ from app.kernel.ui import association_of_page
 from app.kernel.web import Answer, see_done
 
 _PEOPLE = "/forbundet/personer"
+_SOON = 90  # days in which a new board may take over
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
@@ -47,10 +51,10 @@ def person(person_id: int) -> Answer:
     )
 
 
-def _assignments() -> dict[int, list[str]]:
-    """Return what each person is today, from those who know."""
+def _assignments(days_ahead: int = 0) -> dict[int, list[str]]:
+    """Return what each person is today, or on a later day, from those who know."""
     words: dict[int, list[str]] = {}
-    for answer in queries.assignments(db.session(), clock.today()):
+    for answer in queries.assignments(db.session(), clock.today() + timedelta(days=days_ahead)):
         for person_id, found in answer.items():
             words.setdefault(person_id, []).extend(found)
     return words
@@ -115,6 +119,40 @@ def invite(person_id: int) -> Answer:
         told = f"Inbjudan till {found.name} skickas nu."
         return see_done(told, "accounts.person", person_id=person_id)
     return form.rendered("accounts/invite.html", person=found)
+
+
+@pages.route(f"{_PEOPLE}/bjud-in", methods=["GET", "POST"])
+@requires(MANAGE_PEOPLE)
+def invite_all() -> Answer:
+    """Invite everybody who has an assignment, or soon will, and cannot log in."""
+    words = _assignments(_SOON) | _assignments()
+    without = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
+    found = [
+        one for one in queries.people(db.session()) if one.id in words and one.login in without
+    ]
+    reached = [one for one in found if one.email]
+    form = InviteAllForm(people=[str(one.id) for one in reached if one.login is LoginState.NONE])
+    form.people.choices = {str(one.id): one.name for one in reached}
+    back, links = local_target(request.args.get("next"), url_for("accounts.people")), None
+    if form.validate_on_submit():
+        links = form.makes(
+            services.invite_all,
+            actor=acting(),
+            person_ids=sorted({int(one) for one in form.people.data or ()}),
+            link_of=invitation_link,
+            association_name=sender_name(),
+        )
+    if links and settings().smtp_host:
+        to = f"{len(links)} personer" if links[1:] else links[0][0]
+        flash(f"Inbjudan till {to} skickas nu.", "success")
+        return go(back)
+    return form.rendered(
+        "accounts/invite_all.html",
+        links=links,
+        back=back,
+        lacking=[one for one in found if not one.email],
+        notes={str(p.id): ", ".join([p.email, *words[p.id]]) + without[p.login] for p in reached},
+    )
 
 
 @pages.route("/logga-in/glomt-losenord", methods=["GET", "POST"])

@@ -33,6 +33,7 @@ from app.accounts.services.people import (
     edit_person,
     forgotten,
     invite,
+    invite_all,
     remove_person,
     usable_invitation,
     use_invitation,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass
 from datetime import timedelta
 
@@ -159,6 +159,37 @@ def invite(
     return link
 
 
+def invite_all(
+    session: Session,
+    *,
+    actor: Actor,
+    person_ids: Sequence[int],
+    link_of: Callable[[str], str],
+    association_name: str,
+) -> list[tuple[str, str]]:
+    """Invite several people at their own addresses, all or none; returns names and links.
+
+    Raises:
+        DomainError: ``accounts.address_shared``, when two would log in with the same address.
+    """
+    links = []
+    for person in (queries.person(session, one) for one in person_ids):
+        email = person.login_email or person.email
+        other = queries.user_by_email(session, fold_email(email))
+        if other is not None and other.id != person.user_id:
+            raise DomainError("accounts.address_shared", name=person.name, other=other.person.name)
+        link = invite(
+            session,
+            actor=actor,
+            person_id=person.id,
+            email=email,
+            link_of=link_of,
+            association_name=association_name,
+        )
+        links.append((person.name, link))
+    return links
+
+
 def _login_for(
     session: Session, person: Person, email: str, actor: Actor | None, association_name: str
 ) -> User:
@@ -308,7 +339,7 @@ def remove_person(session: Session, *, actor: Actor, person_id: int) -> None:
     if referred_to(session, person.id):
         raise DomainError("accounts.referred_to", name=person.name)
     sentence = "tog bort en person som hade lagts till av misstag"
-    note(session, actor, person, "remove_person", sentence)
+    note(session, actor, person, "remove_person", sentence, gone=True)
     if user is not None:
         session.execute(delete(Invitation).where(Invitation.user_id == user.id))
         session.delete(user)

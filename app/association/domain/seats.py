@@ -184,6 +184,14 @@ def ending_soon(seats: Sequence[SeatFacts], day: date) -> dict[date, list[str]]:
     return ending
 
 
+def next_to_fill(members: Sequence[int], seats: Collection[SeatFacts]) -> tuple[Role, int | None]:
+    """Return role and member of the first seat in the board that nobody has (rule F9)."""
+    held = {(seat.role in REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
+    wanted = ((role, member) for member in members for role in (Role.REGULAR, Role.SUBSTITUTE))
+    free = (one for one in wanted if (one[0] is Role.REGULAR, one[1]) not in held)
+    return next(free, (Role.REGULAR, None))
+
+
 def _follows(one: SeatFacts, seat: SeatFacts, last: date) -> bool:
     same = (one.role, one.member_organisation_id) == (seat.role, seat.member_organisation_id)
     return same and one.valid_from <= last + timedelta(days=1)

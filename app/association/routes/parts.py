@@ -12,6 +12,7 @@ from app.accounts import queries as accounts
 from app.association import queries, services
 from app.association.domain import (
     BODY_WORDS,
+    ROLE_WORDS,
     ROLES_IN,
     ROLES_OUTSIDE,
     BodyKind,
@@ -21,14 +22,17 @@ from app.association.domain import (
     pattern_as_written,
     term_end,
 )
+from app.association.domain.seats import next_to_fill
 from app.association.forms import (
     AssignmentForm,
     BoardForm,
+    BoardNewcomerForm,
     BoardSeatForm,
     BodyForm,
     MemberEditForm,
     MemberForm,
     NewBodyForm,
+    NewcomerForm,
     NewNoticeBoardForm,
     NoticeBoardForm,
     ParagraphPatternForm,
@@ -221,6 +225,37 @@ def _seats_page(place: _Place, rows: list[queries.SeatRow]) -> str:
 def new_seat(body_id: int) -> Answer:
     """Give a person a seat in a body."""
     return _seat_page(_Place(queries.body(db.session(), body_id)))
+
+
+@pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=["GET", "POST"])
+@requires(MANAGE_ASSOCIATION)
+def newcomer(body_id: int) -> Answer:
+    """Add a person with a seat, and go on to the next; the seat that comes next is suggested."""
+    session, day = db.session(), clock.today()
+    place, members = _Place(queries.body(session, body_id)), queries.members(session, day)
+    seats = queries.seats_in(session, body_id=body_id)
+    before = next((one for one in seats if one.id == request.args.get("efter", type=int)), None)
+    first, last = (before.valid_from, before.valid_to) if before else (day, _last_day(place))
+    held = [one for one in seats if (one.valid_to or date.max) >= max(first, day)]
+    usual: dict[str, Any] = {"valid_from": first, "valid_to": last, "role": before and before.role}
+    if place.of_board:
+        usual["role"], usual["member_organisation_id"] = next_to_fill([m.id for m in members], held)
+    usual["order_of_call"] = max((one.order_of_call for one in held), default=0) + 1
+    form = (BoardNewcomerForm if place.of_board else NewcomerForm)(**usual)
+    form.offer((), members, place.roles)
+    if form.validate_on_submit() and (
+        seat := form.makes(
+            services.add_newcomer,
+            actor=acting(),
+            facts=form.to_facts(),
+            values=form.to_values(body_id),
+        )
+    ):
+        told = f"{seat.person.name} är nu {ROLE_WORDS[seat.role]}."
+        if request.form.get("do") == "done":
+            return place.done(told)
+        return see_done(told, "association.newcomer", body_id=body_id, efter=seat.id)
+    return form.rendered("association/newcomer.html", place=place)
 
 
 @pages.route("/forbundet/kansli/ny", methods=["GET", "POST"])

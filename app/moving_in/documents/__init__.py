@@ -49,6 +49,12 @@ def read(filename: str, content: bytes) -> Source:
     return source
 
 
+def is_left_over(filename: str) -> bool:
+    """Say whether a file in a folder is one that Windows, a Mac or Office keeps there."""
+    name = filename.replace("\\", "/").rpartition("/")[2].lower()
+    return name.startswith((".", "~$")) or name in {"thumbs.db", "desktop.ini"}
+
+
 def pasted(text: str) -> Source:
     """Return what was pasted from Excel, Word or Outlook."""
     return read(PASTED, text.encode())

@@ -14,7 +14,9 @@ from app.moving_in.domain.source import Form, Paragraph, Source, Table, kept, ta
 MOST_ROWS = 20_000
 _SEPARATORS = "\t;,|"
 _NOT_TEXT = re.compile("[\x00-\x08\x0e-\x19\x1b-\x1f]")
-_MARKUP = re.compile(r"\s*(?:\{\\rtf|<\?xml|<!doctype|<html|<table)", re.IGNORECASE)
+_MARKUP = re.compile(
+    r"\s*(?:\{\\rtf|[\[{\s]*\{\s*\x22|<\?xml|<!doctype|<html|<table)", re.IGNORECASE
+)
 _SAID = re.compile(r'"?sep=(.)"?\n', re.IGNORECASE)  # Excel's own first line
 _CONSTANT = re.compile(r'="(.*)"|\'([=+\-@\d].*)', re.DOTALL)  # what keeps Excel from counting
 _TRIED = 200  # rows

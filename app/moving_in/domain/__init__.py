@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from app.kernel.actor import office, permission
-from app.moving_in.domain import calendar, initiatives, minutes, register
+from app.moving_in.domain import calendar, initiatives, minutes, people, register
 
 MOVE_IN = permission("moving_in.move_in", office)
 
@@ -12,6 +12,24 @@ SENTENCES = {
     **initiatives.SENTENCES,
     **minutes.SENTENCES,
     **register.SENTENCES,
+    **people.SENTENCES,
+    "moving_in.scanned": (
+        "{name} är inskannad och har ingen text som kan läsas. Är det ett protokoll väljer du det "
+        "under Vad det är, och fyller i uppgifterna själv."
+    ),
+    "moving_in.not_recognised": (
+        "Klubba känner inte igen vad {name} innehåller. Välj det under Vad det är och försök igen."
+    ),
+    "moving_in.no_rows": "{name} går inte att läsa som {what}. Det här väntas: {hint}",
+    "moving_in.too_many": "Flytta in högst {most} filer åt gången.",
+    "moving_in.no_draft": "Inflyttningen är redan sparad och kan inte ändras.",
+    "moving_in.rows_refused": (
+        "Ingenting har sparats. Rätta raderna som är märkta, eller välj att inte ta med dem."
+    ),
+    "moving_in.nothing_to_save": "Det finns ingenting att spara, eftersom ingen rad tas med.",
+    "moving_in.failed": "Ingenting har sparats, på grund av ett fel i Klubba. Försök igen.",
+    "moving_in.not_saved": "Inflyttningen är inte sparad, så den kan inte tas tillbaka.",
+    "moving_in.built_on": "Inflyttningen kan inte tas tillbaka. {reasons}",
     "moving_in.nothing": "Välj minst en fil, eller klistra in text.",
     "moving_in.empty": "{name} innehåller ingen text.",
     "moving_in.other_format": (

@@ -135,6 +135,7 @@ def texts(group: Group, row: Row) -> dict[str, str]:
     }
 
 
+_CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
 _NO = {"", "nej", "n", "no", "false", "falskt", "0"}
 _EMPTY: Mapping[Type, Any] = {
     **dict.fromkeys((Type.TEXT, Type.LONG, Type.EMAIL, Type.TELEPHONE), ""),
@@ -169,7 +170,7 @@ def settled(groups: Mapping[str, Group], row: Row) -> Row:
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []
     for one, given in zip(group.fields, texts(group, row).values(), strict=True):
-        text = clean(given)
+        text = clean(_CONTROL.sub("", clean(given)))
         if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from app.moving_in.services import calendar, initiatives, minutes, register
+from app.moving_in.services import calendar, initiatives, minutes, people, register
 from app.moving_in.services.kind import Kind
 
 # In the order in which they are saved: the later ones refer to the earlier.
 _IN_ORDER: tuple[Kind, ...] = (
-    # people
+    people.KIND,
     register.KIND,
     minutes.KIND,
     initiatives.KIND,

@@ -1,0 +1,130 @@
+"""``klubba import KIND FILE…``: what the page Flytta in does, from a terminal."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from pathlib import Path
+
+import click
+from flask.cli import AppGroup
+from sqlalchemy.exc import DBAPIError
+
+from app.documents.domain import MAX_UPLOAD
+from app.kernel import db
+from app.kernel.errors import DomainError, sentence
+from app.moving_in import documents
+from app.moving_in.domain import moves
+from app.moving_in.domain.rows import Context, Row, texts
+from app.moving_in.queries import moves as queries
+from app.moving_in.services import KINDS, drafting, saving
+from app.moving_in.services.drafting import Reading
+from app.moving_in.services.kind import Kind
+
+commands = AppGroup("import", help="Move in an office's own lists and papers; all or nothing.")
+
+_NOTHING = "Ingenting har sparats. Rätta i filen, eller rätta på sidan Flytta in."
+
+
+def _add_command(kind: Kind) -> None:
+    @commands.command(
+        kind.name, help=f"Read {kind.name} from each FILE or folder; - is standard input."
+    )
+    @click.argument(
+        "files",
+        metavar="FILE...",
+        nargs=-1,
+        required=True,
+        type=click.Path(exists=True, allow_dash=True, path_type=Path),
+    )
+    @click.option("--check", is_flag=True, help="Show what was understood, and save nothing.")
+    @click.option("--json", "as_json", is_flag=True, help="Show it as JSON; implies --check.")
+    def command(files: Sequence[Path], *, check: bool, as_json: bool) -> None:
+        context = _context()
+        readings = [drafting.read(name, content, context, kind) for name, content in _files(files)]
+        if as_json:
+            found = [kind.as_json(one.rows) for one in readings if not one.refusal]
+            if len(found) == len(readings):
+                shown = found[0] if len(found) == 1 else found
+                click.echo(json.dumps(shown, ensure_ascii=False, indent=2))
+        sound = [_tell(kind, one, whole=check and not as_json) for one in readings]
+        if not all(sound):
+            raise click.ClickException(_NOTHING)
+        if not (check or as_json):
+            _save(kind, readings, context)
+
+
+def _context() -> Context:
+    """Return what the association has; a file can be checked before there is one."""
+    with suppress(DBAPIError), db.new_session(read_only=True) as session:
+        return queries.context(session)
+    return Context()
+
+
+def _files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
+    for path in paths:
+        if str(path) == "-":
+            yield documents.PASTED, sys.stdin.buffer.read(MAX_UPLOAD + 1)
+        elif path.is_dir():
+            inside = (one for one in sorted(path.rglob("*")) if one.is_file())
+            yield from _files([one for one in inside if not documents.is_left_over(one.name)])
+        else:
+            with path.open("rb") as file:
+                yield path.name, file.read(MAX_UPLOAD + 1)
+
+
+def _tell(kind: Kind, reading: Reading, *, whole: bool) -> bool:
+    """Tell what is unsure and what is wrong, and all the rest if asked; False when it is wrong."""
+    if reading.refusal:
+        click.echo(reading.refusal, err=True)
+        return False
+    groups = kind.by_name
+    for top in reading.rows:
+        for row in top.family():
+            group = groups[row.group]
+            labels = {one.name: f"{one.label}: " for one in group.fields}
+            if whole:
+                choices = {one.name: one.choices for one in group.fields}
+                facts = (
+                    labels[n] + choices[n].get(t, t) for n, t in texts(group, row).items() if t
+                )
+                aside = "" if moves.to_save(groups, row) else " (tas inte med)"
+                click.echo(f"{'' if row is top else '  '}{group.label}{aside}: {'; '.join(facts)}")
+            for word, said in (("Osäkert", row.doubts), ("Fel", row.faults)):
+                for name, told in said.items():
+                    line = f"{_where(kind, reading, row)}: {word}. {labels.get(name, '')}{told}"
+                    click.echo(line, err=True)
+    return not any(fault for row in reading.rows for fault in moves.faults(groups, row))
+
+
+def _where(kind: Kind, reading: Reading, row: Row) -> str:
+    words = (reading.name, row.where, moves.title(kind.by_name[row.group], row))
+    return ", ".join(dict.fromkeys(filter(None, words)))
+
+
+def _save(kind: Kind, readings: Sequence[Reading], context: Context) -> None:
+    if not context.association:
+        raise click.ClickException("Förbundet är inte upplagt ännu. Gör det först, i webbläsaren.")
+    by_part: dict[int, Reading] = {}
+    try:
+        with db.new_session() as session, db.committing(session):
+            move = drafting.add(session, actor=None, readings=readings)
+            by_part = {part.id: one for part, one in zip(move.parts, readings, strict=True)}
+            hidden = not sys.stderr.isatty()
+            with click.progressbar(length=saving.size(move), file=sys.stderr, hidden=hidden) as bar:
+                saving.save(session, actor=None, move=move, tell=lambda _done: bar.update(1))
+    except saving.RowsRefusedError as refused:
+        for (part_id, n), said in refused.refusals.items():
+            where = _where(kind, by_part[part_id], by_part[part_id].rows[n])
+            click.echo(f"{where}: Fel. {' '.join(said.values())}", err=True)
+        raise click.ClickException(_NOTHING) from None
+    except DomainError as error:
+        raise click.ClickException(sentence(error)) from None
+    for part in move.parts:
+        click.echo(f"{part.name}: {moves.outcome(part.saved, part.known)}")
+
+
+for _kind in KINDS.values():
+    _add_command(_kind)

@@ -1,0 +1,257 @@
+"""The pages of Flytta in: bring files, look through what was understood, save, take back."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from flask import Blueprint, flash, jsonify, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.kernel import db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import DomainError, sentence
+from app.kernel.forms import Form
+from app.kernel.web import Answer, see_done, see_other, wants_json
+from app.moving_in import forms
+from app.moving_in.domain import MOVE_IN, moves
+from app.moving_in.domain.moves import STATE_WORDS, MoveState
+from app.moving_in.domain.rows import Row, Type, texts
+from app.moving_in.models import Move, MovePart
+from app.moving_in.queries import moves as queries
+from app.moving_in.services import KINDS, drafting, saving, taking_back
+from app.moving_in.services.kind import Kind, Saving
+
+pages = Blueprint("moving_in", __name__)
+
+_START = "/forbundet/flytta-in"
+_MOVE = f"{_START}/<int:move_id>"
+_MOST_FAULTS = 30  # in the summary; every one stands at its row
+
+
+@pages.route(_START, methods=["GET", "POST"])
+@requires(MOVE_IN)
+def index() -> Answer:
+    """Take files or pasted text, and list the imports that there are."""
+    form = forms.BringForm()
+    if form.validate_on_submit() and (move := _bring(form)):
+        return _brought(move)
+    listed = [
+        {
+            "href": url_for(".move", move_id=one.id),
+            "text": _called(one),
+            "note": ", ".join(dict.fromkeys(kind.label for _, kind in drafting.in_order(one))),
+            "kind": STATE_WORDS[one.state][0],
+            "state": STATE_WORDS[one.state][1],
+            "when": f"{one.changed_at:%Y-%m-%d}",
+        }
+        for one in queries.moves(db.session())
+    ]
+    return form.rendered("moving_in/index.html", listed=listed, kinds=KINDS.values())
+
+
+@pages.route(f"{_MOVE}/fler", methods=["GET", "POST"])
+@requires(MOVE_IN)
+def more(move_id: int) -> Answer:
+    """Add files to a draft."""
+    found, form = queries.move(db.session(), move_id), forms.BringForm()
+    if form.validate_on_submit() and _bring(form, move_id):
+        return _brought(found)
+    return form.rendered("moving_in/more.html", move=found)
+
+
+def _called(move: Move) -> str:
+    names = [part.name for part in move.parts] or ["Inga filer"]
+    return f"{names[0]} och {len(names) - 1} till" if names[1:] else names[0]
+
+
+def _bring(form: forms.BringForm, move_id: int | None = None) -> Move | None:
+    """Read what was brought into a draft; when none of it can be read, the form says why."""
+    with db.transaction() as session:  # ended before the reading, which nobody shall wait for
+        context = queries.context(session)
+    kind = KINDS.get(form.kind.data or "")
+    readings = [drafting.read(name, content, context, kind) for name, content in form.brought()]
+    if not readings:
+        form.refuse(DomainError("moving_in.nothing", field="files"))
+    elif not wants_json() and all(one.refusal for one in readings):
+        form.refusal_sentences += [one.refusal for one in readings]
+    else:
+        return form.makes(drafting.add, actor=acting(), readings=readings, move_id=move_id)
+    return None
+
+
+def _brought(move: Move) -> Answer:
+    if wants_json():  # a script that sends one file at a time
+        return jsonify(
+            more=url_for(".more", move_id=move.id), done=url_for(".move", move_id=move.id)
+        )
+    return see_other(".move", move_id=move.id)
+
+
+@dataclass(frozen=True, slots=True)
+class _Placed:
+    """A row of a draft, with its file and its page."""
+
+    part: MovePart
+    kind: Kind
+    row: Row
+    place: str
+    page: int
+
+    def faults(self) -> Iterator[tuple[str, str]]:
+        """Yield the id of the field and the sentence of everything that stops the row."""
+        groups = self.kind.by_name
+        for child, name, told in moves.faults(groups, self.row):
+            row = self.row if child is None else self.row.children[child]
+            place = self.place if child is None else f"{self.place}-{child}"
+            yield forms.field_id(place, name), f"{moves.title(groups[row.group], row)}: {told}"
+
+
+def _placed(move: Move) -> list[_Placed]:
+    found = [
+        (part, kind, moves.restored(kind.by_name, data), f"{part.id}-{n}")
+        for part, kind in drafting.in_order(move)
+        for n, data in enumerate(part.rows)
+    ]
+    numbers = moves.page_numbers([1 + len(row.children) for _, _, row, _ in found])
+    return [_Placed(*one, page) for one, page in zip(found, numbers, strict=True)]
+
+
+@pages.get(_MOVE)
+@requires(MOVE_IN)
+def move(move_id: int) -> Answer:
+    """Show what was understood, how far the saving has come, or what came of it."""
+    session = db.session()
+    found = queries.move(session, move_id)
+    if found.state is MoveState.DRAFT:
+        return _review(session, found, request.args.get("sida", 1, type=int))
+    return render_template(
+        "moving_in/done.html",
+        move=found,
+        parts=drafting.in_order(found),
+        state=STATE_WORDS[found.state],
+        outcome=moves.outcome,
+        progress=found.state is MoveState.SAVING and (saving.progress(move_id), saving.size(found)),
+    )
+
+
+def _review(session: Session, move: Move, page: int) -> Answer:
+    placed = _placed(move)
+    last = placed[-1].page if placed else 1
+    page = min(max(page, 1), last)
+    faults = [
+        (f"#{field}" if one.page == page else f"?sida={one.page}#{field}", told)
+        for one in placed
+        for field, told in one.faults()
+    ]
+    marked: Counter[int] = Counter()
+    for one in placed:
+        if moves.to_save(one.kind.by_name, one.row):
+            marked[one.page] += sum(moves.marked(row) for row in one.row.family())
+    shown: dict[MovePart, list[dict[str, Any]]] = {}
+    for one in placed:
+        if one.page == page:
+            view = _view(one.kind, one.row, one.place, _known(session, one))
+            shown.setdefault(one.part, []).append(view)
+    return render_template(
+        "moving_in/review.html",
+        move=move,
+        kinds=KINDS,
+        shown=shown,
+        rows=len(placed),
+        faults={"summary_errors": faults[:_MOST_FAULTS]},
+        marked=marked,
+        page=page,
+        last=last,
+        context=queries.context(session),
+    )
+
+
+def _known(session: Session, one: _Placed) -> str:
+    if any(one.faults()) or not moves.to_save(one.kind.by_name, one.row):
+        return ""
+    try:
+        return one.kind.known(Saving(session, acting(), one.part.name, one.part.content), one.row)
+    except DomainError:  # told when it is to be saved
+        return ""
+
+
+def _view(kind: Kind, row: Row, place: str, known: str) -> dict[str, Any]:
+    """Return a row as the page shows it."""
+    group = kind.by_name[row.group]
+    shown = texts(group, row)
+    return {
+        "id": forms.field_id(place),
+        "title": moves.title(group, row),
+        "group": group,
+        "row": row,
+        "known": known,
+        "marked": moves.marked(row),
+        "facts": [
+            (one.label, "Ja" if one.type is Type.YES else one.choices.get(text, text))
+            for one in group.fields
+            if (text := shown[one.name])
+        ],
+        "form": forms.row_form(group, row, place),
+        "children": [_view(kind, one, f"{place}-{n}", known) for n, one in enumerate(row.children)],
+    }
+
+
+@pages.post(_MOVE)
+@requires(MOVE_IN)
+def correct(move_id: int) -> Answer:
+    """Keep the corrections, and then save, turn the page, drop a file or add more."""
+    act, _, said = request.form.get("do", "").partition(":")
+    number = int(said) if said.isascii() and said.isdecimal() else None
+    try:
+        with db.transaction() as session:
+            given, without = forms.corrections(request.form), number if act == "without" else None
+            drafting.correct(session, move_id=move_id, given=given, without=without)
+    except DomainError as error:
+        flash(sentence(error), "info")
+        return see_other(".move", move_id=move_id)
+    if act == "save":
+        _save(move_id)
+    if act == "more":
+        return see_other(".more", move_id=move_id)
+    page = number if act == "page" else request.args.get("sida", type=int)
+    return see_other(".move", move_id=move_id, sida=page)
+
+
+def _save(move_id: int) -> None:
+    try:
+        with db.transaction() as session:
+            saving.ask(session, actor=acting(), move_id=move_id)
+    except DomainError as error:
+        with db.transaction() as session:
+            saving.keep_refusals(session, move_id=move_id, error=error)
+
+
+@pages.post(f"{_MOVE}/avbryt")
+@requires(MOVE_IN)
+def discard(move_id: int) -> Answer:
+    """Throw a draft away."""
+    if Form().does(drafting.discard, move_id=move_id):
+        return see_done("Inflyttningen är avbruten. Inget har sparats.", ".index")
+    return see_other(".move", move_id=move_id)
+
+
+@pages.route(f"{_MOVE}/ta-tillbaka", methods=["GET", "POST"])
+@requires(MOVE_IN)
+def take_back(move_id: int) -> Answer:
+    """Say what builds on an import, or ask and then take it back."""
+    found, form = queries.move(db.session(), move_id), Form()
+    if found.state is not MoveState.SAVED:
+        return see_other(".move", move_id=move_id)
+    if form.validate_on_submit() and form.does(
+        taking_back.take_back, actor=acting(), move_id=move_id
+    ):
+        return see_done("Inflyttningen är tillbakatagen.", ".index")
+    return form.rendered(
+        "moving_in/take_back.html",
+        move=found,
+        called=_called(found),
+        reasons=taking_back.in_the_way(db.session(), found),
+    )

@@ -1,0 +1,139 @@
+"""An import before it is saved: files are read, recognised and corrected. Nothing else changes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import timedelta
+
+from sqlalchemy.orm import Session
+
+from app.documents.domain import clean_filename
+from app.kernel import clock
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError, sentence
+from app.kernel.finding import without_numbers
+from app.moving_in import documents
+from app.moving_in.domain import moves
+from app.moving_in.domain.moves import Correction, MoveState
+from app.moving_in.domain.rows import Context, Row
+from app.moving_in.domain.source import Form, Source
+from app.moving_in.models import Move, MovePart
+from app.moving_in.queries import moves as queries
+from app.moving_in.services import KINDS
+from app.moving_in.services.kind import Kind
+
+_SURE_ENOUGH = 0.3
+
+
+@dataclass(frozen=True, slots=True)
+class Reading:
+    """What one file gave: rows of a kind, or the sentence that says why not."""
+
+    name: str
+    kind: Kind | None = None
+    rows: Sequence[Row] = ()
+    content: bytes = b""
+    refusal: str = ""
+
+
+def read(filename: str, content: bytes, context: Context, kind: Kind | None = None) -> Reading:
+    """Read a file as a kind, or as the one that it looks most like."""
+    name = without_numbers(clean_filename(filename))
+    try:
+        source = documents.read(name, content)
+        kind = kind or _recognised(source)
+        rows = kind.rows(source, context)
+        if not rows:
+            raise _nothing_in(source, kind)
+    except DomainError as error:
+        return Reading(name, refusal=sentence(error))
+    return Reading(name, kind, rows, content if kind.keeps_file else b"")
+
+
+def _recognised(source: Source) -> Kind:
+    sure, _, kind = max((one.recognise(source), one.name, one) for one in KINDS.values())
+    if sure < _SURE_ENOUGH:
+        raise _nothing_in(source, None)
+    return kind
+
+
+def _nothing_in(source: Source, kind: Kind | None) -> DomainError:
+    if source.form is Form.PDF and not source.blocks:
+        return DomainError("moving_in.scanned", name=source.name)
+    if kind is None:
+        return DomainError("moving_in.not_recognised", name=source.name)
+    return DomainError(
+        "moving_in.no_rows", name=source.name, what=kind.label.lower(), hint=kind.hint
+    )
+
+
+def draft(session: Session, move_id: int) -> Move:
+    """Return an import that may still be changed; raises DomainError for any other."""
+    move = queries.move(session, move_id, locked=True)
+    if move.state is not MoveState.DRAFT:
+        raise DomainError("moving_in.no_draft")
+    move.changed_at, move.trouble = clock.now(), ""
+    return move
+
+
+def add(
+    session: Session,
+    *,
+    actor: Actor | None,
+    readings: Iterable[Reading],
+    move_id: int | None = None,
+) -> Move:
+    """Put what files gave into a draft, a new one unless it is named."""
+    if move_id is None:
+        move = Move(user_id=actor.user_id if actor else None, changed_at=clock.now())
+        session.add(move)
+    else:
+        move = draft(session, move_id)
+    for one in readings:
+        groups = one.kind.by_name if one.kind else {}
+        part = MovePart(
+            name=one.name,
+            kind=one.kind.name if one.kind else "",
+            refusal=one.refusal,
+            rows=[moves.stored(groups, row) for row in one.rows],
+            content=one.content,
+        )
+        move.parts.append(part)
+    if len(move.parts) > moves.MOST_FILES:
+        raise DomainError("moving_in.too_many", most=moves.MOST_FILES)
+    session.flush()
+    return move
+
+
+def in_order(move: Move) -> list[tuple[MovePart, Kind]]:
+    """Return the parts that were read, in the order in which they are saved."""
+    return [
+        (part, kind) for kind in KINDS.values() for part in move.parts if part.kind == kind.name
+    ]
+
+
+def correct(
+    session: Session, *, move_id: int, given: Mapping[str, Correction], without: int | None = None
+) -> None:
+    """Keep corrections, each by its row's place ("12-0", a child "12-0-3"); drop one part."""
+    move = draft(session, move_id)
+    touched = {place.partition("-")[0] for place in given}
+    for part, kind in in_order(move):
+        if str(part.id) in touched:
+            part.rows = [
+                moves.corrected(kind.by_name, row, f"{part.id}-{n}", given)
+                for n, row in enumerate(part.rows)
+            ]
+    move.parts = [part for part in move.parts if part.id != without]
+
+
+def discard(session: Session, *, move_id: int) -> None:
+    """Throw a draft away."""
+    session.delete(draft(session, move_id))
+
+
+def discard_forgotten(session: Session) -> None:
+    """Throw away drafts that have been left: they hold names and addresses (rule GDPR)."""
+    for move in queries.drafts_before(session, clock.now() - timedelta(days=moves.DRAFT_DAYS)):
+        session.delete(move)

@@ -1,0 +1,183 @@
+"""Saving an import, all or nothing, with a note of every row that it adds."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Any
+
+from sqlalchemy import event
+from sqlalchemy.orm import Session
+
+from app.accounts import queries as accounts
+from app.accounts.services.login import actor_of
+from app.kernel import causes, db, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError, sentence, sentences
+from app.kernel.settings import settings
+from app.moving_in.domain import moves
+from app.moving_in.domain.moves import MoveState
+from app.moving_in.models import Move
+from app.moving_in.queries import moves as queries
+from app.moving_in.services.drafting import draft, in_order
+from app.moving_in.services.kind import Saving
+
+log = logging.getLogger(__name__)
+note = history.Noting("moving_in")
+
+Refusals = Mapping[tuple[int, int], Mapping[str, str]]
+"""By part and row: the sentence for each field, "" for the whole row."""
+
+_TOLD_EVERY = 25  # rows
+
+
+class RowsRefusedError(DomainError):
+    """Some rows cannot be saved, so none is."""
+
+    def __init__(self, refusals: Refusals) -> None:
+        super().__init__("moving_in.rows_refused")
+        self.refusals = refusals
+
+
+@contextmanager
+def noting(session: Session) -> Iterator[dict[str, list[Any]]]:
+    """Give the keys, by table, of the rows that are added inside the block."""
+    made: dict[str, list[Any]] = {}
+
+    def notice(_session: Session, _context: object) -> None:
+        for row in session.new:
+            if not queries.follows_by_itself(row.__table__.name):
+                made.setdefault(row.__table__.name, []).append(queries.key_of(row))
+
+    session.flush()
+    event.listen(session, "after_flush", notice)
+    try:
+        yield made
+        session.flush()
+    finally:
+        event.remove(session, "after_flush", notice)
+
+
+def size(move: Move) -> int:
+    """Return how many rows a draft has, children not counted."""
+    return sum(len(part.rows) for part in move.parts)
+
+
+def ask(session: Session, *, actor: Actor, move_id: int) -> None:
+    """Save a draft at once, or leave a long one to the worker.
+
+    Raises:
+        DomainError: it is no draft, or has nothing to save.
+        RowsRefusedError: with every row that cannot be saved.
+    """
+    move = draft(session, move_id)
+    move.user_id = actor.user_id
+    work = sum(1 + len(row["children"]) for part in move.parts for row in part.rows)
+    if work <= moves.AT_ONCE:
+        save(session, actor=actor, move=move)
+    else:
+        move.state = MoveState.SAVING
+
+
+def save(
+    session: Session,
+    *,
+    actor: Actor | None,
+    move: Move,
+    tell: Callable[[int], None] = lambda _done: None,
+) -> None:
+    """Save every row that is not left out or there already; ``tell`` hears how far it has come."""
+    queries.move(session, move.id, locked=True)
+    refusals: dict[tuple[int, int], Mapping[str, str]] = {}
+    done = 0
+    with noting(session) as made:
+        for part, kind in in_order(move):
+            saving, groups = Saving(session, actor, part.name, part.content), kind.by_name
+            for n, data in enumerate(part.rows):
+                tell(done := done + 1)
+                row = moves.restored(groups, {**data, "refused": {}})
+                if not moves.to_save(groups, row):
+                    continue
+                try:
+                    if any(moves.faults(groups, row)):
+                        refusals[part.id, n] = {}
+                    elif kind.known(saving, row):
+                        part.known += 1
+                    else:
+                        kind.save(saving, row)
+                        part.saved += 1
+                except (
+                    DomainError
+                ) as error:  # the others are tried too, so that all is told at once
+                    name = error.field if error.field in row.values else ""
+                    refusals[part.id, n] = {name or "": " ".join(sentences(error))}
+        if refusals:
+            raise RowsRefusedError(refusals)
+        if not any(part.saved or part.known for part in move.parts):
+            raise DomainError("moving_in.nothing_to_save")
+        saved = sum(part.saved for part in move.parts)
+        note(session, actor, move, "save", "sparade en inflyttning", rows=saved)
+    move.state, move.made = MoveState.SAVED, made
+    for part in move.parts:
+        part.rows, part.content = [], b""
+
+
+def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None:
+    """Make it a draft again that shows why it was not saved."""
+    move = queries.move(session, move_id, locked=True)
+    if move.state not in {MoveState.DRAFT, MoveState.SAVING}:
+        return
+    refusals = error.refusals if isinstance(error, RowsRefusedError) else {}
+    move.state, move.trouble = MoveState.DRAFT, sentence(error)
+    for part in move.parts:
+        part.rows = [
+            {**row, "refused": refusals.get((part.id, n), {})} for n, row in enumerate(part.rows)
+        ]
+
+
+def _progress_file(move_id: int) -> Path:
+    """Return where the worker says how far it has come: its transaction shows nothing yet."""
+    return settings().storage_dir / f".move-{move_id}"
+
+
+def progress(move_id: int) -> int:
+    """Return how many rows the worker has been through."""
+    with suppress(OSError, ValueError):
+        return int(_progress_file(move_id).read_text())
+    return 0
+
+
+def save_next() -> None:
+    """Save the import that has waited longest. A worker that is killed has saved none of it."""
+    with db.new_session(read_only=True) as session:
+        waiting = [one.id for one in queries.moves(session, MoveState.SAVING)]
+    if not waiting:
+        return
+    move_id = waiting[-1]
+    try:
+        _save_waiting(move_id)
+    except Exception as error:
+        if causes.told(error, None):  # the server lacks something: tried again next round
+            raise
+        if not isinstance(error, DomainError):
+            log.exception("Inflyttning %s kunde inte sparas.", move_id)
+        why = error if isinstance(error, DomainError) else DomainError("moving_in.failed")
+        with db.new_session() as session, db.committing(session):
+            keep_refusals(session, move_id=move_id, error=why)
+    finally:
+        _progress_file(move_id).unlink(missing_ok=True)
+
+
+def _save_waiting(move_id: int) -> None:
+    def tell(done: int) -> None:
+        if done % _TOLD_EVERY == 0:
+            with suppress(OSError):
+                _progress_file(move_id).write_text(str(done))
+
+    with db.new_session() as session, db.committing(session):
+        move = queries.move(session, move_id, locked=True)
+        if move.state is MoveState.SAVING:
+            actor = actor_of(accounts.user(session, db.required(move.user_id)))
+            save(session, actor=actor, move=move, tell=tell)

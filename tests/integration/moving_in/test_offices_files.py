@@ -1,0 +1,75 @@
+"""Each file of a folder says what its forvantat.json says, through the page and the command."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from sqlalchemy import func, select
+
+from app.kernel.append_only import SEALED
+from app.kernel.db import Base
+from app.moving_in.domain import moves
+from app.moving_in.models import MovePart
+from app.moving_in.queries.moves import follows_by_itself
+from app.moving_in.services import KINDS
+from tests.factories.moving import DATA, bring, press
+
+FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
+FILES = [
+    pytest.param(kind, path, id=path.name)
+    for kind in KINDS
+    for path in sorted(DATA.glob(f"{FOLDERS[kind]}-*/*"))
+    if path.suffix != ".json"
+]
+
+
+def expected(path: Path):
+    return json.loads((path.parent / "forvantat.json").read_text())
+
+
+def rows(session) -> dict[str, int]:
+    """Count the rows of every table that anything can be removed from."""
+    tables = Base.metadata.tables.values()
+    return {
+        table.name: session.scalar(select(func.count()).select_from(table))
+        for table in tables
+        if table.name not in SEALED and not follows_by_itself(table.name)
+    }
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize(("kind", "path"), FILES)
+def test_a_file_is_understood_saved_once_and_taken_back(app, db_session, office, kind, path):
+    run = app.test_cli_runner().invoke
+    review = bring(office, path)
+    before = rows(db_session)
+
+    part = db_session.scalars(select(MovePart)).one()
+    shown = [moves.restored(KINDS[kind].by_name, row) for row in part.rows]
+    assert part.kind == kind
+    assert KINDS[kind].as_json(shown) == expected(path)
+    db_session.commit()
+    checked = run(args=["import", kind, str(path), "--check", "--json"])
+    assert (checked.exit_code, json.loads(checked.stdout)) == (0, expected(path))
+    assert rows(db_session) == before
+
+    done = press(office, review)
+    assert done.heading == "Inflyttningen är sparad", done.words[:600]
+    assert "fanns redan" not in done.words
+    saved = rows(db_session)
+    db_session.commit()
+    others = [str(one) for one in path.parent.iterdir() if one.suffix != ".json"]
+    again = run(args=["import", kind, *others])
+    assert again.stdout.count(": Inget nytt, ") == len(others), again.output
+    assert rows(db_session) == saved
+
+    taken = office.post(f"{done.request.path}/ta-tillbaka")
+    assert taken.status_code == 303, taken.words
+    assert rows(db_session) == before
+    db_session.commit()
+    anew = run(args=["import", kind, str(path)])
+    assert anew.exit_code == 0, anew.output
+    assert "fanns redan" not in anew.stdout
+    assert rows(db_session) == saved

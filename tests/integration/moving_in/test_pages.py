@@ -1,0 +1,234 @@
+"""Flytta in: corrected on the page, all or nothing, in the background when long, taken back."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+from sqlalchemy import select
+
+from app.accounts import queries as accounts
+from app.association import queries as association
+from app.kernel.actor import Role
+from app.kernel.db import Base
+from app.moving_in.domain import moves
+from app.moving_in.models import Move
+from app.moving_in.services import drafting, saving
+from tests.factories.moving import BOARD_LIST, START, bring, press
+
+HEAD = "Namn\tUppdrag\tMedlem\tE-post\tFr.o.m.\n"
+ASA = "Åsa Ek\tOrdförande\tBjörkå\tasa@bjorka.example\t2025-01-01\n"
+BO = "Bo Alm\tLedamot\tFK\tbo@fk.example\t2025-01-01\n"
+
+
+def names(session) -> list[str]:
+    return [one.name for one in accounts.people(session) if one.name != "Tuva Lindelöf"]
+
+
+def test_the_board_is_seated_as_the_list_says_and_who_has_left_only_when_chosen(db_session, office):
+    review = bring(office, BOARD_LIST)
+    assert "Åkerblad, Ann-Sofi | Ordf. | 701740611" in review.words
+    assert "Bo Sandelin Tas inte med" in review.words
+    assert names(db_session) == []
+
+    assert "9 nya." in press(office, review).words
+
+    board = association.board(db_session).id
+    seats = {seat.name: seat for seat in association.seats_in(db_session, body_id=board)}
+    assert len(seats) == len(names(db_session)) == 9
+    kjell = seats["Kjell Ahlqvist"]
+    assert (kjell.role, kjell.member_organisation, kjell.order_of_call, kjell.valid_to) == (
+        Role.SUBSTITUTE,
+        "Tallviks kommun",
+        3,
+        date(2026, 12, 31),
+    )
+    assert bring(office, BOARD_LIST).words.count("Finns redan") == 9
+
+
+def test_every_refused_row_is_told_at_once_and_nothing_is_saved_until_all_is_right(
+    db_session, office
+):
+    second_chair = "Eva Lund\tOrdförande\tAF\teva@af.example\t2025-01-01\n"
+    bad_day = "Per Ås\tErs. 1\tFK\tper@fk.example\t31/2 2025\n"
+    stranger = "Ulf Ro\tLedamot\tFacket\tulf@x.example\t2025-01-01\n"
+    refused = press(office, bring(office, text=HEAD + ASA + second_chair + bad_day + stranger))
+
+    assert "Eva Lund: Åsa Ek är redan ordförande" in refused.words
+    assert "Per Ås: Datumet 31/2 2025 finns inte" in refused.words
+    assert "Ulf Ro: Facket finns inte bland förbundets medlemmar" in refused.words
+    assert names(db_session) == []
+
+    mended = {"1.role": "vice_chair", "2.valid_from": "1 mars 2025", "3.left_out": "y"}
+    assert "3 nya." in press(office, refused, **mended).words
+    assert names(db_session) == ["Åsa Ek", "Eva Lund", "Per Ås"]
+    assert "redan sparad" in press(office, refused).words
+
+
+def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, office):
+    text = "Namn;Uppdrag;Medlem;Organ\nÅsa Ek;Ledamot;Forsby kommun;Beredningsgruppen\n"
+    review = bring(office, text=text + "Bo Alm;Revisor;;\nEva Lund;;;\n")
+    assert "Forsby kommun är inte medlem ännu" in review.words
+    assert "Beredningsgruppen finns inte ännu" in review.words
+
+    press(office, review)
+
+    seats = association.all_seats_at(db_session, date(2025, 11, 3))
+    assert {(s.name, s.role, s.body_name, s.member_organisation) for s in seats[1:]} == {
+        ("Åsa Ek", Role.MEMBER, "Beredningsgruppen", "Forsby kommun"),
+        ("Bo Alm", Role.AUDITOR, None, None),
+    }
+    assert (
+        "Inget nytt, 3 fanns redan"
+        in press(office, bring(office, text=text + "Bo Alm;Revisor;;\nEva Lund;;;\n")).words
+    )
+
+
+def test_rule_gdpr_no_personnummer_is_stored_in_a_draft_or_after_it(db_session, office):
+    text = "Namn;Personnummer;Mobil;E-post;Anm.\nÅsa Ek;1212121212;0701740611;a@b.example;f. 19121212-1212\n"
+
+    def stored() -> str:
+        return str([db_session.execute(select(t)).all() for t in Base.metadata.tables.values()])
+
+    review = bring(office, ("lista 121212-1212.csv", text.encode()))
+    review = press(office, review, "keep", **{"0.family_name": "Ek 121212-1212"})
+    assert "121212" not in stored() + review.text
+    press(office, review, **{"0.family_name": "Ek"})
+    assert "121212" not in stored()
+    assert "070-174 06 11" in stored()
+
+
+def test_what_cannot_be_read_is_named_and_the_rest_goes_on(db_session, office):
+    old = ("Lista.xls", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1")
+    assert "Välj minst en fil" in bring(office, ("Thumbs.db", b"x")).words
+    assert "spara den som Excel-arbetsbok" in bring(office, old).words
+    assert "känner inte igen" in bring(office, text="hej på dig").words
+    assert "går inte att läsa som personer" in bring(office, text="hej", kind="people").words
+    assert db_session.scalar(select(Move)) is None
+
+    review = bring(office, old, text=HEAD + ASA)
+    assert "tas inte med Lista.xls" in review.words
+    more = press(office, review, "more")
+    review = office.post(more.request.path, data={"text": HEAD + BO}, follow_redirects=True)
+    review = press(office, review, f"without:{db_session.scalar(select(Move)).parts[1].id}")
+    assert "ingenting att spara" in press(office, review, **{"0.left_out": "y"}).words
+    press(office, review)
+    assert names(db_session) == ["Bo Alm"]
+
+
+def test_a_draft_is_gone_when_it_is_given_up_or_forgotten(db_session, clock, office):
+    given_up, forgotten = (bring(office, text=HEAD + ASA).request.path for _ in range(2))
+    office.post(f"{given_up}/avbryt")
+    drafting.discard_forgotten(db_session)
+    assert [office.get(one).status_code for one in (given_up, forgotten)] == [404, 200]
+
+    clock.move(days=moves.DRAFT_DAYS + 1)
+    drafting.discard_forgotten(db_session)
+    assert db_session.scalar(select(Move)) is None
+
+
+@pytest.mark.both_databases
+def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(moves.AT_ONCE))
+    review = bring(office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n")
+    assert "Sida 1 av 3" in review.words
+
+    waiting = press(office, review)
+    assert "Sparar: 0 av 401 rader" in waiting.words
+    db_session.commit()
+    saving.save_next()
+    refused = office.get(f"{waiting.request.path}?sida=3")
+    assert "Bo Alm: Välj vilken medlem" in refused.words
+    assert names(db_session) == []
+
+    press(office, refused, **{"400.member_organisation": "tallvik"})
+    db_session.commit()
+    saving.save_next()
+    assert "401 nya." in office.get(waiting.request.path).words
+
+
+def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
+    first = press(office, bring(office, text=HEAD + ASA + BO)).request.path
+    later = "Namn;Uppdrag;Organ\nÅsa Ek;Ordförande;Presidiet\n"
+    second = press(office, bring(office, ("presidiet.csv", later.encode()))).request.path
+    assert "Inflyttningen av presidiet.csv bygger på" in office.get(f"{first}/ta-tillbaka").words
+    office.post(f"{second}/ta-tillbaka")
+    assert office.get(f"{first}/ta-tillbaka").heading == "Ta tillbaka inflyttningen?"
+
+    bo, asa = (one.id for one in accounts.people(db_session)[:2])
+    office.post("/forbundet/personer/bjud-in", data={"people": [bo]})
+    change = f"/forbundet/personer/{asa}/andra"
+    office.post(change, data=office.get(change).form() | {"title": "rektor"})
+    refused = office.post(f"{first}/ta-tillbaka")
+
+    assert refused.status_code == 422
+    assert "Bo Alm har bjudits in att logga in." in refused.words
+    assert "Tuva Lindelöf ändrade uppgifterna om Åsa Ek." in refused.words
+    assert names(db_session) == ["Bo Alm", "Åsa Ek"]
+
+
+def test_the_next_person_does_not_inherit_the_events_of_one_who_was_taken_back(db_session, office):
+    office.post(f"{press(office, bring(office, text=HEAD + ASA)).request.path}/ta-tillbaka")
+    press(office, bring(office, text=HEAD + BO))
+
+    assert "Åsa" not in office.get(f"/forbundet/personer/{accounts.people(db_session)[0].id}").words
+    assert "Tillbakatagen" in office.get(START).words
+
+
+def test_the_command_tells_what_is_wrong_and_saves_nothing(app, db_session, office):
+    db_session.commit()
+    run = app.test_cli_runner().invoke
+    twice = run(args=["import", "people", "-"], input=HEAD + ASA + BO.replace("Ledamot", "Ordf"))
+    unread = run(
+        args=["import", "people", "-", "--check"], input=HEAD + ASA.replace("-01\n", "-41\n")
+    )
+
+    assert (twice.exit_code, unread.exit_code) == (1, 1)
+    assert "Rad 3, Bo Alm: Fel. Åsa Ek är redan ordförande" in twice.stderr
+    assert "Uppdrag: Ordförande; Medlem: Björkå kommun" in unread.stdout
+    assert "Fel. Från och med: Datumet 2025-01-41 finns inte" in unread.stderr
+    assert names(db_session) == []
+
+
+def test_a_file_is_checked_but_not_saved_before_there_is_an_association(app):
+    run = app.test_cli_runner().invoke
+    args = ["import", "people", str(BOARD_LIST)]
+
+    assert "Medlem: Tallviks kommun" in run(args=[*args, "--check"]).stdout
+    assert "Förbundet är inte upplagt" in run(args=args).stderr
+
+
+def test_everybody_with_a_seat_and_an_address_is_invited_at_once(db_session, office, outbox):
+    shared = "Eva Lund\tLedamot\tAF\tbo@fk.example\t2026-01-01\n"
+    press(office, bring(office, text=HEAD + ASA + BO + shared + "Per Ås\tErs 1\tFK\t\t\n"))
+    page = office.get("/forbundet/personer/bjud-in")
+    assert "e-postadress saknas Per Ås" in page.words
+
+    refused = office.post(page.request.path, data=page.form())
+    assert "Eva Lund har samma e-postadress som Bo Alm" in refused.words
+    assert outbox() == []
+
+    sent = office.post(page.request.path, data={"people": page.form()["people"][:2]})
+    assert sent.words.count("Länk till") == len(outbox()) == 2
+    assert office.get(page.request.path).form()["people"] == page.form()["people"][2]
+
+
+def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office):
+    board = association.board(db_session).id
+    page = office.get(f"/forbundet/organ/{board}/personer/ny")
+    for name, changed in (
+        ("Ek", {"valid_from": "2023-01-01"}),
+        ("Alm", {}),
+        ("Ås", {"do": "done"}),
+    ):
+        data = page.form() | {"given_name": "Bo", "family_name": name} | changed
+        page = office.post(page.request.full_path, data=data, follow_redirects=True)
+
+    assert page.heading == "Styrelsen"
+    seats = association.seats_in(db_session, body_id=board)
+    assert {(s.name, s.role, s.member_organisation, s.order_of_call) for s in seats} == {
+        ("Bo Ek", Role.REGULAR, "Arbetsförmedlingen", 0),
+        ("Bo Alm", Role.SUBSTITUTE, "Arbetsförmedlingen", 1),
+        ("Bo Ås", Role.REGULAR, "Försäkringskassan", 0),
+    }
+    assert {seat.valid_from for seat in seats} == {date(2023, 1, 1)}
