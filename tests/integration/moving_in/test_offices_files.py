@@ -30,12 +30,12 @@ def expected(path: Path):
 
 
 def rows(session) -> dict[str, int]:
-    """Count the rows of every table that anything can be removed from."""
+    """Count the rows of every table that anything can be removed from; files stay for ever."""
     tables = Base.metadata.tables.values()
     return {
         table.name: session.scalar(select(func.count()).select_from(table))
         for table in tables
-        if table.name not in SEALED and not follows_by_itself(table.name)
+        if table.name not in {*SEALED, "document"} and not follows_by_itself(table.name)
     }
 
 
@@ -61,15 +61,17 @@ def test_a_file_is_understood_saved_once_and_taken_back(app, db_session, office,
     saved = rows(db_session)
     db_session.commit()
     others = [str(one) for one in path.parent.iterdir() if one.suffix != ".json"]
-    again = run(args=["import", kind, *others])
-    assert again.stdout.count(": Inget nytt, ") == len(others), again.output
+    # Another file of the same minutes is kept beside the first, so it is something new.
+    same = [str(path)] if KINDS[kind].keeps_file else others
+    again = run(args=["import", kind, *same])
+    assert again.stdout.count(": Inget nytt, ") == len(same), again.output
     assert rows(db_session) == saved
 
     taken = office.post(f"{done.request.path}/ta-tillbaka")
     assert taken.status_code == 303, taken.words
     assert rows(db_session) == before
     db_session.commit()
-    anew = run(args=["import", kind, str(path)])
+    anew = run(args=["import", kind, str(path), *others])
     assert anew.exit_code == 0, anew.output
-    assert "fanns redan" not in anew.stdout
+    assert "fanns redan" not in anew.stdout.splitlines()[0]
     assert rows(db_session) == saved

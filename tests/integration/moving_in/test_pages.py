@@ -85,7 +85,8 @@ def test_members_and_bodies_that_are_new_are_announced_and_added(db_session, off
 
 
 def test_rule_gdpr_no_personnummer_is_stored_in_a_draft_or_after_it(db_session, office):
-    text = "Namn;Personnummer;Mobil;E-post;Anm.\nÅsa Ek;1212121212;0701740611;a@b.example;f. 19121212-1212\n"
+    text = "Namn;Personnummer;Mobil;E-post;Anm.\n"
+    text += "Åsa Ek;1212121212;0701740611;a@b.example;f. 19121212-1212\n"
 
     def stored() -> str:
         return str([db_session.execute(select(t)).all() for t in Base.metadata.tables.values()])
