@@ -63,7 +63,7 @@ def _lines(page: Any) -> list[list[_Letter]]:
             spaced = True
             continue
         pdfium.FPDFText_GetFontInfo(page, index, font, len(font), None)
-        left, bottom, right, top = page.get_charbox(index, loose=True)
+        left, bottom, right, top = _box(page, index)
         sign = "-" if sign in _HYPHENS else sign
         last = lines[-1][-1] if lines else None
         if last is None or not last.bottom <= (bottom + top) / 2 <= last.top:
@@ -75,6 +75,18 @@ def _lines(page: Any) -> list[list[_Letter]]:
         lines[-1].append(_Letter(sign, left, bottom, right, top, b"bold" in font.value.lower()))
         spaced = False
     return lines
+
+
+def _box(page: Any, index: int) -> tuple[float, float, float, float]:
+    """Return a sign's box by its baseline and size: in some fonts a full stop's own is tiny."""
+    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
+
+    x, y, matrix = ctypes.c_double(), ctypes.c_double(), pdfium.FS_MATRIX()
+    pdfium.FPDFText_GetCharOrigin(page, index, x, y)
+    pdfium.FPDFText_GetMatrix(page, index, matrix)
+    size = pdfium.FPDFText_GetFontSize(page, index) * math.hypot(matrix.c, matrix.d)
+    left, _, right, _ = page.get_charbox(index, loose=True)
+    return left, y.value, right, y.value + size
 
 
 def _widest(signs: str, *, spaced: bool) -> float:

@@ -248,3 +248,13 @@ def test_words_of_an_attendee_and_of_few_paragraphs():
 
     assert one.words == "ledamot, tjänstgör för Per Holm, jäv i § 5, sekreterare"
     assert (span([4]), span([])) == ("§ 4", "")
+
+
+def test_words_and_names_that_a_narrow_column_has_parted_are_whole_again():
+    front = "Plats\tKansliet, den 14\nfebruari 2025\nÖvriga\nnärvarande\nLars-\nErik Ek\nSiv Alm"
+    lines = f"{front}\n§ 1 Plan\nOm samord-\nning i hälso-\noch sjukvård".splitlines()
+    found = facts(*(Paragraph(line, page=1) for line in lines), form=Form.PDF)
+
+    assert (found.place, found.held_on) == ("Kansliet", date(2025, 2, 14))
+    assert [one.name for one in found.attendance] == ["Lars-Erik Ek", "Siv Alm"]
+    assert found.paragraphs[0].background == "Om samordning i hälso- och sjukvård"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 from typing import NamedTuple
@@ -34,6 +34,7 @@ _MARGIN = re.compile(
     re.IGNORECASE,
 )
 _RUNNING_HEAD = re.compile(r"\d{1,3}$|.*(?:PROTOKOLL\b|[Pp]rotokoll\b.*\t|\t\w*[Pp]rotokoll\b)")
+_HYPHENED = re.compile(r"\w[-–]$")
 _A_DAY = re.compile(r"\d{4}-\d\d-\d\d")
 _FIRST, _LAST = 6, 4  # lines of a page among which its header and footer are written
 _FULL_LINE = 55  # letters, in text that was copied out of a PDF
@@ -61,15 +62,20 @@ class Laid(NamedTuple):
 def laid_out(source: Source) -> Laid:
     """Part minutes into what stands before the §§, the §§, and their headers and footers."""
     blocks, margins = _without_margins(list(_unboxed(source.blocks)))
-    if source.form in (Form.PDF, Form.TEXT):  # which have lines and no tables
-        blocks = [*_joined([one for one in blocks if isinstance(one, Paragraph)])]
     starts = _starts(blocks, _SIGNED) or _starts(blocks, _COUNTED, bold=True)
     ends = [*(start.place for start in starts), len(blocks)]
-    sections = [
-        Section(start.number, start.rest, tuple(blocks[start.place + 1 : end]))
-        for start, end in zip(starts, ends[1:], strict=True)
-    ]
-    return Laid(tuple(blocks[: ends[0]]), sections, [one.text for one in source.margins] + margins)
+    broken = source.form in (Form.PDF, Form.TEXT)  # which have lines and no tables
+    front, sections = blocks[: ends[0]], []
+    for start, end in zip(starts, ends[1:], strict=True):
+        own = blocks[start.place : end]
+        first, *below = _joined(own, _goes_on) if broken else own
+        rest = first.text[start.length :] if isinstance(first, Paragraph) else ""
+        sections.append(Section(start.number, rest, tuple(below)))
+    return Laid(
+        tuple(_joined(front, _goes_on_in_a_cell) if broken else front),
+        sections,
+        [one.text for one in source.margins] + margins,
+    )
 
 
 def decides(text: str) -> re.Match[str] | None:
@@ -134,16 +140,31 @@ def _begins_anew(text: str) -> bool:
     return bool(marked or signed(text) or decides(text))
 
 
-def _joined(lines: Sequence[Paragraph]) -> list[Paragraph]:
+def _joined(
+    blocks: Sequence[Block], goes_on: Callable[[Sequence[Paragraph], Paragraph], bool]
+) -> list[Block]:
     """Put together again what only the width of the page has parted."""
     found: list[Paragraph] = []
-    for line in lines:
-        if found and _goes_on(found[-2:], line):
-            between = "" if re.search(r"\S[-–]$", found[-1].text) else " "
-            found[-1] = replace(line, text=f"{found[-1].text}{between}{line.text}")
+    for line in (one for one in blocks if isinstance(one, Paragraph)):
+        if found and goes_on(found[-2:], line):
+            found[-1] = replace(line, text=_together(found[-1].text, line.text))
         else:
             found.append(line)
-    return found
+    return [*found]
+
+
+def _together(line: str, following: str) -> str:
+    """Tell "samord-ning" from "Lars-Erik" and from "hälso- och sjukvård"."""
+    if not _HYPHENED.search(line) or re.match(r"(?:och|eller|samt)\b", following):
+        return f"{line} {following}"
+    divided = line[-2].islower() and following[0].islower()
+    return (line[:-1] if divided else line) + following
+
+
+def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool:
+    """Say it of the front page, where a full line is as often a whole name as half a sentence."""
+    small = following.text[0].islower() and not following.text.startswith("kl")
+    return "\t" not in following.text and bool(small or _HYPHENED.search(above[-1].text))
 
 
 def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
@@ -154,7 +175,7 @@ def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
     if ATT.match(following.text) and (ended or re.search(r"(?:,|\bsamt|\boch)$", line.text)):
         return False
     if line.page and line.page == following.page:
-        return line.wrapped
+        return line.wrapped or bool(_HYPHENED.search(line.text))
     long = len(line.text) > _FULL_LINE and not ended
     number = signed(above[0].text)
     heading = signed(line.text) or (number and not number["rest"])
@@ -164,7 +185,7 @@ def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
 class _Start(NamedTuple):
     place: int
     number: int
-    rest: str
+    length: int  # of the number with its signs
 
 
 def _starts(blocks: Sequence[Block], shape: re.Pattern[str], *, bold: bool = False) -> list[_Start]:
@@ -179,7 +200,7 @@ def _starts(blocks: Sequence[Block], shape: re.Pattern[str], *, bold: bool = Fal
     best: list[tuple[float, list[_Start]]] = []
     for place, (one, match) in found.items():
         worth = 1 + (one.bold or one.heading) / 2 + (place + 1 not in found) / 2
-        start = _Start(place, int(match[1] or match[2]), match["rest"])
+        start = _Start(place, int(match[1] or match[2]), match.start("rest"))
         ways = [
             (total - _LEAP * (run[-1].number + 1 < start.number), run)
             for total, run in best[-_LOOKED_BACK:]
