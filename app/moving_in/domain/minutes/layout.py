@@ -163,7 +163,7 @@ def _together(line: str, following: str) -> str:
 
 def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool:
     """Say it of the front page, where a full line is as often a whole name as half a sentence."""
-    small = following.text[0].islower() and not following.text.startswith("kl")
+    small = re.match(r"(?!kl)[a-zåäö\d]", following.text) and not COUNTED.match(following.text)
     return "\t" not in following.text and bool(small or _HYPHENED.search(above[-1].text))
 
 
