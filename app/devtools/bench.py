@@ -9,42 +9,17 @@ import os
 import platform
 import tempfile
 from collections.abc import Sequence
-from dataclasses import dataclass
 from pathlib import Path
 
 from app.config import ROOT
 from app.devtools import bench_documents, bench_packets, bench_pages, bench_pdf
+from app.devtools.bench_data import Row
 from app.devtools.bench_pages import GROWTH_BUDGET, SEARCHES, YEARS, Page
 
 LOG = ROOT / "docs" / "benchmarks.md"
 MEASURED = "## Pages and documents"
 PAGE_BUDGET, LIST_BUDGET = 6.0, 8.0  # for whoever opens it first
-DOCUMENT_BUDGET = 3.0
 SEARCH_BUDGET = 60  # ms
-
-
-@dataclass(frozen=True, slots=True)
-class Row:
-    """One line of the table: milliseconds are medians."""
-
-    what: str
-    floor_ms: float
-    own_ms: float
-    budget: float
-    note: str = ""
-
-    @property
-    def ratio(self) -> float:
-        """Return how many times the floor it took."""
-        return self.own_ms / self.floor_ms
-
-    def line(self) -> str:
-        """Return the row as a line of a Markdown table."""
-        verdict = "yes" if self.ratio <= self.budget else "NO"
-        return (
-            f"| {self.what} | {self.floor_ms:.2f} | {self.own_ms:.2f} | {self.ratio:.2f} "
-            f"| {self.budget:g} | {verdict} | {self.note} |"
-        )
 
 
 def pages(folder: Path) -> list[Row]:
@@ -68,32 +43,15 @@ def _list(young: Page, old: Page) -> Row:
     return Row(f"{old.what}, {YEARS} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
 
 
-def documents() -> list[Row]:
-    """Measure the documents; the note tells what docxtpl takes for the same one."""
-    return [
-        Row(row.name, row.floor_ms, row.own_ms, DOCUMENT_BUDGET, f"docxtpl {row.docxtpl_ms:.1f} ms")
-        for row in bench_documents.measure()
-    ]
-
-
-def packet(folder: Path) -> Row:
-    """Measure all papers of a large meeting as one PDF; the note tells its memory."""
-    made = bench_packets.measure(folder / "packet")
-    return Row(made.what, made.floor_ms, made.own_ms, DOCUMENT_BUDGET, made.note)
-
-
-def archival() -> list[Row]:
-    """Measure the archival PDF of the minutes, its seal and the check of it."""
-    return [
-        Row(made.what, made.floor_ms, made.own_ms, DOCUMENT_BUDGET, made.note)
-        for made in bench_pdf.measure()
-    ]
-
-
 def main() -> None:
     """Measure everything and note it."""
     with tempfile.TemporaryDirectory() as folder:
-        rows = [*pages(Path(folder)), *documents(), packet(Path(folder)), *archival()]
+        rows = [
+            *pages(Path(folder)),
+            *bench_documents.measure(),
+            bench_packets.measure(Path(folder) / "packet"),
+            *bench_pdf.measure(),
+        ]
     note(rows)
 
 

@@ -1,57 +1,118 @@
-"""The data that pages are measured on, and a signed-in client."""
+"""What the measurements share: a row of the table, an application to throw away, a meeting."""
 
 from __future__ import annotations
 
 import re
+import statistics
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
 from datetime import date, time
+from pathlib import Path
 
 from flask import Flask
 from flask.testing import FlaskClient
+from sqlalchemy.orm import Session
 
-from app import CAPABILITIES
+from app import CAPABILITIES, create_app
+from app.config import Settings
 from app.devtools import seed_people
 from app.devtools.demo.people import load_association
 from app.kernel import db, schema
 from app.meetings import services as meetings
 
 LARGE_MEETING = date(2027, 3, 12)
-ITEMS, CLAUSES, ANNEXES = 20, 5, 3
+DOCUMENT_BUDGET = 3.0
 _TOKEN = re.compile(r'name="csrf_token"[^>]*value="([^"]+)"')
 
 
-def build(app: Flask) -> FlaskClient:
-    """Fill an empty database with the large meeting and return the director's client."""
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One line of the table: milliseconds are medians."""
+
+    what: str
+    floor_ms: float
+    own_ms: float
+    budget: float
+    note: str = ""
+
+    @property
+    def ratio(self) -> float:
+        """Return how many times the floor it took."""
+        return self.own_ms / self.floor_ms
+
+    def line(self) -> str:
+        """Return the row as a line of a Markdown table."""
+        verdict = "yes" if self.ratio <= self.budget else "NO"
+        return (
+            f"| {self.what} | {self.floor_ms:.2f} | {self.own_ms:.2f} | {self.ratio:.2f} "
+            f"| {self.budget:g} | {verdict} | {self.note} |"
+        )
+
+
+def median_ms(work: Callable[[], object], rounds: int, timer: Callable[[], float]) -> float:
+    """Return how long the work takes by a timer."""
+    taken = []
+    for _ in range(rounds):
+        start = timer()
+        work()
+        taken.append(timer() - start)
+    return statistics.median(taken) * 1000
+
+
+def app_in(folder: Path) -> Flask:
+    """Return an application whose database and files lie in a folder that is thrown away."""
+    folder.mkdir(exist_ok=True)
+    settings = Settings(
+        database_url=f"sqlite:///{folder / 'klubba.sqlite3'}",
+        secret_key="a secret for measuring only, not for use",  # noqa: S106 -- thrown away
+        storage_dir=folder / "files",
+    )
+    return create_app(settings)
+
+
+@contextmanager
+def filling(app: Flask) -> Iterator[Session]:
+    """Make the tables, and commit what the block puts into them."""
     schema.metadata(CAPABILITIES).create_all(app.extensions["engine"])
     with app.app_context(), db.new_session() as session, db.committing(session):
-        cast = load_association(session)
-        meeting = meetings.create_meeting(
+        yield session
+
+
+def large_meeting(
+    session: Session, items: int, clauses: Sequence[str], annexes: Iterable[tuple[int, str, bytes]]
+) -> None:
+    """Put in an association with a meeting; an annex is (its item from 0, file name, bytes)."""
+    cast = load_association(session)
+    meeting = meetings.create_meeting(
+        session,
+        actor=cast.director,
+        body_id=cast.board.id,
+        held_on=LARGE_MEETING,
+        starts_at=time(9),
+        ends_at=time(15),
+        place="Kansliet",
+    )
+    agenda = [
+        meetings.add_item(
             session,
             actor=cast.director,
-            body_id=cast.board.id,
-            held_on=LARGE_MEETING,
-            starts_at=time(9),
-            ends_at=time(15),
-            place="Kansliet",
+            meeting=meeting,
+            heading=f"Ärende {number} om samverkan kring rehabilitering",
+            background="Bakgrunden till ärendet beskrivs i några meningar. " * 6,
+            clauses=clauses,
         )
-        for number in range(1, ITEMS + 1):
-            item = meetings.add_item(
-                session,
-                actor=cast.director,
-                meeting=meeting,
-                heading=f"Ärende {number} om samverkan kring rehabilitering",
-                background="Bakgrunden till ärendet beskrivs i några meningar. " * 6,
-                clauses=[f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)],
-            )
-            for annex in range(ANNEXES):
-                meetings.add_annex(
-                    session,
-                    actor=cast.director,
-                    meeting=meeting,
-                    item_id=item.id,
-                    filename=f"underlag-{number}-{annex}.txt",
-                    content=f"Underlag {number}:{annex}\n".encode(),
-                )
-    return signed_in(app, seed_people.OFFICE[0].email)
+        for number in range(1, items + 1)
+    ]
+    for item, filename, content in annexes:
+        meetings.add_annex(
+            session,
+            actor=cast.director,
+            meeting=meeting,
+            item_id=agenda[item].id,
+            filename=filename,
+            content=content,
+        )
 
 
 def signed_in(app: Flask, email: str) -> FlaskClient:

@@ -6,41 +6,30 @@ docxtpl gets a template of the same layout, with its loops already between the e
 
 from __future__ import annotations
 
-import json
 import re
-import statistics
 import time
 import zipfile
 from collections.abc import Callable, Mapping
 from datetime import UTC, datetime
 from io import BytesIO
-from typing import Any, NamedTuple
+from typing import Any
 
 from lxml import etree
 
+from app.devtools.bench_data import DOCUMENT_BUDGET, Row, median_ms
 from app.documents.engine import Properties, render
 from app.documents.engine.fill import marked
 from app.documents.engine.package import open_parts, written
 from app.documents.engine.vocabulary import Place
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
-from app.documents.services import TEMPLATES
+from app.documents.services import TEMPLATES, sample
 
 _ROUNDS = 15
 _ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
 _CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
 
-class Measured(NamedTuple):
-    """One document: milliseconds, the median of several rounds."""
-
-    name: str
-    floor_ms: float
-    own_ms: float
-    docxtpl_ms: float
-    ratio: float  # own / floor
-
-
-def measure() -> list[Measured]:
+def measure() -> list[Row]:
     """Minutes of 20 §§, minutes of 100 §§, and a summons of 25 items with 60 annexes."""
     return [
         _measured("protokoll, 20 §§", PROTOKOLL, _minutes(20)),
@@ -54,19 +43,14 @@ def minutes_of_twenty() -> bytes:
     return _own(PROTOKOLL, (TEMPLATES / PROTOKOLL.template).read_bytes(), _minutes(20))
 
 
-def _sample(kind: DocumentKind) -> dict[str, Any]:
-    data: dict[str, Any] = json.loads((TEMPLATES / kind.sample).read_text(encoding="utf-8"))
-    return data
-
-
 def _minutes(number: int) -> dict[str, Any]:
-    data = _sample(PROTOKOLL)
+    data: dict[str, Any] = sample(PROTOKOLL)
     own = data["paragrafer"]
     return {**data, "paragrafer": [own[n % len(own)] for n in range(number)]}
 
 
 def _summons(number: int, annexes: int) -> dict[str, Any]:
-    data = _sample(KALLELSE)
+    data: dict[str, Any] = sample(KALLELSE)
     own = data["arenden"]
     bundles: list[list[dict[str, str]]] = [[] for _ in range(number)]
     for n in range(annexes):
@@ -76,7 +60,7 @@ def _summons(number: int, annexes: int) -> dict[str, Any]:
     return {**data, "arenden": items}
 
 
-def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> Measured:
+def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> Row:
     template = (TEMPLATES / kind.template).read_bytes()
     content = _own(kind, template, data)
     floor = _median(_floor(content))
@@ -84,7 +68,7 @@ def _measured(name: str, kind: DocumentKind, data: dict[str, Any]) -> Measured:
     other = for_docxtpl(kind, template)
     dicts = as_dicts(data)
     docxtpl = _median(lambda: with_docxtpl(other, dicts))
-    return Measured(name, floor, own, docxtpl, own / floor)
+    return Row(name, floor, own, DOCUMENT_BUDGET, f"docxtpl {docxtpl:.1f} ms")
 
 
 def _own(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
@@ -93,12 +77,7 @@ def _own(kind: DocumentKind, template: bytes, data: dict[str, Any]) -> bytes:
 
 def _median(work: Callable[[], object]) -> float:
     work()
-    times = []
-    for _ in range(_ROUNDS):
-        start = time.process_time()
-        work()
-        times.append((time.process_time() - start) * 1000)
-    return statistics.median(times)
+    return median_ms(work, _ROUNDS, time.process_time)
 
 
 def _floor(content: bytes) -> Callable[[], object]:
@@ -185,7 +164,4 @@ def _variable(path: str) -> str:
 
 if __name__ == "__main__":
     for row in measure():
-        print(
-            f"{row.name:34} floor {row.floor_ms:6.1f}  own {row.own_ms:6.1f}  "
-            f"docxtpl {row.docxtpl_ms:6.1f} ms  own/floor {row.ratio:.2f}"
-        )
+        print(row.line())

@@ -15,29 +15,23 @@ import subprocess
 import sys
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
-from datetime import date
-from datetime import time as hour
 from io import BytesIO
 from pathlib import Path
 
 import docx
 import pypdf
-from flask import Flask
 from PIL import Image
 from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy import select
 
-from app import CAPABILITIES, create_app
-from app.config import ROOT, Settings
-from app.devtools.demo.people import load_association
+from app.config import ROOT
+from app.devtools.bench_data import DOCUMENT_BUDGET, Row, app_in, filling, large_meeting
 from app.documents import services as documents
 from app.documents.domain import PDF
-from app.kernel import db, schema
+from app.kernel import db
 from app.kernel.storage import storage
 from app.meetings import queries
-from app.meetings import services as meetings
 from app.meetings.models import Meeting
 from app.packets import services as packets
 from app.packets.models import Packet, PdfCopy
@@ -45,59 +39,27 @@ from app.packets.services.making import make_next
 
 ITEMS, ANNEXES, IN_WORD, PAGES = 25, 60, 6, 4
 _ROUNDS = 3
-_DAY = date(2027, 3, 12)
 _MB = 1024  # kB
 
 
-@dataclass(frozen=True, slots=True)
-class Measured:
-    """Milliseconds of processor time, seconds on the clock, kB of memory above the idle worker."""
-
-    floor_ms: float
-    own_ms: float
-    first_s: float
-    pages: int
-    size: int  # bytes
-    peak: int
-    floor_peak: int
-    idle: int
-    program_peak: int  # LibreOffice's own, a process beside the worker
-
-    @property
-    def what(self) -> str:
-        """Return what has been measured."""
-        return f"packet PDF: {ITEMS} items, {ANNEXES} annexes"
-
-    @property
-    def note(self) -> str:
-        """Return what the table says beside the ratio."""
-        return (
-            f"{self.pages} pages, {self.size / 1e6:.1f} MB; peak memory "
-            f"{self.peak / _MB:.0f} MB above the idle worker's {self.idle / _MB:.0f} MB "
-            f"(pypdf's writer {self.floor_peak / _MB:.0f} MB); the first time {self.first_s:.1f} s "
-            f"on the clock with {IN_WORD + 1} Word files made by LibreOffice "
-            f"(peak {self.program_peak / _MB:.0f} MB, a process of its own)"
-        )
-
-
-def measure(folder: Path) -> Measured:
+def measure(folder: Path) -> Row:
     """Make the meeting and its packet: the first time, again, and in pypdf's own way."""
-    folder.mkdir()
-    _fill(_app(folder))
+    with filling(app_in(folder)) as session:
+        annexes = ((number % ITEMS, *_annex(number)) for number in range(ANNEXES))
+        large_meeting(session, ITEMS, ["godkänna förslaget"], annexes)
     first = _in_own_process("first", folder)
     own = _in_own_process("again", folder)
     floor = _in_own_process("floor", folder)
-    return Measured(
-        floor_ms=floor["cpu_ms"],
-        own_ms=own["cpu_ms"],
-        first_s=first["clock_s"],
-        pages=int(own["pages"]),
-        size=int(own["size"]),
-        peak=int(max(first["peak"], own["peak"])),
-        floor_peak=int(floor["peak"]),
-        idle=int(first["idle"]),
-        program_peak=int(first["program"]),
+    peak = max(first["peak"], own["peak"])
+    note = (
+        f"{own['pages']} pages, {own['size'] / 1e6:.1f} MB; peak memory {peak / _MB:.0f} MB "
+        f"above the idle worker's {first['idle'] / _MB:.0f} MB "
+        f"(pypdf's writer {floor['peak'] / _MB:.0f} MB); the first time {first['clock_s']:.1f} s "
+        f"on the clock with {IN_WORD + 1} Word files made by LibreOffice "
+        f"(peak {first['program'] / _MB:.0f} MB, a process of its own)"
     )
+    what = f"packet PDF: {ITEMS} items, {ANNEXES} annexes"
+    return Row(what, floor["cpu_ms"], own["cpu_ms"], DOCUMENT_BUDGET, note)
 
 
 def _in_own_process(way: str, folder: Path) -> dict[str, float]:
@@ -105,52 +67,6 @@ def _in_own_process(way: str, folder: Path) -> dict[str, float]:
     run = subprocess.run(command, check=True, capture_output=True, text=True, cwd=ROOT)
     found: dict[str, float] = json.loads(run.stdout.splitlines()[-1])
     return found
-
-
-def _app(folder: Path) -> Flask:
-    return create_app(
-        Settings(
-            database_url=f"sqlite:///{folder / 'bench.sqlite3'}",
-            secret_key="a secret for measuring only, not for use",  # noqa: S106 -- thrown away
-            storage_dir=folder / "files",
-        )
-    )
-
-
-def _fill(app: Flask) -> None:
-    schema.metadata(CAPABILITIES).create_all(app.extensions["engine"])
-    with app.app_context(), db.new_session() as session, db.committing(session):
-        cast = load_association(session)
-        meeting = meetings.create_meeting(
-            session,
-            actor=cast.director,
-            body_id=cast.board.id,
-            held_on=_DAY,
-            starts_at=hour(9),
-            ends_at=hour(15),
-            place="Kansliet",
-        )
-        items = [
-            meetings.add_item(
-                session,
-                actor=cast.director,
-                meeting=meeting,
-                heading=f"Ärende {number} om samverkan kring rehabilitering",
-                background="Bakgrunden till ärendet beskrivs i några meningar. " * 6,
-                clauses=["godkänna förslaget"],
-            )
-            for number in range(1, ITEMS + 1)
-        ]
-        for number in range(ANNEXES):
-            name, content = _annex(number)
-            meetings.add_annex(
-                session,
-                actor=cast.director,
-                meeting=meeting,
-                item_id=items[number % ITEMS].id,
-                filename=name,
-                content=content,
-            )
 
 
 def _annex(number: int) -> tuple[str, bytes]:
@@ -182,13 +98,11 @@ def _scanned(number: int) -> bytes:
     return stream.getvalue()
 
 
-def _make() -> Packet:
+def _make() -> None:
     with db.new_session() as session, db.committing(session):
         meeting = session.scalars(select(Meeting)).one()
         packets.ask(session, actor=None, meeting=meeting)
     make_next()
-    with db.new_session(read_only=True) as session:
-        return session.scalars(select(Packet).order_by(Packet.id.desc()).limit(1)).one()
 
 
 def _append() -> None:
@@ -225,7 +139,7 @@ def _timed(work: Callable[[], object]) -> tuple[float, float]:
 
 def main(way: str, folder: Path) -> None:
     """Measure one way in this process and print what it took."""
-    app = _app(folder)
+    app = app_in(folder)
     with app.app_context():
         idle = _peak()
         work: Callable[[], object] = _append if way == "floor" else _make

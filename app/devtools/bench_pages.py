@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import lru_cache, partial
+from itertools import product
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -20,11 +21,10 @@ from flask import Flask, Response, session
 from flask.testing import FlaskClient
 from sqlalchemy import Engine, event
 
-from app import create_app
-from app.config import Settings
-from app.devtools.bench_data import LARGE_MEETING, build
+from app.devtools.bench_data import LARGE_MEETING, app_in, filling, large_meeting, signed_in
 from app.devtools.bench_years import fill
-from app.kernel import clock, db
+from app.devtools.seed_people import OFFICE
+from app.kernel import clock
 from app.search import services as search
 
 Call = tuple[Callable[[], object], Callable[[], object]]  # what makes ready, what is measured
@@ -33,6 +33,7 @@ TURNS, WARM, ROUNDS = 6, 3, 10
 STATEMENT_BUDGET = 12
 GROWTH_BUDGET = 1.3
 YEARS = 20
+ITEMS, CLAUSES, ANNEXES = 20, 5, 3
 
 WORKSPACE = (
     "meeting workspace: 20 items, 100 clauses, 60 annexes",
@@ -91,20 +92,21 @@ def pages(folder: Path) -> tuple[list[Page], dict[str, tuple[Page, Page]]]:
 
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:
-    folder.mkdir()
-    settings = Settings(
-        database_url=f"sqlite:///{folder / 'bench.sqlite3'}",
-        secret_key="a secret for measuring only, not for use",  # noqa: S106 -- a throwaway database
-        storage_dir=folder / "files",
-    )
-    app = create_app(settings)
+    app = app_in(folder)
     app.testing = True  # no server answers the watch of the notice board, whose writes would count
-    return app, build(app)
+    clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
+    annexes = [
+        (item, f"underlag-{item + 1}-{annex}.txt", f"Underlag {item + 1}:{annex}\n".encode())
+        for item, annex in product(range(ITEMS), range(ANNEXES))
+    ]
+    with filling(app) as writing:
+        large_meeting(writing, ITEMS, clauses, annexes)
+    return app, signed_in(app, OFFICE[0].email)
 
 
 def _after(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
     app, client = _association(folder)
-    with app.app_context(), db.new_session() as writing, db.committing(writing):
+    with filling(app) as writing:
         fill(writing, years=years, until=clock.today())
     with app.app_context():
         search.fill()

@@ -7,11 +7,9 @@ pyHanko's own validation.
 
 from __future__ import annotations
 
-import statistics
 import tempfile
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from pathlib import Path
@@ -23,6 +21,7 @@ from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 
 from app.devtools import bench_documents
+from app.devtools.bench_data import DOCUMENT_BUDGET, Row, median_ms
 from app.documents.pdf import office, to_archival_pdf, to_pdf
 from app.sealing.services import keys, pades
 from app.sealing.services.keys import SealKey
@@ -31,17 +30,7 @@ _ROUNDS = 5
 _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 
-@dataclass(frozen=True, slots=True)
-class Measured:
-    """One row: medians in milliseconds on the clock."""
-
-    what: str
-    floor_ms: float
-    own_ms: float
-    note: str
-
-
-def measure() -> list[Measured]:
+def measure() -> list[Row]:
     """Measure the way of the minutes from Word to a checked seal."""
     word = bench_documents.minutes_of_twenty()
     made = to_archival_pdf(word)
@@ -52,28 +41,30 @@ def measure() -> list[Measured]:
     return [_making(word, made), _sealing(made, sealed, key), _checking(sealed, key)]
 
 
-def _making(word: bytes, made: bytes) -> Measured:
+def _making(word: bytes, made: bytes) -> Row:
     plain = to_pdf(word, suffix=".docx", options=office.OPTIONS)
     fixing = _median(lambda: office.finish(plain, word))
-    return Measured(
+    return Row(
         "protokoll, 20 §§ → PDF/A-2b and PDF/UA-1",
         _median(lambda: to_pdf(word, suffix=".docx")),
         _median(lambda: to_archival_pdf(word)),
+        DOCUMENT_BUDGET,
         f"of which metadata {fixing:.0f} ms; {len(made) / 1000:.0f} kB",
     )
 
 
-def _sealing(made: bytes, sealed: bytes, key: SealKey) -> Measured:
+def _sealing(made: bytes, sealed: bytes, key: SealKey) -> Row:
     signer = PdfSigner(PdfSignatureMetadata(field_name="Sig"), pades.signer_of(key))
-    return Measured(
+    return Row(
         "protokoll, 20 §§: sealing",
         _median(lambda: signer.sign_pdf(IncrementalPdfFileWriter(BytesIO(made)))),
         _median(lambda: pades.seal(made, key=key, moment=_NOW)),
+        DOCUMENT_BUDGET,
         f"{(len(sealed) - len(made)) / 1000:.1f} kB more",
     )
 
 
-def _checking(sealed: bytes, key: SealKey) -> Measured:
+def _checking(sealed: bytes, key: SealKey) -> Row:
     roots = [pades.asn1(other) for other in key.others]
 
     def bare() -> None:
@@ -81,18 +72,14 @@ def _checking(sealed: bytes, key: SealKey) -> Measured:
         context = ValidationContext(trust_roots=roots, allow_fetching=False, moment=_NOW)
         validate_pdf_signature(found, context)
 
-    return Measured(
+    return Row(
         "protokoll, 20 §§: checking the seal",
         _median(bare),
         _median(lambda: pades.examine(sealed, roots=key.others)),
+        DOCUMENT_BUDGET,
         f"{len(sealed) / 1000:.0f} kB",
     )
 
 
 def _median(work: Callable[[], object]) -> float:
-    taken = []
-    for _ in range(_ROUNDS):
-        start = time.perf_counter()
-        work()
-        taken.append(time.perf_counter() - start)
-    return statistics.median(taken) * 1000
+    return median_ms(work, _ROUNDS, time.perf_counter)  # on the clock, for LibreOffice is a process

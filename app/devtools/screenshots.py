@@ -19,11 +19,11 @@ from typing import TYPE_CHECKING
 from flask import Flask
 from werkzeug.serving import make_server
 
-from app import CAPABILITIES, create_app
-from app.config import ROOT, Settings
+from app.config import ROOT
 from app.devtools import seed_people
+from app.devtools.bench_data import app_in, filling
 from app.devtools.demo import loading
-from app.kernel import clock, db, schema, signs
+from app.kernel import clock, signs
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page
@@ -55,15 +55,8 @@ def main() -> None:
 def _demonstration(folder: Path) -> Flask:
     """Return the application with the demonstration in a database of its own."""
     os.environ.pop("KLUBBA_CLOCK", None)
-    app = create_app(
-        Settings(
-            database_url=f"sqlite:///{folder / 'klubba.sqlite3'}",
-            secret_key="only for pictures, and gone when they are made",  # noqa: S106
-            storage_dir=folder / "files",
-        )
-    )
-    schema.metadata(CAPABILITIES).create_all(app.extensions["engine"])
-    with app.app_context(), db.new_session() as session, db.committing(session):
+    app = app_in(folder)
+    with filling(app) as session:
         loading.load(session)
         signs.leave(session, signs.Program.WORKER)  # which `klubba run` would have started
     return app
