@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 from contextlib import suppress
 from typing import Any
@@ -15,9 +16,14 @@ from app.command import running
 
 
 def _create_app() -> Flask:
-    from app import create_app  # noqa: PLC0415 -- the version must be told at once
+    gc.disable()  # what is loaded stays: to look for garbage in it only slows the start
+    try:
+        from app import create_app  # noqa: PLC0415 -- the version must be told at once
 
-    return create_app()
+        return create_app()
+    finally:
+        gc.freeze()
+        gc.enable()
 
 
 class _Commands(FlaskGroup):

@@ -6,6 +6,7 @@ import logging
 import re
 import unicodedata
 from collections.abc import Callable
+from functools import cache, partial
 from http import HTTPStatus
 from typing import Any, Protocol, cast
 from urllib.parse import quote
@@ -27,7 +28,7 @@ from flask_wtf.csrf import CSRFError
 from itsdangerous import URLSafeTimedSerializer
 from sqlalchemy.orm.exc import StaleDataError
 from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
-from werkzeug.routing import IntegerConverter
+from werkzeug.routing import IntegerConverter, Rule
 
 from app.kernel import clock, schema_state, ui
 from app.kernel.actor import office
@@ -77,6 +78,14 @@ class NumberConverter(IntegerConverter):
 
     def __init__(self, *args: Any, **given: Any) -> None:
         super().__init__(*args, **{"max": 2**31 - 1, **given})
+
+
+class LazyRule(Rule):
+    """Compiles what writes its address at the first link to it; all of them slow every start."""
+
+    def _compile_builder(self, append_unknown: bool = True) -> Callable[..., tuple[str, str]]:  # noqa: FBT001, FBT002
+        builder = cache(partial(super()._compile_builder, append_unknown))
+        return lambda rule, /, **values: builder()(rule, **values)
 
 
 class _Cookies(SecureCookieSessionInterface):

@@ -42,9 +42,7 @@ def inside(parent: etree._Element, *tags: str) -> Iterator[etree._Element]:
 
 
 def _table(table: etree._Element) -> Table:
-    rows = (
-        ["\n".join(_lines(cell)) for cell in inside(row, _CELL)] for row in inside(table, _ROW)
-    )
+    rows = (["\n".join(_lines(cell)) for cell in inside(row, _CELL)] for row in inside(table, _ROW))
     return [row for row in rows if row]
 
 
