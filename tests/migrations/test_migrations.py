@@ -51,35 +51,22 @@ def schema_of(engine: Engine) -> list[str]:
         return dump(connection)
 
 
-def test_migrating_up_gives_the_models_schema(empty: str, engine: Engine):
-    command.upgrade(alembic_config(empty), "head")
-    migrated = schema_of(engine)
-    command.downgrade(alembic_config(empty), "base")
-    with engine.begin() as connection:
-        connection.execute(text("DROP TABLE alembic_version"))
-
-    schema.metadata(CAPABILITIES).create_all(engine)
-
-    assert migrated == schema_of(engine)
-
-
-def test_migrating_down_leaves_nothing(empty: str, engine: Engine):
+def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_way_down(
+    empty: str, engine: Engine
+):
     before = schema_of(engine)
 
     command.upgrade(alembic_config(empty), "head")
-    assert schema_of(engine) != before
+    migrated = schema_of(engine)
+    command.upgrade(alembic_config(empty), "head")
+    assert schema_of(engine) == migrated != before
     command.downgrade(alembic_config(empty), "base")
-
     assert schema_of(engine) == before
 
-
-def test_migrating_twice_changes_nothing(empty: str, engine: Engine):
-    command.upgrade(alembic_config(empty), "head")
-    once = schema_of(engine)
-
-    command.upgrade(alembic_config(empty), "head")
-
-    assert schema_of(engine) == once
+    with engine.begin() as connection:
+        connection.execute(text("DROP TABLE alembic_version"))
+    schema.metadata(CAPABILITIES).create_all(engine)
+    assert migrated == schema_of(engine)
 
 
 def test_the_comparison_sees_a_changed_check_and_a_missing_trigger(empty: str, engine: Engine):

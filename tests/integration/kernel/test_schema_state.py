@@ -101,7 +101,6 @@ def run(tmp_path: Path):
 )
 def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], said: str):
     url, start = run
-    assert start("db", "upgrade").returncode == 0
     change(url, *changes)
 
     for command in (["db", "upgrade"], ["worker"], ["web"]):

@@ -133,9 +133,7 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
 
 
 def send(office):
-    return office.post(
-        SUMMONS, data={"with_packet": "y", "after_version": "0"}
-    )
+    return office.post(SUMMONS, data={"with_packet": "y", "after_version": "0"})
 
 
 @pytest.mark.libreoffice
