@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from datetime import date
-from itertools import count
 
 from sqlalchemy.orm import Session
 
@@ -16,10 +15,10 @@ from app.association.models import Association, Body, MemberOrganisation, Notice
 from app.kernel import clock
 from app.kernel.actor import Actor, Role
 from tests.support.kept import kept
+from tests.support.people import next_position
 
 PASSWORD = "tre gröna tunnor ljung"
 TERM = date(2015, 4, 1)
-_number = count(1)
 _hashes: dict[str, str] = {}
 
 
@@ -43,7 +42,7 @@ def create_member(
     session: Session, name: str, party_type: PartyType = PartyType.MUNICIPALITY
 ) -> MemberOrganisation:
     """Make a member organisation, last in lists."""
-    member = MemberOrganisation(name=name, party_type=party_type, position=next(_number))
+    member = MemberOrganisation(name=name, party_type=party_type, position=next_position(session))
     session.add(member)
     session.flush()
     return member
@@ -93,7 +92,7 @@ def create_login(
 
 
 def _login(person: Person, email: str, password: str | None) -> User:
-    address = email or person.email or f"person{next(_number)}@alvbygden.example"
+    address = email or person.email or f"person{person.id}@alvbygden.example"
     hashed = None
     if password is not None:
         hashed = _hashes.get(password) or strong.hash_new(password, person, address)

@@ -2,7 +2,7 @@
 
 Many tests begin with the same meeting, held by a thousand statements through the services. A
 factory marked ``@kept`` runs the first time that it is called with some arguments, at some time,
-after some statements have been written; from then on its rows and files are copied. After a login,
+after some statements have been written; from then on its rows and files are copied. After
 a request that writes or a rollback nobody knows what the database holds, and the factory runs.
 """
 
@@ -11,6 +11,7 @@ from __future__ import annotations
 import io
 import json
 import pickle
+import secrets
 import shutil
 import sqlite3
 import tempfile
@@ -72,13 +73,20 @@ def forget() -> None:
     _history.written = None
 
 
+def token(session: Session) -> str:
+    """Return a token that no row holds; the same one in tests that have the same history."""
+    if _history.written is None or session.get_bind() is not _history.engine:
+        return secrets.token_urlsafe(32)
+    return sha256(_history.written).hexdigest()
+
+
 @event.listens_for(Engine, "before_cursor_execute")
 def _written(connection: Any, _cursor: Any, statement: str, values: Any, *_rest: Any) -> None:
     before = _history.written
     if before is None or statement.lstrip()[:10].upper().startswith(_READS):
         return
     _uncommitted.add(connection)
-    if has_request_context() or "login_session" in statement:
+    if has_request_context():
         forget()
     else:
         told = json.dumps([statement, values], default=_plain)

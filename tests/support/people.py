@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import secrets
 from datetime import date
-from itertools import count
 
 from flask.testing import FlaskClient
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import hash_token, sort_key
@@ -16,8 +14,8 @@ from app.association.domain import BodyKind, PartyType
 from app.association.models import Association, Body, MemberOrganisation, Seat
 from app.kernel import clock
 from app.kernel.actor import Actor, Role
+from tests.support import kept
 
-_number = count(1)
 IN_BODY = {Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR, Role.SUBSTITUTE, Role.MEMBER}
 
 
@@ -46,7 +44,7 @@ def make_person(session: Session, given_name: str = "Åsa", family_name: str = "
 def make_user(session: Session, person: Person | None = None) -> User:
     """Make a login without a password."""
     person = person or make_person(session)
-    email = person.email or f"person{next(_number)}@example.se"
+    email = person.email or f"person{person.id}@example.se"
     user = User(person=person, email=email.lower(), created_at=clock.now())
     session.add(user)
     session.flush()
@@ -63,9 +61,14 @@ def make_body(session: Session, kind: BodyKind) -> Body:
     return found
 
 
+def next_position(session: Session) -> int:
+    """Return the place after the last member organisation."""
+    return (session.scalar(select(func.max(MemberOrganisation.position))) or 0) + 1
+
+
 def make_member(session: Session, name: str, party_type: PartyType) -> MemberOrganisation:
     """Make a member organisation."""
-    position = next(_number)
+    position = next_position(session)
     member = MemberOrganisation(name=name, party_type=party_type, position=position)
     session.add(member)
     session.flush()
@@ -106,7 +109,7 @@ def sign_in(session: Session, client: FlaskClient, who: Role | User | Actor) -> 
         user = session.get_one(User, who.user_id)
     else:
         user = who
-    token, now = secrets.token_urlsafe(32), clock.now()
+    token, now = kept.token(session), clock.now()
     opened = LoginSession(
         user=user, token_hash=hash_token(token), created_at=now, last_seen_at=now, user_agent="Prov"
     )
