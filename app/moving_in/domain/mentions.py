@@ -134,7 +134,7 @@ def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
         yield About.BODY, rf"(?i)\b{re.escape(folded(name))}\b", name
     yield About.BODY, rf"(?i)\b(?:{_BODIES})\b", ""
     yield About.NOTHING, _NO_NAME, ""
-    yield About.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/:-])", ""
+    yield About.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)", ""
     for name in context.members:
         yield (
             About.MEMBER,
@@ -149,7 +149,8 @@ def _names(text: str) -> Iterator[Mention]:
     while found:
         one = found.pop(0)
         between = text[one.end() : found[0].start()].strip(" ") if found else ""
-        if between in {",", "\t"} and (_is_one_word(one[0]) or _is_one_word(found[0][0])):
+        between = between.replace('"', "")
+        if between in {",", "\t", ";"} and (_is_one_word(one[0]) or _is_one_word(found[0][0])):
             two = found.pop(0)
             name = f"{one[0]}, {two[0]}" if between == "," else f"{one[0]} {two[0]}"
             yield Mention(one.start(), two.end(), About.NAME, name)
@@ -170,9 +171,10 @@ def name_parts(name: str, email: str = "") -> tuple[str, str, bool]:
     """Return given name, family name, and whether it is sure where they part."""
     words = [_cased(word) for word in name.split()]
     family, comma, given = " ".join(words).partition(",")
-    if comma:
-        return given.strip(), family.strip(), True
     first, _, last = (_ascii(part) for part in email.partition("@")[0].partition("."))
+    if comma:
+        turned = first == _ascii(family) and last == _ascii(given)  # two cells of a CSV file
+        return (family, given.strip(), True) if turned else (given.strip(), family.strip(), True)
     for at in range(1, len(words)) if first and last else ():
         before, after = " ".join(words[:at]), " ".join(words[at:])
         if _ascii(before) == first:
@@ -207,8 +209,8 @@ def member_named(text: str, context: Context) -> str:
     like = [
         name
         for name in context.members
-        if key(_stem(text)) in {key(_stem(name)), key(name)[: len("region")]}
-        and (_stem(text) == text or region == ("region" in name.lower()))
+        if (key(_stem(text)) == key(_stem(name)) or key(text) in {"region", "regionen"})
+        and (region == ("region" in name.lower()) or (" " not in text and not region))
     ]
     if same or len(like) == 1:
         return (same or like)[0]

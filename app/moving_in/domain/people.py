@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from app.association.domain import ROLE_WORDS, BodyKind, PartyType
@@ -83,8 +83,10 @@ _COLUMNS = {
     "telephone": ("telefon", "tel", "tfn", "telefonnummer", "telefonnr", "telnr", "arbetstelefon"),
     "role": (
         *("uppdrag", "roll", "funktion", "post", "ord/ers", "ordinarie/ersättare"),
-        *("ledamot/ersättare", "uppdragstyp", "befattning", "titel"),
+        *("ledamot/ersättare", "uppdragstyp"),
     ),
+    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel"),
+    "note": ("anm", "anmärkning", "kommentar", "notering", "anteckningar", "övrigt"),
     "order": ("ordning", "inkallelseordning", "inkallandeordning", "turordning", "inträdesordning"),
     "member": (
         *("medlem", "huvudman", "part", "medlemsorganisation", "organisation", "representerar"),
@@ -107,6 +109,8 @@ _NAMING = ("name", "family", Role.REGULAR, Role.SUBSTITUTE)
 _FORMER = re.compile(
     r"(?i)avgång|avgått|tidigare|slutat|f\.? ?d\b|före detta|gamla|historik|avslut"
 )
+_IN_A_NOTE = re.compile(r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|(?:v\.|vice)? ?ordf")
+_OF_A_MAIL = re.compile(r"(?i)(?:från|from|skickat|sent|ämne|subject):")
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
 _LONGEST_HEADING = 60  # characters
@@ -155,8 +159,11 @@ class _Reader:
         if _FORMER.search(text):
             self.above["former"] = text
 
-    def table(self, table: Table, *, aside: bool = False) -> None:
-        """Read a table by its columns, or else each row by what stands in it."""
+    def table(self, table: Table, *, aside: bool = False, loose: bool = False) -> None:
+        """Read a table by its columns, or else each row by what stands in it.
+
+        A ``loose`` one is made with tabs, where an empty cell leaves no trace.
+        """
         before = dict(self.above)
         self._heading(table.name)
         if aside or table.hidden:
@@ -165,7 +172,10 @@ class _Reader:
             for line in head.above:
                 self._heading(line.text)
             for line in head.below:
-                self._line(head, line)
+                if loose and len(line.cells) != len(head.line.cells):
+                    self.text([Paragraph("\t".join(line.filled))])
+                else:
+                    self._line(head, line)
         else:
             rows = ("\t".join(line.filled).replace("\n", "\t") for line in table.lines)
             self.text([Paragraph(row) for row in rows], where=table.name)
@@ -195,10 +205,13 @@ class _Reader:
     def _columns(self, head: Head, line: Line) -> Facts:
         """Return what the row's columns say, but for the name."""
         said = _Entry({}, {}, [])
-        for column in ("role", "term"):
+        for column in ("role", "title", "term"):
             found = mentions(head.text(line, column), self.context)
             said.learn(one for one in found if one.about is not About.NAME)
-        role, order = head.text(line, "role"), re.search(r"\d+", head.text(line, "order"))
+        if _IN_A_NOTE.match(note := head.text(line, "note")):
+            said.learn(one for one in mentions(note, self.context) if one.about is not About.NAME)
+        role = head.text(line, "role")
+        order = re.search(r"\d+", head.text(line, "order")) or re.search(r"(?<=^[Ee])\d+", role)
         number = head.text(line, "mobile") or head.text(line, "telephone")
         whole = {
             About.ROLE: said.own.get(About.ROLE) or told.role_letter(role) or role,
@@ -262,7 +275,7 @@ class _Reader:
             for sentence in re.split(
                 r"\n|(?<=[^\W\d_]{5}\.|.{4}[)\d]\.) (?=[A-ZÅÄÖ])", paragraph.whole
             )
-            if 0 < len(sentence.strip()) < _LONGEST_LINE
+            if 0 < len(sentence.strip()) < _LONGEST_LINE and not _OF_A_MAIL.match(sentence)
         ]
         terms = sum("mandat" in text.lower() for text, _, _ in lines)
         last: _Entry | None = None
@@ -337,7 +350,7 @@ def read(source: Source, context: Context) -> Iterator[Row]:
     tables = [block for block in source.blocks if isinstance(block, Table)]
     listed = [table for table in source.tables if _head(table)]
     if listed and not tables:
-        reader.table(listed[0])
+        reader.table(listed[0], loose=source.form is not Form.TEXT)
     else:
         run: list[Paragraph] = []
         for block in source.blocks:
@@ -350,11 +363,30 @@ def read(source: Source, context: Context) -> Iterator[Row]:
                 block, aside=source.form is Form.WORKBOOK and bool(listed) and block not in listed
             )
         reader.text(run)
-    entries = reader.entries
-    # Two words with capitals may be anything, when the others have more to them.
-    said = [one for one in entries if len(one.above | one.own) > 1 or one.where]
-    for entry in said or entries:
-        yield _row(entry, reader.once, context)
+    entries = _joined(reader.entries)
+    bare = [(one.above | one.own).keys() == {About.NAME} and not one.where for one in entries]
+    for entry, only_a_name in zip(entries, bare, strict=True):
+        row = _row(entry, reader.once, context)
+        # Two words with capitals may be anything, when the others have more to them.
+        if only_a_name and not all(bare):
+            row = replace(row, doubts={"": "Det här är kanske inte en person."}, left_out=True)
+        yield row
+
+
+def _joined(entries: Sequence[_Entry]) -> list[_Entry]:
+    """Make one of a person who is named twice, once without a role: in a mail's head and text."""
+    found: list[_Entry] = []
+    by_name: dict[frozenset[str], _Entry] = {}
+    for entry in entries:
+        name = entry.own.get(About.NAME, "")
+        first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)
+        roles = [About.ROLE in one.above | one.own for one in (first, entry)]
+        if first is entry or all(roles) or name in {"", told.VACANT} or entry.where:
+            found.append(entry)
+        else:
+            first.own, first.above = entry.own | first.own, entry.above | first.above
+            first.read += entry.read
+    return found
 
 
 def _row(entry: _Entry, once: Facts, context: Context) -> Row:
@@ -452,7 +484,7 @@ def recognise(source: Source) -> float:
         for head in map(_head, source.tables)
     ):
         return 0.85
-    rows = list(read(source, Context()))
+    rows = [row for row in read(source, Context()) if not row.left_out]
     known = sum(bool(row["email"] or row["role"]) for row in rows)
     return 0.6 * known / len(rows) if rows else 0
 
