@@ -101,12 +101,13 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
         found = found._replace(mail=False)
     if found is None or all(found):
         return []
-    board = url_for("association.body", body_id=association.board(session).id)
+    board = url_for("association.newcomer", body_id=association.board(session).id)
     steps = (
-        ("Lägg in styrelsens ledamöter och ersättare", board, found.people),
+        ("Flytta in styrelsen, protokollen och diariet", url_for("moving_in.index"), found.people),
+        ("Eller skriv in ledamöter och ersättare en i taget", board, found.people),
         ("Fyll i adressen som ska stå i breven", url_for("association.edit"), found.letterhead),
         ("Planera det första sammanträdet", url_for("meetings.new"), found.meeting),
-        ("Bjud in ledamöterna att logga in", url_for("accounts.people"), found.logins),
+        ("Bjud in ledamöterna att logga in", url_for("accounts.invite_all"), found.logins),
         ("Se att brev går fram", url_for("overview.installation"), found.mail),
     )
     return [

@@ -64,8 +64,10 @@ E-post: a@b.example
 Ersättare nr 1: Björn O'Connor
 Tallviks kommun
 Ordinarie ledamot: Lars-Erik von Heland""",
-    "a line a member": """Björkå kommun: Ann-Sofi Åkerblad (ordförande), ersättare Björn O'Connor (1)
-Tallviks kommun: ledamot Lars-Erik von Heland""",
+    "a line a member": (
+        "Björkå kommun: Ann-Sofi Åkerblad (ordförande), ersättare Björn O'Connor (1)\n"
+        "Tallviks kommun: ledamot Lars-Erik von Heland"
+    ),
     "cards": """Ann-Sofi Åkerblad
 Ordförande
 Björkå kommun
@@ -126,7 +128,12 @@ def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_noth
 @pytest.mark.parametrize(
     ("text", "first", "last", "unsure"),
     [
-        ("Namn;Roll;Mandattid\nÅsa Ek;Ledamot;2023-04-01 – 2027-03-31", "2023-04-01", "2027-03-31", 0),
+        (
+            "Namn;Roll;Mandattid\nÅsa Ek;Ledamot;2023-04-01 – 2027-03-31",
+            "2023-04-01",
+            "2027-03-31",
+            0,
+        ),
         ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;230401;tills vidare", "2023-04-01", None, 0),
         ("Namn;Roll;Period\nÅsa Ek;Ledamot;2023–26", "2023-01-01", "2026-12-31", 2),
         ("Styrelsen 2023-2026\nÅsa Ek, ledamot fr.o.m. 1/10 2024", "2024-10-01", "2026-12-31", 1),
@@ -149,7 +156,9 @@ def test_other_bodies_auditors_the_office_and_those_who_have_left_are_told_apart
         "Kansli:\nTuva Lindelöf, förbundschef\nAvgångna\nUlf Ro, ledamot"
     )
 
-    assert [(r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in found] == [
+    assert [
+        (r.group, r["body"], r["role"], r["member_organisation"], r.left_out) for r in found
+    ] == [
         ("seats", "Styrelsen", "regular", "Björkå kommun", False),
         ("vacant", "Styrelsen", "substitute", "Arbetsförmedlingen", False),
         ("seats", "LSG", "member", "", False),
@@ -174,7 +183,11 @@ def test_a_bare_list_of_names_is_read_and_minutes_are_not_taken_for_one():
 
 
 def test_three_words_are_parted_by_the_address_or_marked():
-    assert name_parts("Mirjam Haddad Lind", "mirjam.hl@af.example") == ("Mirjam", "Haddad Lind", True)
+    assert name_parts("Mirjam Haddad Lind", "mirjam.hl@af.example") == (
+        "Mirjam",
+        "Haddad Lind",
+        True,
+    )
     assert name_parts("ANNA KARIN VON EK") == ("Anna Karin", "von Ek", True)
     assert "family_name" in rows("Anna Karin Ek, ledamot")[0].doubts
 
