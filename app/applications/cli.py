@@ -10,11 +10,10 @@ from flask.cli import AppGroup
 
 from app.applications import exchange
 from app.kernel import db
+from app.kernel.cli import importing
 from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.json_files import ImportRefused
 
 commands = AppGroup("application", help="Whole applications (docs/application.schema.json).")
-_MOST_SHOWN = 20
 
 
 @commands.command("export")
@@ -35,16 +34,9 @@ def export(name: str) -> None:
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
     """Read an application from FILE ("-" is standard input); all of it or nothing."""
-    try:
-        with db.new_session() as session, db.committing(session):
-            made = exchange.import_application(session, actor=None, content=file)
-            name = made.name
-    except ImportRefused as refused:
-        for problem in refused.problems[:_MOST_SHOWN]:
-            click.echo(str(problem), err=True)
-        if (more := len(refused.problems) - _MOST_SHOWN) > 0:
-            click.echo(f"… och {more} fel till.", err=True)
-        raise click.ClickException("Ingenting har lästs in. Rätta filen och försök igen.") from None
+    with importing() as session:
+        made = exchange.import_application(session, actor=None, content=file)
+        name = made.name
     click.echo(f"Ansökan {name} är inläst.")
 
 

@@ -15,7 +15,6 @@ from app.kernel.actor import (
     office,
     permission,
     preparatory,
-    signed_in,
 )
 
 
@@ -139,4 +138,3 @@ EXPORT_APPLICATIONS = permission("applications.export", office, board, auditor)
 FOLLOW_MONEY = permission("applications.follow_money", office, auditor)
 # The public's pages.
 READ_PUBLIC = permission("applications.read_public", anyone)
-MY_APPLICATIONS = permission("applications.mine", signed_in)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 import os
 import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import asdict
 from datetime import datetime
 from pathlib import Path
@@ -35,6 +37,7 @@ from app.kernel.backup import Manifest
 from app.kernel.backup_condition import last_backup
 from app.kernel.backup_database import BackupRefused, refusing
 from app.kernel.health import Condition, State
+from app.kernel.json_files import ImportRefused
 from app.kernel.mail.mailers import mail
 from app.kernel.schema_state import alembic_config
 from app.kernel.settings import settings
@@ -294,6 +297,23 @@ def check(as_json: bool) -> None:  # noqa: FBT001 -- click gives it so
 def _line(condition: Condition) -> str:
     line = f"{_MARKS[condition.state]:{_WIDTH}}  {condition.part}: {condition.sentence}"
     return f"{line}\n{'':{_WIDTH}}  → {condition.advice}" if condition.advice else line
+
+
+_MOST_SHOWN = 20
+
+
+@contextmanager
+def importing() -> Iterator[Session]:
+    """Commit what the block reads in from a file, or print what is wrong with the file."""
+    try:
+        with db.new_session() as session, db.committing(session):
+            yield session
+    except ImportRefused as refused:
+        for problem in refused.problems[:_MOST_SHOWN]:
+            click.echo(str(problem), err=True)
+        if (more := len(refused.problems) - _MOST_SHOWN) > 0:
+            click.echo(f"… och {more} fel till.", err=True)
+        raise click.ClickException("Ingenting har lästs in. Rätta filen och försök igen.") from None
 
 
 def init_app(app: Flask) -> None:

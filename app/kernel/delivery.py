@@ -10,7 +10,8 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings
 from app.kernel import clock, db, outbox
-from app.kernel.mail import Mailer, compose
+from app.kernel.mail.letters import compose
+from app.kernel.mail.mailers import Mailer
 from app.kernel.mail.problems import (
     HaltedError,
     LaterError,

@@ -13,12 +13,11 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.documents.cli import Day
 from app.kernel import db
+from app.kernel.cli import importing
 from app.kernel.errors import DomainError, NotFound, sentence
-from app.kernel.json_files import ImportRefused
 from app.minutes import exchange
 
 commands = AppGroup("meeting", help="Whole meetings as files (docs/meeting.schema.json).")
-_MOST_SHOWN = 20
 
 
 @commands.command("export")
@@ -49,16 +48,9 @@ def _body_id(session: Session, name: str | None) -> int | None:
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
     """Read a meeting from FILE ("-" is standard input); all of it or nothing."""
-    try:
-        with db.new_session() as session, db.committing(session):
-            made = exchange.import_meeting(session, actor=None, content=file)
-            day = made.held_on.isoformat()
-    except ImportRefused as refused:
-        for problem in refused.problems[:_MOST_SHOWN]:
-            click.echo(str(problem), err=True)
-        if (more := len(refused.problems) - _MOST_SHOWN) > 0:
-            click.echo(f"… och {more} fel till.", err=True)
-        raise click.ClickException("Ingenting har lästs in. Rätta filen och försök igen.") from None
+    with importing() as session:
+        made = exchange.import_meeting(session, actor=None, content=file)
+        day = made.held_on.isoformat()
     click.echo(f"Sammanträdet {day} är inläst.")
 
 

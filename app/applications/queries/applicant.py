@@ -429,13 +429,3 @@ def last_submission_number(session: Session, application_id: int) -> int:
         select(func.max(Submission.number)).where(Submission.application_id == application_id)
     )
     return found or 0
-
-
-def open_completion(session: Session, application_id: int) -> CompletionRequest | None:
-    """Return the request for completion that waits for an answer, or None."""
-    return session.scalar(
-        select(CompletionRequest).where(
-            CompletionRequest.application_id == application_id,
-            CompletionRequest.state == CompletionState.OPEN,
-        )
-    )

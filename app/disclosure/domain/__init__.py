@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from app.disclosure.domain.decided import clauses, matters
 from app.disclosure.domain.masking import (
     check_provision,
     check_publishable,
@@ -30,7 +29,6 @@ from app.disclosure.domain.terms import (
     Finding,
     Kind,
     Passage,
-    Piece,
     Verdict,
     anchor,
     explanation,
@@ -38,6 +36,7 @@ from app.disclosure.domain.terms import (
     last_day_default,
     mark_of,
     mask_word,
+    matters,
     plain,
     public_data,
     texts,

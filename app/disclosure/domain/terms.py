@@ -381,3 +381,25 @@ def _cut(flat: str, middle: int) -> tuple[int, int]:
     start = flat.rfind(" ", 0, max(0, middle - _AROUND)) + 1 if middle > _AROUND else 0
     end = flat.find(" ", middle + 2 * _AROUND)
     return start, len(flat) if end < 0 else end
+
+
+# What every meeting decides about itself, in the words that minutes use for it.
+_FORMAL = re.compile(
+    r"(?:godkänna (?:dagordningen|informationen)\b"
+    r"|(?:godkänna|lägga) protokollet\b"
+    r"|utse .+ justera protokollet$"
+    r"|anteckna (?:informationen|redovisningen|rapporten) till protokollet$"
+    r"|lägga (?:informationen|redovisningen|rapporten) till handlingarna$"
+    r"|förklara paragrafen omedelbart justerad$)",
+    re.IGNORECASE,
+)
+
+
+def _clauses(paragraph: Mapping[str, Any]) -> list[str]:
+    """Return the att-satser of a § as texts."""
+    return [one["text"] if isinstance(one, Mapping) else one for one in paragraph["beslut"]]
+
+
+def matters(paragraph: Mapping[str, Any]) -> list[str]:
+    """Return the att-satser that decide something else than how the meeting goes on."""
+    return [one for one in _clauses(paragraph) if not _FORMAL.match(one.strip())]

@@ -27,7 +27,6 @@ from app.meetings.domain.journey import (
     LEAD,
     AgendaFacts,
     ItemFacts,
-    Lack,
     Panel,
     PanelLack,
     PaperPanel,

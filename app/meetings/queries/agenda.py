@@ -105,7 +105,6 @@ def _items(*, meeting_id: int) -> Statement:
             AgendaItem.added_late,
             AgendaItem.case_id,
             func.coalesce(Case.number, "").label("case_number"),
-            func.coalesce(Case.heading, "").label("case_heading"),
             AgendaItem.version_id.label("version"),
             AgendaItem.sent_as,
             func.coalesce(

@@ -101,7 +101,6 @@ class ItemRow(NamedTuple):
     subordinate: bool = False
     added_late: bool = False
     case_id: int | None = None
-    case_heading: str = ""
     version: int = 0
     secrecy: str = ""  # the provision that may apply to it or its case, else empty
     marked_up: bool = False  # signs in the background mean something

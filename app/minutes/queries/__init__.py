@@ -2,7 +2,6 @@
 
 from app.minutes.queries.frozen import (
     DecisionRow,
-    ExtractRow,
     SigningRow,
     VersionBehind,
     WaitingRow,

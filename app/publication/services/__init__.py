@@ -5,7 +5,6 @@ from app.publication.services.posting import (
     announced_sentence,
     answer,
     appeal_ends,
-    attested_of,
     decided_at,
     mark_broken,
     missing_boards,

@@ -16,7 +16,7 @@ from app.dispatch.services import Choice
 from app.documents import services as documents
 from app.kernel import history, worker
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.mail import SmtpMailer
+from app.kernel.mail.smtp import SmtpMailer
 from app.minutes.models import Extract
 from app.registry.domain import Direction
 from app.registry.models import Record

@@ -10,8 +10,8 @@ from sqlalchemy import event, select
 from sqlalchemy.exc import OperationalError
 
 from app.kernel import db, worker
-from app.kernel.mail import SmtpMailer, mailer_for
-from app.kernel.mail.smtp import Patience
+from app.kernel.mail.mailers import mailer_for
+from app.kernel.mail.smtp import Patience, SmtpMailer
 from app.kernel.outbox import RETRY_AFTER, OutboxMessage, queue_mail
 from tests.support import smtp
 from tests.support.smtp import settings_to

@@ -9,7 +9,7 @@ from app.kernel.conditions import worker as condition
 from app.kernel.health import State
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
-from app.kernel.mail import mailer_for
+from app.kernel.mail.mailers import mailer_for
 
 
 @pytest.fixture

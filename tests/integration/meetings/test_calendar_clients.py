@@ -12,7 +12,7 @@ import vobject
 from icalendar import Calendar
 from sqlalchemy import text
 
-from app.kernel.mail import compose
+from app.kernel.mail.letters import compose
 from app.kernel.storage import storage
 from app.meetings import services
 from tests.factories import meetings as make

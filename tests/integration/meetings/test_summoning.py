@@ -13,7 +13,7 @@ from sqlalchemy import func, select
 
 from app.documents import services as documents
 from app.kernel.errors import DomainError
-from app.kernel.mail import compose
+from app.kernel.mail.letters import compose
 from app.kernel.storage import storage
 from app.meetings import queries, services
 from app.meetings.domain import ItemKind, MeetingEvent, MeetingState, SummonsKind
