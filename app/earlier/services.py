@@ -1,9 +1,8 @@
-"""Keeping earlier minutes, and taking them out again."""
+"""Keeping earlier minutes: the file in the register, and what it says beside it."""
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection
 from dataclasses import asdict
 from itertools import count
 
@@ -122,23 +121,3 @@ def _register(
         registry.mark_record(
             session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark
         )
-
-
-def take_out(
-    session: Session,
-    *,
-    actor: Actor | None,
-    minutes_ids: Collection[int],
-    record_ids: Collection[int],
-) -> None:
-    """Remove what was read out, and strike the files in the register (rule O7).
-
-    Raises:
-        DomainError: when something else has come to lie in their cases, or points at them.
-    """
-    found = [queries.minutes(session, minutes_id) for minutes_id in minutes_ids]
-    for minutes in found:
-        session.delete(minutes)
-    session.flush()
-    cases = [minutes.case_id for minutes in found]
-    registry.strike(session, actor=actor, case_ids=cases, record_ids=record_ids)

@@ -70,7 +70,6 @@ def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
         found = followup_queries.initiative(session, initiative_id)
         reports.move_out(session, found)
         followup.move_out(session, actor=actor, found=found)
-    registry.strike(session, actor=actor, case_ids=made.get("case_file", ()))
 
 
 KIND = Kind(

@@ -60,11 +60,11 @@ def _highest(session: Session, body_id: int, year: int) -> int:
     return max(borne, default=0)
 
 
-def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
-    ids = made.get("earlier_minutes", ())
-    found = [earlier.minutes(session, minutes_id) for minutes_id in ids]
+def _take_back(session: Session, _actor: Actor | None, made: Made) -> None:
+    found = [earlier.minutes(session, one) for one in made.get("earlier_minutes", ())]
     series = sorted({(one.body_id, one.held_on.year) for one in found})
-    keeping.take_out(session, actor=actor, minutes_ids=ids, record_ids=made.get("record", ()))
+    for one in found:
+        session.delete(one)
     for body_id, year in series:
         name = counter_name(series_of(body_id, year))
         counters.fall_back(session, name, partial(_highest, session, body_id, year))

@@ -18,6 +18,7 @@ from app.moving_in.queries import moves as queries
 from app.moving_in.services.drafting import in_order
 from app.moving_in.services.kind import Kind
 from app.moving_in.services.saving import note, noting
+from app.registry import services as registry
 
 _BUILDS = {  # by the table that refers to something that was moved in
     "user_account": "har bjudits in att logga in",
@@ -92,7 +93,7 @@ def _called(row: Any) -> str:
 
 
 def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
-    """Remove what an import added; what may never be removed is struck by its kind.
+    """Remove what an import added; what may never be removed is struck in the register.
 
     Raises:
         DomainError: it is not saved, or something builds on it.
@@ -109,6 +110,8 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
         for table in _tables(move):
             if table.name not in SEALED:
                 _remove(session, actor, table, move.made[table.name])
+        cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
+        registry.strike(session, actor=actor, case_ids=cases, record_ids=records)
         note(session, actor, move, "take_back", "tog tillbaka en inflyttning")
     move.made = {
         name: [*move.made.get(name, ()), *made.get(name, ())] for name in {*move.made, *made}
