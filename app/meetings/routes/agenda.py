@@ -30,6 +30,7 @@ from app.meetings.domain import (
     AGENDA_OPEN,
     KIND_WORDS,
     ItemAccess,
+    MeetingState,
     Standing,
     last_summons_day,
     planned_beyond,
@@ -460,7 +461,8 @@ def copy_agenda(day: date) -> Answer:
     """Begin the agenda with that of the last meeting; every item is ticked."""
     meeting, session = meeting_for(day, PLAN_MEETINGS), db.session()
     others = queries.meetings_to_copy_from(session, meeting)
-    source = next((one for one in others if one.hours.begins < meeting.hours.begins), None)
+    held = (one for one in others if one.state is not MeetingState.CANCELLED)
+    source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
     rows = copying.missing(session, meeting, source) if source else []
     form = CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
