@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from app.applications.domain import Direction, applicants_word
 from app.applications.queries import changing, deciding
 from app.applications.queries.applications import readable
+from app.earlier import queries as earlier
 from app.followup import queries, services
 from app.followup.domain import (
     EXTEND_INITIATIVE,
@@ -28,7 +29,7 @@ from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor, auditor, board, office
-from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.authz import PUBLIC, acting, requires, way
 from app.kernel.errors import NotFound
 from app.kernel.finding import without_numbers
 from app.kernel.hooks import PanelLink, in_order
@@ -77,6 +78,7 @@ def initiative(initiative_id: int) -> Answer:
     actor, access = acting(), queries.access(session, found)
     grants = queries.grants(session, found)
     places = places_of(session, actor, {_cited(one.application) for one in grants})
+    places |= _in_earlier_minutes(session, found.application)
     ids = queries.application_ids(found)
     changes = [*changing.under_way(session, ids), *changing.drafts(session, ids)]
     opens = readable(session, actor, [*ids, *(one.id for one in changes)])
@@ -183,6 +185,16 @@ def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Mark
 def _cited(application: Application) -> DecisionCited:
     """Return the decision that granted an application."""
     return DecisionCited(application.decision_record_id or 0, application.paragraph_label)
+
+
+def _in_earlier_minutes(session: Session, first: Application) -> dict[DecisionCited, str]:
+    """Return where the § of a grant from before the move is read, if its minutes came along."""
+    number = first.paragraph_label.removeprefix("§ ")
+    if not (first.moved_in and first.decided_on and number.isdecimal()):
+        return {}
+    row = earlier.cited(session, first.decided_on, int(number))
+    href = row and way("earlier.read", row, minutes_id=row.minutes_id, _anchor=f"p{number}")
+    return {_cited(first): href or ""}
 
 
 def initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:

@@ -298,7 +298,8 @@ _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 def workspace(application_id: int) -> Answer:
     """Show one application: to its writers their own page, to all others the whole of it."""
     session, actor = db.session(), acting()
-    if queries.application(session, application_id).moved_in:  # its page is the initiative's
+    found = queries.application(session, application_id)
+    if found.moved_in:  # its page is the initiative's
         for link in filter(None, leads_to(session, application_id, actor)):
             return make_response(redirect(link.href))
     found, access = opened(application_id, READ_APPLICATION)

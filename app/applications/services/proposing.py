@@ -106,7 +106,9 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     for field, text in texts.items():
         refuse_personal_numbers(session, text, place=place, field=field, code=code)
     purpose = queries.answers(session, application.id).get("purpose", {})
-    if ruling.kind in GRANTING and not purpose.get("purposes"):
+    # A short change keeps the purpose, which for a grant from before the move was tried then.
+    tried = application.topic and deciding.chain(session, application)[-1].moved_in
+    if ruling.kind in GRANTING and not (purpose.get("purposes") or tried):
         raise DomainError("grant.no_purpose", field="kind")
     return ruling
 

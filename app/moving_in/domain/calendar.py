@@ -133,6 +133,8 @@ def recognise(source: Source) -> float:
         return 1.0
     rows = read(source, Context())
     timed = [row for row in taken(rows, MEETING.name) if row["starts_at"]]
+    if any(row.where and row["place"] for row in timed) and "§" not in source.text:
+        return 0.9
     if len(timed) > 1:
         return 0.8 if "§" not in source.text or len(timed) > source.text.count("§") else 0.3
     told = re.search(

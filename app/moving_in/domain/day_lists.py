@@ -20,6 +20,8 @@ _COLUMNS = {
         *("sammanträde", "mötestyp", "forum"),
     ),
     "place": ("plats", "location", "lokal", "var"),
+    "month": ("månad",),
+    "remark": ("anmärkning", "kommentar", "anm", "notering", "övrigt"),
     "board": ("styrelsemöte", "styrelse", "styrelsen", "styrelsesammanträde"),
 }
 _AROUND = " \t,;:.-|"
@@ -28,6 +30,9 @@ _PLACE_OF_ALL = re.compile(
     r"(.+?)(?:,? (?:om|där) (?:inte|inget|ej)\b.*)?$",
     re.IGNORECASE,
 )
+_INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
+_WITH_A_POINT = re.compile(r"(?m)^(\d\d?)\.(\d\d?)\.? ")  # "13.2", which later in a line is a clock
+_LINE_OR_SENTENCE = re.compile(r"\n|(?<=\d\.) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])")
 _ABOUT_THE_LIST = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§")
 
 
@@ -48,7 +53,7 @@ def usual(source: Source) -> Entry:
     """Return the hours and the place that a list says once, for all its meetings."""
     found = Entry("")
     for line in times.flat(source.text).split("\n"):
-        if not times.DAY.search(line):
+        if not times.DAY.search(line) and not re.search(r"[\t;]", line):
             starts_at, ends_at, rest = times.hours(line)
             if isinstance(starts_at, time):
                 found.starts_at, found.ends_at = starts_at, ends_at
@@ -66,6 +71,8 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
     under = ""
     for line in head.below:
         cells = {name: times.flat(head.text(line, name)) for name in _COLUMNS}
+        if re.fullmatch(r"(?:\w+ )?\d\d?", cells[own]):
+            cells[own] = f"{cells[own]} {cells['month']}".strip()
         if in_english:
             cells |= {name: _month_first(cells[name]) for name in ("day", "ends_on")}
         if len(set(line.filled)) == 1 and not times.DAY.search(cells[own]):
@@ -73,6 +80,8 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
         elif re.search(r"\d", cells[own]):
             entry = _of_cells(cells[own], cells, year)
             entry.what = head.text(line, "what") or head.text(head.line, "board")
+            if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
+                entry.what = entry.what or head.text(line, "remark")
             entry.place = (
                 " ".join(head.text(line, "place").replace("\n", ", ").split()) or entry.place
             )
@@ -113,7 +122,8 @@ def _beside(head: Head, line: Line, year: int | None) -> Iterator[Entry]:
 
 
 def _of_lines(source: Source) -> Iterator[Entry]:
-    lines = source.text.split("\n")
+    whole = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", source.text))
+    lines = _LINE_OR_SENTENCE.split(whole)
     year, under = times.year_in(source.name), ""
     for line in lines:
         text = times.flat(line)
@@ -124,6 +134,7 @@ def _of_lines(source: Source) -> Iterator[Entry]:
         if not days or _ABOUT_THE_LIST.search(text[: days[0].start()]):
             continue
         before = re.sub(r"(?i)\bv(?:ecka|\.)? ?\d\d?\b", "", text[: days[0].start()])
+        before = re.sub(r" (?:är|träffas|hålls|sammanträder) $", "", before)
         year = times.year_in(before) or year
         ends = [one.start() for one in days[1:]] + [len(text)]
         rests = [text[one.end() : end] for one, end in zip(days, ends, strict=True)]

@@ -12,6 +12,10 @@ from app.moving_in.domain import times
 Amount = tuple[int | None, int | str]
 """A calendar year, if one is named, and öre or the text that could not be read as such."""
 
+_PROPER = r"[A-ZÅÄÖ][\w-]+"
+A_PARTY = re.compile(
+    rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan"
+)
 _UNITS = r"tkr|kkr|ksek|tsek|mkr|mnkr|msek|tusen(?:tals?)?|miljon(?:er)?"
 _MONEY = re.compile(
     r"(?<![\d,.])(?:(?:\d{1,3}(?:[ .]\d{3})+|\d+)(?:[,.]\d+)?"

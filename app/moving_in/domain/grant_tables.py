@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date
 
 from app.moving_in.domain import grant_facts, times
 from app.moving_in.domain.grant_facts import Amount, Facts
-from app.moving_in.domain.source import Head, Line, Source, heads, key
+from app.moving_in.domain.source import Head, Line, Source, Table, find_head, key, table_of
 
 
 def _words(text: str) -> list[str]:
@@ -46,13 +47,20 @@ _OTHER_MONEY = re.compile(
     r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag", re.IGNORECASE
 )
 _REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|ej bevilj|inte bevilj", re.IGNORECASE)
+_NAMES = {key(word) for words in COLUMNS.values() for word in words}
+_LABELS = 3  # in the first column of a table that lies on its side
+_NTH_YEAR = re.compile(r"\bår (\d)\b", re.IGNORECASE)
+_WITH_OWNER = re.compile(rf"(.+?)(?:, | [-–/] | \()({grant_facts.A_PARTY.pattern})\)?")
 _NOTHING = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
 
 
 def read(source: Source) -> Iterator[list[Facts]]:
     """Yield the rows of each table that names initiatives and money."""
     notes = [one.text for one in source.paragraphs if not grant_facts.has_money(one.text)]
-    for head in heads(source, COLUMNS):
+    for head in filter(None, (find_head(_upright(one), COLUMNS) for one in source.tables)):
+        if "name" not in head.columns and "/" in head.text(head.line, "owner"):  # "Insats/ägare"
+            named = {"name" if name == "owner" else name: n for name, n in head.columns.items()}
+            head = replace(head, columns=named)  # noqa: PLW2901
         if "name" in head.columns and not (
             head.table.hidden or _OTHER_MONEY.search(head.table.name)
         ):
@@ -86,7 +94,8 @@ class _Sheet:
                 if len(upper.filled) == 1 and not upper.at(column).text
                 else f"{cell.text} {over}"
             )
-            year = times.year_in(times.flat(cell.text))
+            nth = _NTH_YEAR.search(cell.text)
+            year = int(nth[1]) if nth else times.year_in(times.flat(cell.text))
             if year and year not in seen and not _OTHER_MONEY.search(named):
                 seen.add(year)
                 yield column, (year, grant_facts.unit_in(cell.text, over, *self.titles))
@@ -101,7 +110,7 @@ class _Sheet:
                 section = (
                     "" if re.search(r"\d|insatser|kr\b", line.text.lower()) else line.filled[0]
                 )
-            elif not _is_a_sum(line):
+            elif not self._is_a_sum(line):
                 facts = self._facts(line)
                 if not facts.name and self.text(line, "year"):  # one more year of the row above
                     facts.name, facts.owner = last.name, facts.owner or last.owner
@@ -110,8 +119,16 @@ class _Sheet:
                     last = facts
                     yield facts
 
+    def _is_a_sum(self, line: Line) -> bool:
+        """Tell "Totalt" from an initiative called "Total rehab", which has a period."""
+        dated = self.text(line, "starts_on") or self.text(line, "period")
+        said = [self.text(line, "year")] if dated else line.filled[:3]
+        return any(_SUM.match(one) for one in said)
+
     def _facts(self, line: Line) -> Facts:
         name, _, under = self.head.text(line, "name").partition("\n")
+        if "owner" not in self.head.columns and (both := _WITH_OWNER.fullmatch(name)):
+            name, under = both[1], both[2]
         facts = Facts(
             name=name,
             owner=self.head.text(line, "owner").partition("\n")[0] or under,
@@ -133,10 +150,9 @@ class _Sheet:
 
     def _decision(self, facts: Facts, line: Line) -> None:
         number, decided = self.text(line, "paragraph"), self.text(line, "decided_on")
+        decided = re.sub(r", (\d{1,3})$", r" § \1", decided)
         number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
         grant_facts.take_day(facts, grant_facts.take_decision(facts, f"{decided} ; {number}"))
-        if not facts.decided_on and re.fullmatch(r"\d{6,8}", decided):
-            facts.decided_on = decided
         case = self.head.cell(line, "case")
         # Excel makes the first of a month of a number such as 2025-02.
         as_a_day = isinstance(case.value, date) and case.value.day == 1
@@ -146,7 +162,8 @@ class _Sheet:
     def _amounts(self, line: Line, facts: Facts) -> Iterator[Amount]:
         for column, (year, unit) in self.years.items():
             if not _NOTHING.fullmatch(text := times.flat(line.at(column).text)):
-                yield year, grant_facts.ore(text, unit)
+                counted = dict(enumerate(facts.years, start=1))  # "År 1"
+                yield counted.get(year, year), grant_facts.ore(text, unit)
         text = self.text(line, "amount")
         if self.years or _NOTHING.fullmatch(text):
             return
@@ -159,5 +176,10 @@ class _Sheet:
             yield times.year_in(self.text(line, "year"), sheet), amount
 
 
-def _is_a_sum(line: Line) -> bool:
-    return any(_SUM.match(one) for one in line.filled[:3])
+def _upright(table: Table) -> Table:
+    """Return a table with a column for each initiative as one with a row for each."""
+    names = [key(line.cells[0].text) for line in table.lines]
+    if len(set(names) & _NAMES) < _LABELS or len(set(names)) < len(names):
+        return table
+    columns = range(max(len(line.cells) for line in table.lines))
+    return table_of(([line.at(n) for line in table.lines] for n in columns), table.name)

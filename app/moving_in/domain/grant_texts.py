@@ -6,25 +6,26 @@ import re
 from collections.abc import Iterator
 
 from app.moving_in.domain import grant_facts, times
-from app.moving_in.domain.grant_facts import Facts
+from app.moving_in.domain.grant_facts import A_PARTY, Facts
 from app.moving_in.domain.grant_tables import COLUMNS
 from app.moving_in.domain.source import Paragraph, Source, key
 
 _LABELS = {key(word): name for name, words in COLUMNS.items() for word in words}
 _LABELLED = re.compile(r"([^:\t]{1,30})[:\t]\s*(.*)", re.DOTALL)
 _GOES_ON = re.compile(
-    r"(?:bevilja|beslut|dnr|ordförandebeslut|delegation|styrelsen \d|insatsen [a-zåäö]|den |\d|§)",
+    r"(?:bevilja|beslut|dnr|ordförandebeslut|delegation|styrelsens? (?:\d|beslut\b)"
+    r"|insatsen [a-zåäö]|den |\d|§)",
     re.IGNORECASE,
 )
 _TITLE = re.compile(r"insatser|förteckning|sammanställning|samordningsförbund|^sid", re.IGNORECASE)
 _SUM = re.compile(r"(?:summa|totalt|sammanlagt|s:a)\b", re.IGNORECASE)
-_BULLET = re.compile(r"^(?:[-•*·]|\d\d?[.)])\s+")
-_PROPER = r"[A-ZÅÄÖ][\w-]+"
-_A_PARTY = re.compile(
-    rf"{_PROPER} (?:kommun|stad)\b|Region {_PROPER}|Arbetsförmedlingen|Försäkringskassan"
+_NEXT_LABEL = re.compile(
+    r"[.,;] (?=(?:\w*[äÄ]gare|Huvudman|Period|Start\w*|Slut\w*|Beviljat|Belopp|Beslut):)"
 )
+_BULLET = re.compile(r"^(?:[-•*·]|\d\d?[.)])\s+")
 _ENDS = (
-    r"(?=[,;:(\t\n]|\.(?:\s|$)| - |$| (?:drivs|ägs|har|bevilja\w*|fick|får|är|pågår|pågick|löper"
+    r"(?=[,;:(\t\n]|\.(?:\s|$)| - |$| (?:drivs|driver|ansvarar|äger|ägs"
+    r"|har|bevilja\w*|fick|får|är|pågår|pågick|löper"
     r"|som|med|hos|under|från|mellan|för (?:tiden|perioden|år)"
     r"|och (?:pågår|löper|har))\b|(?: för)? \d)"
 )
@@ -55,7 +56,7 @@ def _lines(source: Source) -> Iterator[str]:
         elif block.wrapped and not re.search(r"\d\.$", block.text):
             begun += f"{block.text} "
         else:
-            yield from _BULLET.sub("", begun + block.text).split("\n")
+            yield from _BULLET.sub("", _NEXT_LABEL.sub("\n", begun + block.text)).split("\n")
             begun = ""
     yield begun
 
@@ -76,7 +77,7 @@ def _chunks(source: Source) -> list[list[str]]:
             continue
         is_a_name = bare and len(line) < _LONGEST_NAME and not line.endswith(".")
         paid = grant_facts.has_money(times.flat(" ".join(found[-1])))
-        begins = not label and not _GOES_ON.match(flat) and not _A_PARTY.fullmatch(line)
+        begins = not label and not _GOES_ON.match(flat) and not A_PARTY.fullmatch(line)
         if label == "name" or (begins and (is_a_name or (paid and not bare))):
             found.append([])
         if found[-1] or not bare or is_a_name or label:
@@ -107,8 +108,8 @@ def _name(facts: Facts, text: str) -> None:
     lead = text[: grant_facts.first_fact(text)]
     parts = [one.strip('”" .:') for one in re.split(r"[,;()\t\n]|[.:] | - ", lead)]
     parts = [one for one in parts if one and not _GOES_ON.match(one) and key(one) not in _LABELS]
-    called, owned, party = _CALLED.search(text), _OWNED.search(text), _A_PARTY.search(text)
-    if parts and _A_PARTY.fullmatch(parts[0]):
+    called, owned, party = _CALLED.search(text), _OWNED.search(text), A_PARTY.search(text)
+    if parts and A_PARTY.fullmatch(parts[0]):
         parts[:2] = parts[1::-1]
     first = parts[0] if parts else ""
     if called and not text.startswith(f"{first}\n"):
@@ -117,7 +118,6 @@ def _name(facts: Facts, text: str) -> None:
         first = found[1] if (found := _NAME.match(first)) else first
     facts.name = facts.name or first
     second = parts[1] if parts[1:] and parts[1][0].isupper() and not called else ""
-    if party and second.startswith(party[0]) and re.search(r" (?:bevilja|har|fick|får)", second):
-        second = party[0]
+    second = found[1] if (found := _NAME.match(second)) else second
     said = (owned[1] or owned[2]) if owned else ""
     facts.owner = facts.owner or said or second or (party[0] if party else "")

@@ -25,11 +25,12 @@ _MONTH = (
 _DAY = (
     rf"{_YEAR}[-./]\d\d?[-./]\d\d?|\d\d?[./]\d\d?[./]{_YEAR}"
     rf"|\d\d?/\d\d?(?:[ -]{_YEAR}(?![-/:]\d\d?\b(?!/))|(?: -|-|/)\d\d(?![/.:\d]))?"
+    r"|[12]\d-[01]\d-[0-3]\d|(?:20)?[12]\d(?:0[1-9]|1[0-2])[0-3]\d(?! ?(?:t?kr|:-))"
     rf"|\d\d?(?::[ae])?[ -]?{_MONTH}(?:\.?[ -]{_YEAR})?"
 )
 _WEEKDAY = r"(?:mån?|tis?|ons?|to(?:rs?)?|fre?|lör?|sön?)(?:dag(?:en)?)?\b\.?,? (?:den )?"
 _UNTIL = r" ?(?:--?|till och med|t\.? ?o\.? ?m\.?|till|och) ?(?:den )?"
-_POINT = rf"{_DAY}|{_MONTH}(?:\.? {_YEAR})?|{_YEAR}-[01]\d|(?:20)?\d\d[01]\d[0-3]\d|{_YEAR}"
+_POINT = rf"{_DAY}|{_MONTH}(?:\.? {_YEAR})?|{_YEAR}-[01]\d|{_YEAR}"
 _CLOCK = r"\d\d?(?:[.:]\d\d){0,2}(?: ?[ap]m\b)?"
 
 YEAR = re.compile(rf"(?<![\d/-]){_YEAR}(?![\d/-])")
@@ -41,7 +42,8 @@ DAY = re.compile(
 PERIOD = re.compile(rf"(?<![\w/])({_POINT}){_UNTIL}({_POINT})(?![\d/])", re.IGNORECASE)
 _HOURS = re.compile(
     rf"(?:\bkl(?:ockan)?\.? ?|(?<![\w.:])(?=\d\d?[.:]\d\d|\d\d? ?- ?\d\d?\b))"
-    rf"({_CLOCK}|\d{{4}})(?: ?(?:-|till) ?(?:ca\.? )?({_CLOCK}|\d{{4}}))?(?!\d)",
+    rf"({_CLOCK}|\d{{4}})(?:(?: ?(?:-|till) ?|\t(?=\d\d?[.:]))"
+    rf"(?:ca\.? )?({_CLOCK}|\d{{4}}))?(?!\d)",
     re.IGNORECASE,
 )
 _A_HOUSE = re.compile(r"(?:gatan|vägen|gränd|torget|plan|rum|sal) $", re.IGNORECASE)
@@ -69,7 +71,8 @@ def year_in(*texts: str) -> int | None:
 
 def day(text: str, year: int | None = None) -> date | str:
     """Return the day that a text is, in ``year`` when it names none."""
-    return or_text(lambda typed: reading.day(typed, year=year), text)
+    whole = f"20{text}" if re.fullmatch(r"[12]\d-\d\d-\d\d", text) else text  # as Excel shows it
+    return or_text(lambda typed: reading.day(typed, year=year), whole)
 
 
 def bound(text: str, *, last: bool, year: int | None = None) -> date | str:

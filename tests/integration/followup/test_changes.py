@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 from dataclasses import replace
 from datetime import date, timedelta
+from types import MappingProxyType
 
 import pytest
 from docx import Document
@@ -53,6 +54,8 @@ def word_text(response) -> str:
 
 class Story:
     """Vägen vidare, granted 150 000 kr a year 2017–2020, with its owner and the office."""
+
+    signatories = MappingProxyType({"our_signatory": "Maj Ek"})
 
     def __init__(self, session, clock, new_client, sign_in):
         self.session, self.clock, self.sign_in = session, clock, sign_in
@@ -122,7 +125,7 @@ class Story:
         own = {"actor": self.actor, "application_id": made.id}
         row = agreeing.begin_agreement(self.session, **own)
         assert self.office.get(f"/ansokningar/{made.id}/overenskommelse").status_code == 200
-        terms = replace(agreeing.terms_of(row), our_signatory="Maj Ek")
+        terms = replace(agreeing.terms_of(row), **self.signatories)
         agreeing.save_agreement(self.session, version=row.version_id, terms=terms, **own)
         return agreeing.offer_agreement(self.session, **own)
 

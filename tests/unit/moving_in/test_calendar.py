@@ -34,6 +34,15 @@ Fredag den 13 februari kl. 09.00–12.00, Kansliet, Storgatan 4
 12 juni 13:00-15:30 Tallviks kommunhus
 Presidiet
 29 maj kl 9–10""",
+    "month and remark in columns": """Plan 2026
+Månad;Dag;Tid;Plats;Anmärkning
+Februari;fre 13;9–12;Kansliet, Storgatan 4;Bokslut
+Maj;29;;;Presidiet
+Juni;12;13–15.30;Tallviks kommunhus;""",
+    "an invitation and a letter": """Ämne: Styrelsemöte
+När: den 13 februari 2026 09:00-12:00 (UTC+01:00) Amsterdam, Berlin
+Plats: Kansliet, Storgatan 4
+Styrelsen sammanträder 12/6 2026 i Tallviks kommunhus kl 13–15.30. Presidiet träffas 29/5 2026.""",
     "what first": """Styrelsemöte 2026-02-13 kl 9-12 på Kansliet, Storgatan 4
 Presidiet: 2026-05-29
 v. 24 Styrelsemöte 2026-06-12, 13.00 - 15.30, Tallviks kommunhus""",

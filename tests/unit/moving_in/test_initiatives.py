@@ -57,6 +57,22 @@ Vägval Björkå;mars 2025 – dec 2026;"2025: 720 000
 2026: 500 000";Styrelsen 14 februari 2025, § 5, dnr 2024-31
 Arbetsförmedlingen;;;
 Steg för steg;2025-08-01 t.o.m. 2025-12-31;385 500 kr;Delegation 2025-05-16, dnr 2025-02""",
+    "owner beside the name, years by their order": """Insats/ägare;Tid;Belopp år 1;År 2;Beslut;Dnr
+Vägval Björkå (Björkå kommun);25-03-01--26-12-31;720000.00;500000.00;2025-02-14, 5;2024-31
+Steg för steg / Arbetsförmedlingen;20250801-20251231;385500;;Del. 250516;2025-02""",
+    "a column for each initiative": """Insats\tVägval Björkå\tSteg för steg
+Ägare\tBjörkå kommun\tArbetsförmedlingen
+Period\t2025-03-01–2026-12-31\t2025-08-01–2025-12-31
+2025\t720 000\t385 500
+2026\t500 000\t
+Beslut\t14/2 2025 § 5\tOrdföranden 16/5 2025
+Dnr\t2024-31\t2025-02""",
+    "numbered names": """1. Vägval Björkå
+Björkå kommun ansvarar för insatsen, som pågår 1 mars 2025 till 31 december 2026.
+720 tkr 2025 och 500 tkr 2026
+Styrelsens beslut 2025-02-14, § 5 (dnr 2024-31)
+2. Steg för steg (dnr 2025-02)
+Ägare: Arbetsförmedlingen. Period: 1/8–31/12 2025. Beviljat: 385 500 kr. Beslut: ordf. 250516""",
     "lines with labels": """Pågående insatser
 Vägval Björkå
 Ägare: Björkå kommun

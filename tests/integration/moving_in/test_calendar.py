@@ -1,0 +1,34 @@
+"""The year's meetings go into the plan, and can be taken back until they have become meetings."""
+
+from __future__ import annotations
+
+import pytest
+from sqlalchemy import func, select
+
+from app.meetings.models import Meeting
+from app.planning.models import MeetingPlan, PlannedMeeting
+from tests.factories.moving import DATA, bring, press
+
+FOLDER = DATA / "5-sammantradesplan"
+
+
+def count(session, model):
+    return session.scalar(select(func.count(model.id)))
+
+
+@pytest.mark.both_databases
+def test_the_days_come_once_and_go_again_until_the_plan_is_adopted(db_session, office):
+    done = press(office, bring(office, FOLDER / "Kalender.ics"))
+    assert (count(db_session, PlannedMeeting), count(db_session, Meeting)) == (5, 0)
+    assert "2026-06-12 finns redan" in bring(office, FOLDER / "outlook_kalender.csv").words
+    office.post(f"{done.request.path}/ta-tillbaka")
+    assert (count(db_session, PlannedMeeting), count(db_session, MeetingPlan)) == (0, 0)
+
+    done = press(office, bring(office, FOLDER / "Sammanträdesplan 2026.docx"))
+    (way,) = (one for one in done.tree.iter("a") if "/plan/" in one.get("href"))
+    plan = office.get(way.get("href"), follow_redirects=True)
+    assert "Tallviks kommunhus" in plan.words
+    office.post(f"{plan.request.path}/faststall")
+    refused = office.post(f"{done.request.path}/ta-tillbaka", follow_redirects=True)
+    assert "2026-02-13 har blivit ett sammanträde" in refused.words
+    assert count(db_session, Meeting) == 5
