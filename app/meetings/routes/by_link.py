@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from flask import Blueprint, Response, render_template, url_for
 
 from app.kernel import db
@@ -65,7 +67,7 @@ def papers(meeting_id: int, token: str) -> Answer:
     """Show the newest summons without what may be secret."""
     meeting, sent, _ = _behind(meeting_id, token)
     closed, annexes = withheld(db.session(), meeting, sent.data), _annexes(meeting, sent)
-    here = {"meeting_id": meeting_id, "token": token}
+    here: dict[str, Any] = {"meeting_id": meeting_id, "token": token}
     return render_template(
         "meetings/by_link.html",
         meeting=meeting,
