@@ -8,6 +8,7 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import Any
 
+from flask_wtf.file import FileField
 from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, NumberRange, Optional, StopValidation
 from wtforms.widgets import TelInput, URLInput
@@ -30,6 +31,7 @@ from app.association.models import MemberOrganisation
 from app.association.services import AssociationFacts, SeatValues
 from app.kernel import clock, reading
 from app.kernel.actor import Role
+from app.kernel.errors import DomainError
 from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, Text, Version, Whole
 from app.kernel.texts import unmarked
 
@@ -542,3 +544,24 @@ class SettingsForm(Form):
         typed: dict[str, Any] = {n: self[n].data for n in SETTING_NAMES}
         values: dict[str, Any] = {n: "" if data is None else data for n, data in typed.items()}
         return as_kept(Charter(**values))
+
+
+class PapersForm(Form):
+    """Files that give the documents the association's look; each page shows its own fields."""
+
+    logotype = FileField(
+        "Logotyp", description="PNG eller JPEG. Den står överst på första sidan i alla dokument."
+    )
+    letterhead = FileField(
+        "Brevmall",
+        description="Word (.docx eller .dotx). Sidhuvud, sidfot, teckensnitt, färger och "
+        "marginaler följer med, men inte texten på sidan.",
+    )
+    template = FileField("Er mall", description="Word (.docx eller .dotx).")
+
+    def chosen(self, *names: str) -> dict[str, tuple[str, bytes]]:
+        """Return name and content of the files that were chosen, and say so when none was."""
+        files = {name: self[name].data for name in names if self[name].data}
+        if not files:
+            self.refuse(DomainError("documents.no_file", field=names[0]))
+        return {name: (file.filename or "", file.read()) for name, file in files.items()}

@@ -90,7 +90,9 @@ def word() -> Answer:
     head = association.get_association(session)
     rows = [row for row in queries.commissions(session) if acting().may(READ_COMMISSION, row)]
     body = association.board(session).name
-    rendered = documents.fill(UPPDRAGSLISTA, list_context(rows, head, body=body, today=today))
+    rendered = documents.fill(
+        session, UPPDRAGSLISTA, list_context(rows, head, body=body, today=today)
+    )
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
 

@@ -94,7 +94,7 @@ def prepare(
         name=actor.name,
         role=ROLE_WORDS[Role.CHAIR if chairs else Role.DIRECTOR],
     )
-    made = documents.fill(RATTELSE, context, correction_properties(context, today))
+    made = documents.fill(session, RATTELSE, context, correction_properties(context, today))
     return Prepared(following, context, made.content, made.sha256, paragraph, version)
 
 

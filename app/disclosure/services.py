@@ -354,7 +354,7 @@ def _word(
 ) -> FileVersion:
     """Store the masked minutes as Word, without metadata."""
     context = word_context(data, number=number, published_on=clock.today())
-    filled = documents.fill(PUBLICERAT_PROTOKOLL, context, bare_properties(data))
+    filled = documents.fill(session, PUBLICERAT_PROTOKOLL, context, bare_properties(data))
     title = title_of(data)
     return documents.store(
         session,

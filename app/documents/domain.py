@@ -7,13 +7,14 @@ import re
 import unicodedata
 import zipfile
 import zlib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from io import BytesIO
 
 from lxml import etree
 
 from app.kernel.errors import DomainError
+from app.kernel.words import capfirst
 
 MAX_UPLOAD = 25 * 1024 * 1024  # bytes
 MAX_UNPACKED = 500 * 1024 * 1024  # bytes; more in a zip is a bomb and no document
@@ -28,6 +29,7 @@ _ODF = "application/vnd.oasis.opendocument."
 ODT, ODS, ODP = f"{_ODF}text", f"{_ODF}spreadsheet", f"{_ODF}presentation"
 PDF, PNG, JPEG = "application/pdf", "image/png", "image/jpeg"
 TXT, CSV = "text/plain", "text/csv"
+LOGOTYPE, LETTERHEAD = "logotype", "letterhead"
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,6 +151,7 @@ SENTENCES = {
         "LibreOffice gjorde en PDF som inte innehåller dokumentets rubrik och början. Försök igen, "
         "och öppna dokumentet i Word om det händer igen."
     ),
+    "documents.unusable": "{reasons}",
     "documents.no_renderer": (
         "Dokumentet {kind} går inte att göra från kommandoraden. Välj mellan: {known}."
     ),
@@ -220,7 +223,7 @@ def media_type_of(filename: str, content: bytes) -> str:
             locked by a password, broken, or something else than the name says.
     """
     name = clean_filename(filename)
-    _check_size(name, content)
+    check_size(name, content)
     kind = _kind_by_name(name)
     try:
         found = _sniff(content)
@@ -248,7 +251,7 @@ def received_type(filename: str, content: bytes) -> str:
         DomainError: on ``file``: empty, or larger than 25 MB.
     """
     name = clean_filename(filename)
-    _check_size(name, content)
+    check_size(name, content)
     try:
         return media_type_of(name, content)
     except DomainError as error:
@@ -256,11 +259,18 @@ def received_type(filename: str, content: bytes) -> str:
         return PDF if cut_off else _RECEIVED.get(extension_of(name), UNKNOWN)
 
 
+def fault_sentences(name: str, faults: Sequence[str]) -> list[str]:
+    """Return why a file cannot be used, a sentence for each fault."""
+    first, *others = (fault if fault.endswith("?") else f"{fault}." for fault in faults)
+    return [f"Filen {name} kan inte användas: {first}", *map(capfirst, others)]
+
+
 def _refusal(code: str, name: str, **details: object) -> DomainError:
     return DomainError(f"documents.{code}", field="file", name=name, **details)
 
 
-def _check_size(name: str, content: bytes) -> None:
+def check_size(name: str, content: bytes) -> None:
+    """Refuse a file that is empty or larger than 25 MB."""
     if not content:
         raise _refusal("empty", name)
     if len(content) > MAX_UPLOAD:

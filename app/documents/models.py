@@ -49,3 +49,16 @@ class FileVersion(Base):
 
 
 append_only(cast("Table", FileVersion.__table__))
+
+
+class Stationery(Base):
+    """A logotype, a letterhead or a template from the office; the newest of each name holds."""
+
+    __tablename__ = "stationery"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    name: Mapped[str]  # logotype, letterhead, or the name of a kind of document
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # or none
+    passed_over: Mapped[str] = mapped_column(default="")  # SHA-256 of a template in the folder
+
+    file_version: Mapped[FileVersion | None] = relationship()

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.documents.models import Document, FileVersion
+from app.documents.models import Document, FileVersion, Stationery
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 
@@ -42,6 +42,15 @@ def last_number(session: Session, document_id: int) -> int:
     """Return the number of the newest version, or 0."""
     statement = select(func.max(FileVersion.number)).where(FileVersion.document_id == document_id)
     return session.scalar(statement) or 0
+
+
+def stationery(session: Session) -> dict[str, Stationery]:
+    """Return what holds now of all that the office has uploaded or taken away, by name."""
+    newest = select(func.max(Stationery.id)).group_by(Stationery.name)
+    rows = select(Stationery).where(Stationery.id.in_(newest))
+    return {
+        row.name: row for row in session.scalars(rows.options(joinedload(Stationery.file_version)))
+    }
 
 
 class KeptRow(NamedTuple):

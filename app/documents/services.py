@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
 import shutil
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass
-from datetime import date
+from contextlib import contextmanager
+from dataclasses import asdict, dataclass
+from datetime import UTC, date, datetime
 from io import SEEK_END, BytesIO
 from pathlib import Path
 from typing import Any, BinaryIO, Protocol
@@ -14,10 +16,10 @@ from typing import Any, BinaryIO, Protocol
 from sqlalchemy.orm import Session
 
 from app.config import ROOT, data_home
-from app.documents import domain, queries
+from app.documents import domain, queries, stationery
 from app.documents.engine import Properties, Rendered, Value, check, left_out, render, texts_in
-from app.documents.kinds import KINDS, DocumentKind
-from app.documents.models import Document, FileVersion
+from app.documents.kinds import ANSOKAN, KINDS, PROTOKOLL, DocumentKind
+from app.documents.models import Document, FileVersion, Stationery
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
@@ -26,6 +28,16 @@ from app.kernel.storage import storage
 
 TEMPLATES = ROOT / "docs_templates"
 """The delivered Word templates; :func:`own_templates` goes before them, file by file."""
+
+Kept = Mapping[str, Stationery]
+"""What ``queries.stationery`` answers."""
+
+Upload = tuple[str, bytes]
+"""The name of a file, and what it holds."""
+
+_note = history.Noting("documents")
+_STATIONERY = {domain.LOGOTYPE: "logotypen", domain.LETTERHEAD: "brevmallen"}
+_EXAMPLES_MADE = datetime(2017, 1, 1, tzinfo=UTC)  # always, so that their pictures can be kept
 
 
 check_upload, received_type = domain.media_type_of, domain.received_type
@@ -106,7 +118,7 @@ def own_templates() -> Path:
 
 
 def restyled(kind: DocumentKind) -> Path | None:
-    """Return the office's own template of this kind, if there is one."""
+    """Return the office's own template of this kind in the folder, if there is one."""
     own = own_templates() / kind.template
     return own if own.is_file() else None
 
@@ -121,8 +133,38 @@ def restyle(kind: DocumentKind) -> Path:
 
 
 def template(kind: DocumentKind) -> bytes:
-    """Return the bytes of the kind's Word template, the office's own before the delivered."""
+    """Return the kind's Word template on the disk, the folder's before the delivered."""
     return (restyled(kind) or TEMPLATES / kind.template).read_bytes()
+
+
+def _delivered(kind: DocumentKind) -> bytes:
+    return (TEMPLATES / kind.template).read_bytes()
+
+
+def _uploaded(kept: Kept, name: str) -> bytes | None:
+    file = kept[name].file_version if name in kept else None
+    return content(file) if file else None
+
+
+def own_template(kept: Kept, kind: DocumentKind) -> bytes | None:
+    """Return the office's own template: the uploaded one, else the folder's unless passed over."""
+    uploaded = _uploaded(kept, kind.name)
+    if uploaded or not restyled(kind):
+        return uploaded
+    found, row = template(kind), kept.get(kind.name)
+    return None if row and row.passed_over == hashlib.sha256(found).hexdigest() else found
+
+
+def template_in_use(kept: Kept, kind: DocumentKind) -> bytes:
+    """Return the template that documents of a kind are made from, before any letterhead."""
+    return own_template(kept, kind) or _delivered(kind)
+
+
+def _dressed(kept: Kept, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
+    head = context.get("forbund")
+    name = str(head.get("namn") or "") if isinstance(head, Mapping) else ""
+    worn = stationery.Dress(name, *(_uploaded(kept, what) for what in _STATIONERY))
+    return stationery.dress(template_in_use(kept, kind), _delivered(kind), worn)
 
 
 def sample(kind: DocumentKind) -> dict[str, Value]:
@@ -131,10 +173,10 @@ def sample(kind: DocumentKind) -> dict[str, Value]:
     return found
 
 
-def template_faults(kind: DocumentKind) -> list[str]:
-    """Return in Swedish everything that is wrong with the kind's template; it is also filled."""
+def template_faults(kind: DocumentKind, tried: bytes | None = None) -> list[str]:
+    """Return in Swedish all that is wrong with a template, or the one on the disk; it is filled."""
     return check(
-        template(kind),
+        tried or template(kind),
         kind.vocabulary,
         required=kind.required,
         styles=kind.styles,
@@ -158,16 +200,119 @@ def refuse_faulty_templates() -> None:
         raise SystemExit("\n".join(["Word-mallarna behöver rättas:", *faults]))
 
 
+def take_stationery(session: Session, *, actor: Actor, files: Mapping[str, Upload]) -> None:
+    """Give the documents that are made from now on a logotype, a letterhead, or both.
+
+    Raises:
+        DomainError: on ``logotype`` or ``letterhead``, with why the file cannot be used.
+    """
+    for what, (filename, given) in files.items():
+        with _refusing(what, filename, given):
+            if what == domain.LOGOTYPE:
+                kept, media_type, facts = stationery.logotype(given), domain.PNG, None
+            else:
+                kept, found = stationery.cleaned_letterhead(given)
+                media_type, facts = domain.DOCX, asdict(found)
+                # Two with nothing in common but the head: only its fields suit every document.
+                for kind in (PROTOKOLL, ANSOKAN):
+                    _try_on(kind, _delivered(kind), stationery.Dress("", letterhead=kept))
+        _keep(session, actor, what, _STATIONERY[what], (filename, kept), media_type, facts)
+
+
+def take_template(session: Session, *, actor: Actor, kind: DocumentKind, file: Upload) -> None:
+    """Make documents of a kind from the office's own template, if nothing is wrong with it.
+
+    Raises:
+        DomainError: on ``template``, with every fault.
+    """
+    filename, given = file
+    with _refusing("template", filename, given):
+        kept = stationery.cleaned_template(given)
+        _try_on(kind, kept, stationery.Dress(""))
+    _keep(session, actor, kind.name, _template_words(kind), (filename, kept), domain.DOCX)
+
+
+def take_away(session: Session, *, actor: Actor, what: str) -> None:
+    """Make documents without the logotype, or without the letterhead, from now on."""
+    session.add(row := Stationery(name=what))
+    _note(session, actor, row, "stationery_removed", f"tog bort {_STATIONERY[what]}")
+
+
+def restore_template(session: Session, *, actor: Actor, kind: DocumentKind) -> None:
+    """Go back to the delivered template; one in the folder is passed over until it is changed."""
+    passed = hashlib.sha256(template(kind)).hexdigest() if restyled(kind) else ""
+    session.add(row := Stationery(name=kind.name, passed_over=passed))
+    _note(session, actor, row, "stationery_removed", f"tog bort {_template_words(kind)}")
+
+
+def _template_words(kind: DocumentKind) -> str:
+    return f"den egna mallen för {kind.title.lower()}"
+
+
+def _try_on(kind: DocumentKind, tried: bytes, worn: stationery.Dress) -> None:
+    if faults := template_faults(kind, stationery.dress(tried, _delivered(kind), worn)):
+        raise stationery.Unusable(*faults)
+
+
+@contextmanager
+def _refusing(field: str, filename: str, given: bytes) -> Iterator[None]:
+    """Say beside its field why a file cannot be used, a sentence for each fault."""
+    name = domain.clean_filename(filename)
+    try:
+        domain.check_size(name, given)
+        yield
+    except DomainError as error:
+        error.field = field
+        raise
+    except stationery.Unusable as error:
+        reasons = domain.fault_sentences(name, error.args)
+        raise DomainError("documents.unusable", field=field, reasons=reasons) from error
+
+
+def _keep(
+    session: Session,
+    actor: Actor,
+    name: str,
+    words: str,
+    file: Upload,
+    media_type: str,
+    facts: Mapping[str, Any] | None = None,
+) -> None:
+    stored = store(
+        session,
+        actor=actor,
+        kind="brevpapper",
+        title=words,
+        filename=file[0],
+        media_type=media_type,
+        content=file[1],
+        data=facts,
+    )
+    session.add(row := Stationery(name=name, file_version=stored))
+    _note(session, actor, row, "stationery", f"laddade upp {words}, {stored.filename}")
+
+
+def example(session: Session, kind: DocumentKind, association: Mapping[str, str]) -> bytes:
+    """Return a document of the kind as it would look now, with the association's own head."""
+    context = sample(kind) | {"forbund": dict(association)}
+    properties = Properties(f"Exempel: {kind.title}", "", "", association["namn"], _EXAMPLES_MADE)
+    return fill(session, kind, context, properties).content
+
+
 def fill(
-    kind: DocumentKind, context: Mapping[str, Value], properties: Properties | None = None
+    session: Session,
+    kind: DocumentKind,
+    context: Mapping[str, Value],
+    properties: Properties | None = None,
 ) -> Rendered:
-    """Return the kind's template filled with data; the same data gives the same bytes.
+    """Return the kind's template filled with data; the same data and look give the same bytes.
 
     What is missing becomes a visible gap in the document and a path in ``gaps``. Without
     ``properties`` it has those of its kind, as made now.
     """
     properties = properties or kind.properties(context, clock.now())
-    return render(template(kind), context, properties=properties, vocabulary=kind.vocabulary)
+    dressed = _dressed(queries.stationery(session), kind, context)
+    return render(dressed, context, properties=properties, vocabulary=kind.vocabulary)
 
 
 def make(
@@ -193,18 +338,21 @@ def make(
         title=title or properties.title,
         filename=filename,
         media_type=domain.DOCX,
-        content=fill(kind, context, properties).content,
+        content=fill(session, kind, context, properties).content,
         data=context,
         after=after,
     )
 
 
-def lacking(kind: DocumentKind, context: Mapping[str, Value], *, among: Value) -> list[str]:
+def lacking(
+    session: Session, kind: DocumentKind, context: Mapping[str, Value], *, among: Value
+) -> list[str]:
     """Return the texts ``among`` the data that only the office's own template leaves out."""
+    if own_template(queries.stationery(session), kind) is None:
+        return []
     properties = kind.properties(context, clock.now())
-    delivered = (TEMPLATES / kind.template).read_bytes()
-    whole = render(delivered, context, properties=properties, vocabulary=kind.vocabulary)
-    own = fill(kind, context, properties)
+    whole = render(_delivered(kind), context, properties=properties, vocabulary=kind.vocabulary)
+    own = fill(session, kind, context, properties)
     return left_out(texts_in(among), of=own.content, that_stands_in=whole.content)
 
 

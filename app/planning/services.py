@@ -254,7 +254,9 @@ def render_plan(session: Session, *, plan: MeetingPlan) -> Rendered:
         queries.asked(session, plan.year),
         today=clock.today(),
     )
-    return fill(SAMMANTRADESPLAN, context, documents.plan_properties(plan, head, clock.now()))
+    return fill(
+        session, SAMMANTRADESPLAN, context, documents.plan_properties(plan, head, clock.now())
+    )
 
 
 _BYTES = 24

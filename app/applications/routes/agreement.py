@@ -116,11 +116,14 @@ def letter_document(application_id: int) -> Answer:
     return _as_now(access, context, lettering.rendered_letter)
 
 
-def _as_now(access: Access, context: Context, fill: Callable[[Context], Rendered]) -> Answer:
+def _as_now(
+    access: Access, context: Context, fill: Callable[[Session, Context], Rendered]
+) -> Answer:
     """Answer the office with a document that is not sent yet."""
     if not acting().may(HANDLE_APPLICATION, access):
         raise NotFound
-    return download(fill(context).content, filename=board_filename(context), media_type=DOCX)
+    content = fill(db.session(), context).content
+    return download(content, filename=board_filename(context), media_type=DOCX)
 
 
 def _agreement(application: Application) -> Agreement:

@@ -304,10 +304,10 @@ def agreement_context(session: Session, application: Application, row: Agreement
     )
 
 
-def rendered_agreement(context: papers.Context) -> Rendered:
+def rendered_agreement(session: Session, context: papers.Context) -> Rendered:
     """Return the agreement in Word."""
     properties = papers.board_properties(context, created=clock.now())
-    return documents.fill(OVERENSKOMMELSE, context, properties)
+    return documents.fill(session, OVERENSKOMMELSE, context, properties)
 
 
 def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:

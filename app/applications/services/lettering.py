@@ -57,7 +57,7 @@ def official_letter(session: Session, application: Application) -> tuple[papers.
     years = deciding.room(session, application=application, ruling=ruling)
     context = papers.official_letter_context(session, application, ruling, frame=years)
     properties = papers.board_properties(context, created=clock.now())
-    return context, documents.fill(TJANSTESKRIVELSE, context, properties)
+    return context, documents.fill(session, TJANSTESKRIVELSE, context, properties)
 
 
 def letter(
@@ -80,10 +80,10 @@ def letter(
     return row, context
 
 
-def rendered_letter(context: papers.Context) -> Rendered:
+def rendered_letter(session: Session, context: papers.Context) -> Rendered:
     """Return the letter in Word."""
     properties = papers.board_properties(context, created=clock.now())
-    return documents.fill(BESLUTSMEDDELANDE, context, properties)
+    return documents.fill(session, BESLUTSMEDDELANDE, context, properties)
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
     """Return the empty Word form; nothing is kept."""
     context = blank_context(session, form, call)
-    rendered = documents.fill(ANSOKNINGSBLANKETT, context, blank_properties(context))
+    rendered = documents.fill(session, ANSOKNINGSBLANKETT, context, blank_properties(context))
     return RenderedFile(f"Blankett {in_a_name(context['rubrik'])}.docx", rendered)
 
 

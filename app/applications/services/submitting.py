@@ -104,7 +104,9 @@ def draft(session: Session, application: Application) -> RenderedFile:
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
-    rendered = documents.fill(ANSOKAN, context, papers.application_properties(context, made_at))
+    rendered = documents.fill(
+        session, ANSOKAN, context, papers.application_properties(context, made_at)
+    )
     return RenderedFile(papers.application_filename(application, 0), rendered)
 
 

@@ -154,7 +154,7 @@ _UNREADABLE = (
     ValueError,
     SyntaxError,  # broken XML
 )
-_LARGEST = 60_000_000  # bytes unpacked; more is no template
+LARGEST = 60_000_000  # bytes unpacked; more is no template
 
 
 @dataclass(frozen=True, slots=True)
@@ -217,7 +217,7 @@ def open_parts(template: bytes) -> Parts:
 def _opened(template: bytes) -> Package:
     try:
         with zipfile.ZipFile(BytesIO(template)) as archive:
-            if sum(entry.file_size for entry in archive.infolist()) > _LARGEST:
+            if sum(entry.file_size for entry in archive.infolist()) > LARGEST:
                 raise NotWordError("filen är för stor för att vara en mall")
         package: Package = Package.open(BytesIO(template))
         kind = package.main_document_part.content_type

@@ -20,8 +20,10 @@ import zipfile
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
 from io import BytesIO
 from pathlib import Path
+from threading import Lock
 from typing import TYPE_CHECKING, Any
 
 from lxml import etree
@@ -44,11 +46,31 @@ _SETTINGS = (
     ("/org.openoffice.Office.Calc/Content/Update", "Link", "2"),
     # What takes itself for newly upgraded tests its graphics first: two thirds of the time.
     ("/org.openoffice.Setup/Product", "ooSetupLastVersion", "999.9"),
+    ("/org.openoffice.Office.Common/Font/Substitution", "Replacement", "true"),
 )
 _ITEM = (
     '<item oor:path="{path}"><prop oor:name="{name}" oor:op="fuse">'
     "<value>{value}</value></prop></item>"
 )
+_ALIKE = {  # fonts of letterheads that servers seldom have
+    "Liberation Serif": (
+        *("Garamond", "Adobe Garamond Pro", "Book Antiqua", "Palatino Linotype", "Georgia"),
+        *("Baskerville Old Face", "Constantia", "Minion Pro"),
+    ),
+    "Liberation Sans": (
+        *("Aptos", "Aptos Display", "Calibri Light", "Candara", "Corbel", "Segoe UI", "Tahoma"),
+        *("Century Gothic", "Franklin Gothic Book", "Gill Sans MT", "Trebuchet MS", "Open Sans"),
+    ),
+}
+_PAIR = (
+    '<item oor:path="/org.openoffice.Office.Common/Font/Substitution/FontPairs">'
+    '<node oor:name="_{0}" oor:op="replace">'
+    '<prop oor:name="Always"><value>true</value></prop>'
+    '<prop oor:name="OnScreenOnly"><value>false</value></prop>'
+    '<prop oor:name="ReplaceFont"><value>{1}</value></prop>'
+    '<prop oor:name="SubstituteFont"><value>{2}</value></prop></node></item>'
+)
+_LOOKING = Lock()
 _PROFILE = (
     '<?xml version="1.0" encoding="UTF-8"?>\n'
     '<oor:items xmlns:oor="http://openoffice.org/2001/registry">{items}</oor:items>\n'
@@ -143,8 +165,51 @@ def _made(program: str, content: bytes, suffix: str, timeout: float, options: st
     return found if found.startswith(b"%PDF-") else b""
 
 
+def _stand_ins() -> str:
+    """Name a font of about the same width for those that are not here; its own choice is wide."""
+    here = _families()
+    pairs = [
+        (name, instead)
+        for instead, names in _ALIKE.items()
+        for name in names
+        if instead in here and name not in here
+    ]
+    return "".join(_PAIR.format(at, *pair) for at, pair in enumerate(pairs))
+
+
+def _families() -> set[str]:
+    if not shutil.which("fc-list"):
+        return set()
+    asked = ["fc-list", "-f", "%{family[0]}\n"]
+    with suppress(OSError, subprocess.TimeoutExpired):
+        done = subprocess.run(asked, capture_output=True, text=True, timeout=5, check=False)  # noqa: S603
+        return set(done.stdout.splitlines())
+    return set()
+
+
+def has_font(name: str) -> bool:
+    """Say whether PDFs get this font, or another as wide."""
+    return bool(({name} | _SAME_WIDTHS.get(name, ("", set()))[1]) & _families())
+
+
+def to_look_at(content: bytes) -> bytes:
+    """Return a small Word file as PDF while somebody waits; the last few are kept.
+
+    Raises:
+        PdfUnavailable: as :func:`to_pdf`.
+    """
+    with _LOOKING:  # the pages of one document are asked for all at once
+        return _looked_at(content)
+
+
+@lru_cache(maxsize=8)
+def _looked_at(content: bytes) -> bytes:
+    return to_pdf(content, suffix=".docx", timeout=_SHORT)
+
+
 def _write_profile(profile: Path) -> None:
     items = "".join(_ITEM.format(path=p, name=n, value=v) for p, n, v in _SETTINGS)
+    items += _stand_ins()
     (profile / "user").mkdir(parents=True)
     (profile / "user" / "registrymodifications.xcu").write_text(
         _PROFILE.format(items=items), encoding="utf-8"

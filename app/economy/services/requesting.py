@@ -186,7 +186,7 @@ def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
         return row.file_version.filename, files.content(row.file_version)
     done = row.file_version and row.state not in WITH_OWNER
     context = documents.afterwards(row) if done else documents.request_context(session, row)
-    return _filename(row), files.fill(REKVISITION, context, _properties(context)).content
+    return _filename(row), files.fill(session, REKVISITION, context, _properties(context)).content
 
 
 def _refuse_hindered(session: Session, row: PaymentRequest) -> None:

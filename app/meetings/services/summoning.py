@@ -356,7 +356,7 @@ def draft_summons(session: Session, meeting: Meeting) -> Rendered:
     """Return the summons as Word, as it would be sent today; nothing is kept."""
     context = summons_data(session, meeting)
     begun = datetime.combine(clock.today(), time(), clock.STOCKHOLM)  # it is dated, but not sent
-    return documents.fill(KALLELSE, context, KALLELSE.properties(context, begun))
+    return documents.fill(session, KALLELSE, context, KALLELSE.properties(context, begun))
 
 
 def render_summons(session: Session, day: date, _paragraph: int | None) -> RenderedFile:
@@ -365,9 +365,8 @@ def render_summons(session: Session, day: date, _paragraph: int | None) -> Rende
     sent = queries.last_document(session, meeting.id)
     if sent is None or sent.file_version is None:
         return RenderedFile(papers.summons_filename(meeting, 1), draft_summons(session, meeting))
-    properties = KALLELSE.properties(sent.data, sent.sent_at)
-    rendered = documents.fill(KALLELSE, sent.data, properties)
-    return RenderedFile(sent.file_version.filename, rendered)
+    file = sent.file_version
+    return RenderedFile(file.filename, Rendered(documents.content(file), file.sha256, ()))
 
 
 def cancel_meeting(

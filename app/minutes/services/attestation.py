@@ -400,7 +400,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> Render
     rows = (versions[0].file_version.data or {})["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
-    rendered = documents.fill(PROTOKOLLSUTDRAG, context)
+    rendered = documents.fill(session, PROTOKOLLSUTDRAG, context)
     return RenderedFile(extract_filename(day, numbers), rendered)
 
 

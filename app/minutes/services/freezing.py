@@ -76,10 +76,8 @@ def _context(session: Session, facts: MinutesFacts) -> Context:
 
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return what stands in the §§ on the page, and not in the Word document that is signed."""
-    if documents.restyled(PROTOKOLL) is None:
-        return []
     context = _context(session, facts)
-    return documents.lacking(PROTOKOLL, context, among=context["paragrafer"])
+    return documents.lacking(session, PROTOKOLL, context, among=context["paragrafer"])
 
 
 def freeze(
@@ -277,7 +275,7 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> Rende
         content = documents.content(frozen.file_version)
         return RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
-    rendered = documents.fill(PROTOKOLL, _context(session, facts))
+    rendered = documents.fill(session, PROTOKOLL, _context(session, facts))
     return RenderedFile(f"utkast-{filename}", rendered)
 
 

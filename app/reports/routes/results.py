@@ -152,7 +152,7 @@ def situation() -> Answer:
 def word() -> Answer:
     """Give Läget i insatserna as a paper for the board."""
     context = _context(_situation(queries.every_schedule(db.session())))
-    made = files.fill(LAGET, context)
+    made = files.fill(db.session(), LAGET, context)
     return download(made.content, filename=documents.filename(context["rubrik"]), media_type=DOCX)
 
 

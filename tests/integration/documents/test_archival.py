@@ -16,7 +16,7 @@ import pikepdf
 import pytest
 
 from app.documents import services as documents
-from app.documents.engine import Properties
+from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import PdfUnavailable, office, to_archival_pdf, to_pdf
 from app.kernel.errors import sentence
@@ -31,9 +31,8 @@ CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 
 def word(kind: DocumentKind, data=None) -> bytes:
     properties = Properties("Räksmörgås på kansliet", "Ämne", "ord", "Förbundet", CREATED)
-    return documents.fill(
-        kind, documents.sample(kind) if data is None else data, properties
-    ).content
+    template, data = documents.template(kind), documents.sample(kind) if data is None else data
+    return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
 def faults(content: bytes) -> list[str]:

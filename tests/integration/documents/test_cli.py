@@ -25,9 +25,9 @@ def run(app, db_session, monkeypatch):
 
 
 def test_a_document_is_written_to_a_file(run, tmp_path):
-    def proof(_session, day, paragraph):
+    def proof(session, day, paragraph):
         context = {"organ": "Styrelsen", "sammantradesdatum": day.isoformat()}
-        rendered = services.fill(ANSLAGSBEVIS, context, PROPERTIES)
+        rendered = services.fill(session, ANSLAGSBEVIS, context, PROPERTIES)
         return services.RenderedFile(f"bevis-{paragraph}.docx", rendered)
 
     services.register_renderer("anslagsbevis", proof)

@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.serialization import pkcs12
 from app.config import SealSettings
 from app.documents import services as documents
 from app.documents.domain import DOCX
-from app.documents.engine import Properties
+from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, DocumentKind
 from app.sealing.services import keys, pades
 from app.sealing.services.keys import SealKey
@@ -30,7 +30,8 @@ NAME = "Samordningsförbundet Älvdalen"
 def word(kind: DocumentKind = ANSLAGSBEVIS, title: str = "Bevis om anslag") -> bytes:
     """Return a document of the kind, filled with its sample."""
     properties = Properties(title, "Anslag", "anslag", NAME, NOW)
-    return documents.fill(kind, documents.sample(kind), properties).content
+    template, data = documents.template(kind), documents.sample(kind)
+    return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
 def own_seal(folder: Path, name: str = NAME) -> keys.OwnSeal:

@@ -1,0 +1,138 @@
+"""Pages where the office gives the documents its logotype, letterhead and own templates."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import Any
+
+from flask import Response, request, url_for
+
+from app.association import queries
+from app.association.domain import letterhead
+from app.association.forms import PapersForm
+from app.association.policies import MANAGE_ASSOCIATION
+from app.association.routes.whole import pages
+from app.documents import queries as files
+from app.documents import services as documents
+from app.documents.domain import DOCX, LETTERHEAD, LOGOTYPE
+from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
+from app.documents.pdf import drawing, office
+from app.kernel import db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound, sentence
+from app.kernel.web import Answer, download, see_done
+
+_PAGE = "/forbundet/brevpapper"
+_ONE = f"{_PAGE}/<document>"
+_WORDS = {LOGOTYPE: "Logotypen", LETTERHEAD: "Brevmallen"}
+_FROM_NOW = "Dokument som redan är gjorda ändras inte."
+
+
+@pages.route(_PAGE, methods=["GET", "POST"])
+@requires(MANAGE_ASSOCIATION)
+def papers() -> Answer:
+    """Show how the documents look; take a logotype or a letterhead, or take one away."""
+    session, form = db.session(), PapersForm()
+    if form.validate_on_submit():
+        gone = request.form.get("remove", "")
+        if gone in _WORDS and form.does(documents.take_away, actor=acting(), what=gone):
+            return see_done(f"{_WORDS[gone]} är borttagen. {_FROM_NOW}", "association.papers")
+        chosen = form.chosen(LOGOTYPE, LETTERHEAD)
+        if chosen and form.does(documents.take_stationery, actor=acting(), files=chosen):
+            told = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
+            return see_done(told, "association.papers")
+    kept = files.stationery(session)
+    worn = {what: kept[what].file_version for what in _WORDS if what in kept}
+    facts = (one.data or {}) if (one := worn.get(LETTERHEAD)) else {}
+    return form.rendered(
+        "association/papers.html",
+        worn=worn,
+        facts=facts,
+        lacks_font=bool(facts.get("font")) and not office.has_font(facts["font"]),
+        shown=[(kind, _version(kind)) for kind in (KALLELSE, PROTOKOLL) if office.found_program()],
+        kinds=[
+            {
+                "text": kind.title,
+                "href": url_for("association.paper", document=kind.name),
+                "state": "Egen mall" if documents.own_template(kept, kind) else "",
+                "kind": "done",
+            }
+            for kind in sorted(KINDS.values(), key=lambda kind: kind.title)
+        ],
+    )
+
+
+@pages.route(_ONE, methods=["GET", "POST"])
+@requires(MANAGE_ASSOCIATION)
+def paper(document: str) -> Answer:
+    """Show one kind of document; take the office's own template of it, or go back to Klubba's."""
+    kind, form = _kind(document), PapersForm()
+    if form.validate_on_submit():
+        if "remove" in request.form:
+            if form.does(documents.restore_template, actor=acting(), kind=kind):
+                told = f"Klubbas mall används igen. {_FROM_NOW}"
+                return see_done(told, "association.paper", document=document)
+        elif (chosen := form.chosen("template")) and form.does(
+            documents.take_template, actor=acting(), kind=kind, file=chosen["template"]
+        ):
+            told = f"Mallen är granskad och används från och med nu. {_FROM_NOW}"
+            return see_done(told, "association.paper", document=document)
+    return form.rendered(
+        "association/paper.html",
+        kind=kind,
+        own=documents.own_template(files.stationery(db.session()), kind),
+        version=_version(kind),
+        **_pictures(kind),
+    )
+
+
+@pages.get(f"{_ONE}/mall.docx")
+@requires(MANAGE_ASSOCIATION)
+def paper_template(document: str) -> Answer:
+    """Give the template that is in use, to be restyled in Word."""
+    kind = _kind(document)
+    content = documents.template_in_use(files.stationery(db.session()), kind)
+    return download(content, filename=f"mall-{kind.name}.docx", media_type=DOCX)
+
+
+@pages.get(f"{_ONE}/exempel.docx")
+@requires(MANAGE_ASSOCIATION)
+def paper_example(document: str) -> Answer:
+    """Give an example of the document as Word."""
+    return download(_example(_kind(document)), filename=f"exempel-{document}.docx", media_type=DOCX)
+
+
+@pages.get(f"{_ONE}/sida/<int:sheet>.webp")
+@requires(MANAGE_ASSOCIATION)
+def paper_picture(document: str, sheet: int) -> Answer:
+    """Give one page of the example as a picture."""
+    try:
+        picture = drawing.picture(office.to_look_at(_example(_kind(document))), sheet)
+    except office.PdfUnavailable:
+        picture = None
+    if picture is None:
+        raise NotFound
+    return Response(picture, mimetype="image/webp")
+
+
+def _kind(name: str) -> DocumentKind:
+    if name not in KINDS:
+        raise NotFound
+    return KINDS[name]
+
+
+def _example(kind: DocumentKind) -> bytes:
+    session = db.session()
+    return documents.example(session, kind, letterhead(queries.get_association(session)))
+
+
+def _version(kind: DocumentKind) -> str:
+    """Return what makes the address of a picture another when the document is."""
+    return hashlib.sha256(_example(kind)).hexdigest()[:12]
+
+
+def _pictures(kind: DocumentKind) -> dict[str, Any]:
+    try:
+        return {"sizes": drawing.sizes(office.to_look_at(_example(kind))), "why_not": ""}
+    except office.PdfUnavailable as error:
+        return {"sizes": (), "why_not": sentence(error)}
