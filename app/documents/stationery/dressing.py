@@ -25,6 +25,7 @@ from lxml import etree
 from app.documents.engine.package import Element, name, remove
 from app.documents.engine.vocabulary import clean
 from app.documents.stationery import placing
+from app.documents.stationery.boxes import steady_boxes
 from app.documents.stationery.letterhead import SAYS_AN_ADDRESS, references, shows_anything
 from app.documents.stationery.looks import Styles, bring_styles, narrow_columns, take_look, theme_of
 from app.documents.stationery.placing import Page, shows_logotype
@@ -212,10 +213,11 @@ class _Dressing:
         called = clean(self.worn.name)
         for drawing in every(root, ".//wp:docPr"):
             logotype = side == "header" and shows_logotype(every(drawing, "../../..")[0])
-            said = "" if logotype else drawing.get("descr") or words(every(drawing, "..")[0])
+            said = "" if logotype else drawing.get("descr", "")
             drawing.set("descr", " ".join(said.replace("{", "").split()) or called)
             drawing.set("id", str(next(self.numbers)))
             drawing.attrib.pop("title", "")
+        steady_boxes(root)
         for shape in every(root, ".//w:pict/v:*[@style][not(@alt)]"):
             shape.set("alt", called)
 

@@ -13,6 +13,7 @@ from typing import Any, TypeAlias
 from docx.document import Document as WordDocument
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.part import Part
+from docx.parts.numbering import NumberingPart
 
 from app.documents.engine.package import Element, name, remove
 from app.documents.stationery.wordxml import every, is_on, made, measure, parsed, value
@@ -51,6 +52,8 @@ class Styles:
     def __init__(self, document: WordDocument) -> None:
         self.body: Element = document.element.body
         self.root: Element = document.styles.element
+        lists = [part for part in document.part.related_parts.values() if isinstance(part, NumberingPart)]
+        self.lists: Element = lists[0].element if lists else made("<w:numbering/>")
         theme = theme_of(document)
         self.theme = parsed(theme.blob if theme else b"<none/>")
         self.by_id = {value(one, "@w:styleId"): one for one in every(self.root, "./w:style")}
@@ -188,6 +191,9 @@ def take_look(styles: Styles, wanted: Look, delivered: Look) -> None:
         _set(styles.by_id[styles.ids[style_name]], what, said)
         for default in every(styles.root, ".//w:rPrDefault") if style_name == "normal" else ():
             _set(default, what, said)
+    for fonts in every(styles.lists, ".//w:rFonts") if ("normal", "font") in taken else ():
+        if value(fonts, "@w:ascii") == own["normal", "font"]:  # "att", and the points of lists
+            remove(fonts)
     _below_the_first(styles)
 
 

@@ -9,7 +9,7 @@ from typing import TypeAlias, cast
 from docx.document import Document as WordDocument
 from docx.opc.part import XmlPart
 from docx.oxml import parse_xml
-from docx.oxml.ns import nsdecls, nsmap
+from docx.oxml.ns import nsmap
 from lxml import etree
 
 from app.documents.engine.package import Element, name, remove
@@ -17,9 +17,11 @@ from app.documents.engine.package import Element, name, remove
 NAMES = {
     **{key: nsmap[key] for key in ("w", "wp", "a", "r", "pic")},
     "mc": "http://schemas.openxmlformats.org/markup-compatibility/2006",
+    "wps": "http://schemas.microsoft.com/office/word/2010/wordprocessingShape",
     "v": "urn:schemas-microsoft-com:vml",
     "o": "urn:schemas-microsoft-com:office:office",
 }
+_DECLARED = " ".join(f'xmlns:{prefix}="{address}"' for prefix, address in NAMES.items())
 EMU = 635  # to a twip, the twentieth of a point that pages are measured in
 SIDES, PAGES = ("header", "footer"), ("default", "first", "even")
 
@@ -27,7 +29,7 @@ Stories: TypeAlias = dict[tuple[str, str], XmlPart | None]
 """The header and the footer that each kind of page shows: ``stories["header", "first"]``."""
 
 _TWIPS = {"": 1.0, "pt": 20.0, "in": 1440.0, "cm": 567.0, "mm": 56.7, "px": 15.0}
-_MEASURE = re.compile(r"\s*(-?\d{0,9}\.?\d{1,20})(pt|in|cm|mm|px|)\s*")
+_MEASURE = re.compile(r"\s*(-?\d{0,12}\.?\d{1,20})(pt|in|cm|mm|px|)\s*")
 
 
 def every(element: Element, path: str) -> list[Element]:
@@ -47,7 +49,7 @@ def parsed(xml: bytes) -> Element:
 
 def made(xml: str) -> Element:
     """Return an element from XML that names its prefixes without declaring them."""
-    return parsed(f"<all {nsdecls('w', 'wp', 'a', 'r', 'pic')}>{xml}</all>".encode())[0]
+    return parsed(f"<all {_DECLARED}>{xml}</all>".encode())[0]
 
 
 def unwrap(element: Element, inside: Element | None = None) -> None:

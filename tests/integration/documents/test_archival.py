@@ -16,6 +16,8 @@ import pikepdf
 import pytest
 
 from app.documents import services as documents
+from app.documents import stationery
+from tests.support import letterheads
 from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import PdfUnavailable, office, to_archival_pdf, to_pdf
@@ -29,15 +31,32 @@ pytestmark = [
 CREATED = datetime(2016, 11, 28, 13, 5, 0, tzinfo=UTC)
 
 
-def word(kind: DocumentKind, data=None) -> bytes:
+def word(kind: DocumentKind, data=None, template=None) -> bytes:
     properties = Properties("Räksmörgås på kansliet", "Ämne", "ord", "Förbundet", CREATED)
-    template, data = documents.template(kind), documents.sample(kind) if data is None else data
+    template = template or documents.template(kind)
+    data = documents.sample(kind) if data is None else data
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
 def faults(content: bytes) -> list[str]:
     reports = [page.validate_pdf_bytes(content, profile=profile) for profile in ("2b", "ua1")]
     return [f"{fault.rule_id} {fault.message}" for r in reports for fault in r.failures]
+
+
+@pytest.mark.parametrize(
+    "letterhead", [None, letterheads.WITH_TABLE.read_bytes, letterheads.floating], ids=["logotype", "table", "floating"]
+)
+def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, letterhead):
+    kind, logotype = KINDS["kallelse"], stationery.logotype(letterheads.LOGOTYPE.read_bytes())
+    kept = stationery.cleaned_letterhead(letterhead())[0] if letterhead else None
+    plain = documents.template(kind)
+    dressed = stationery.dress(plain, plain, stationery.Dress("Förbundet", logotype, kept))
+
+    made = to_archival_pdf(word(kind, template=dressed))
+
+    assert faults(made) == []
+    with pikepdf.open(BytesIO(made)) as pdf:
+        assert list(pdf.pages[0].Resources.XObject.keys())
 
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))

@@ -155,6 +155,13 @@ def test_klubbas_lines_begin_below_a_logotype_that_floats():
     assert 720 + 230 + left_free > Cm(3.2).twips
 
 
+def test_the_text_of_a_box_stands_where_its_shape_does():
+    [box] = every(story(dressed(made.floating()), "header"), ".//v:rect")
+
+    assert words(box) == "Tillsammans för arbete och hälsa"
+    assert "margin-left:85.0pt;margin-top:39.6pt;width:198.4pt" in box.get("style")
+
+
 def test_nothing_in_a_letterhead_fetches_anything():
     content = filled(dressed(made.fetching()))
 
