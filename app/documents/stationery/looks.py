@@ -52,7 +52,9 @@ class Styles:
     def __init__(self, document: WordDocument) -> None:
         self.body: Element = document.element.body
         self.root: Element = document.styles.element
-        lists = [part for part in document.part.related_parts.values() if isinstance(part, NumberingPart)]
+        lists = [
+            part for part in document.part.related_parts.values() if isinstance(part, NumberingPart)
+        ]
         self.lists: Element = lists[0].element if lists else made("<w:numbering/>")
         theme = theme_of(document)
         self.theme = parsed(theme.blob if theme else b"<none/>")

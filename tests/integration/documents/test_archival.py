@@ -17,11 +17,11 @@ import pytest
 
 from app.documents import services as documents
 from app.documents import stationery
-from tests.support import letterheads
 from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import PdfUnavailable, office, to_archival_pdf, to_pdf
 from app.kernel.errors import sentence
+from tests.support import letterheads
 
 pytestmark = [
     pytest.mark.libreoffice,
@@ -44,7 +44,9 @@ def faults(content: bytes) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    "letterhead", [None, letterheads.WITH_TABLE.read_bytes, letterheads.floating], ids=["logotype", "table", "floating"]
+    "letterhead",
+    [None, letterheads.WITH_TABLE.read_bytes, letterheads.floating],
+    ids=["logotype", "table", "floating"],
 )
 def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, letterhead):
     kind, logotype = KINDS["kallelse"], stationery.logotype(letterheads.LOGOTYPE.read_bytes())

@@ -163,7 +163,7 @@ def test_the_text_of_a_box_stands_where_its_shape_does():
 
 
 def test_nothing_in_a_letterhead_fetches_anything():
-    content = filled(dressed(made.fetching()))
+    content = dressed(made.fetching())
 
     assert not re.search(r"INCL|FILENAME|G:/|bilder\.example|External", everything(content))
     assert "Vår webbplats Storgatan" in words(story(content, "header"))
