@@ -292,7 +292,7 @@ class _Serial(Whole):
             raise reading.UnreadableError(f"Skriv löpnumret för {self.year}, till exempel 57.")
         return found
 
-    def pre_validate(self, _form: Form) -> None:
+    def pre_validate(self, _form: Any) -> None:
         """Say one thing only about what could not be read."""
         if self.process_errors:
             raise StopValidation

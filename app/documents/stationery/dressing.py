@@ -19,7 +19,9 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.packuri import PackURI
 from docx.opc.part import Part, XmlPart
+from docx.oxml import parse_xml
 from docx.oxml.shape import CT_Inline
+from docx.shared import Emu
 from lxml import etree
 
 from app.documents.engine.package import Element, name, remove
@@ -39,7 +41,6 @@ from app.documents.stationery.wordxml import (
     has_even_pages,
     is_on,
     made,
-    parsed,
     sections,
     words,
 )
@@ -181,7 +182,7 @@ class _Dressing:
         if ignorable:
             wider.set(_IGNORABLE, " ".join(sorted(ignorable)))
         wider.extend(roots[0])
-        part._element = parsed(etree.tostring(wider))  # noqa: SLF001 -- it has no setter
+        part._element = parse_xml(etree.tostring(wider))  # noqa: SLF001 -- it has no setter
         copy = deepcopy(source.element)
         for element, attribute, key in references(copy):
             if (rel := source.rels.get(key)) is None:
@@ -198,7 +199,7 @@ class _Dressing:
     def _add_logotype(self, header: XmlPart, content: bytes, room: int) -> None:
         picture = Image.from_blob(content)
         scale = min(_WIDEST / picture.px_width, _HIGHEST / picture.px_height)
-        wide, high = int(picture.px_width * scale), int(picture.px_height * scale)
+        wide, high = (Emu(int(dots * scale)) for dots in (picture.px_width, picture.px_height))
         kept = self._picture(Part(PackURI("/logotyp.png"), CT.PNG, content))
         key = header.relate_to(kept, RT.IMAGE)
         line = made("<w:p><w:r><w:drawing/></w:r></w:p>")

@@ -134,7 +134,7 @@ def _lift_logotype(document: WordDocument, section: Element, header: XmlPart | N
         remove(text)
     if header is None:
         kind = "first" if is_on(section, "./w:titlePg") else "default"
-        header, key = document.part.add_header_part()
+        header, key = document.part.add_header_part()  # type: ignore[no-untyped-call]
         section.insert(0, made(f'<w:headerReference w:type="{kind}" r:id="{key}"/>'))
     for element, attribute, key in references(found):
         part = document.part.related_parts.get(key)
