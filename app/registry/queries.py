@@ -38,6 +38,15 @@ class CaseFilter:
     late: bool = False
 
 
+class Latest(NamedTuple):
+    """The newest record of a case."""
+
+    case_id: int
+    dated: date
+    direction: Direction
+    content: str
+
+
 class CaseRow(NamedTuple):
     """One case in a list."""
 
@@ -51,7 +60,7 @@ class CaseRow(NamedTuple):
     responsible: str
     records: int
     late: int  # records that were registered too late (rule O1)
-    latest: tuple[date, str] | None  # the day and the content of its newest record
+    latest: Latest | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,7 +152,7 @@ def cases(
     found = db.rows(session, asked).mappings().all()
     ids = [row["id"] for row in found]
     late = _late_in(session, ids)
-    latest = {r.case_id: (r.dated, r.content) for r in db.rows(session, _newest(case_ids=ids))}
+    latest = {one.case_id: one for one in db.read(session, Latest, _newest(case_ids=ids))}
     return [
         CaseRow(**row, late=late.get(row["id"], 0), latest=latest.get(row["id"])) for row in found
     ]
@@ -158,7 +167,7 @@ def _newest(*, case_ids: Sequence[int]) -> Statement:
         .limit(1)
     )
     of_each = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
-    return select(Record.case_id, Record.dated, Record.content).where(Record.id.in_(of_each))
+    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(Record.id.in_(of_each))
 
 
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:

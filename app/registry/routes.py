@@ -111,7 +111,7 @@ def _list_page(wanted: CaseFilter, *among: ColumnElement[bool], **values: str) -
 # The same facts and the same choices always look the same: each is rendered once (ADR 13).
 @lru_cache(maxsize=4096)
 def _case_part(row: CaseRow) -> Markup:
-    return ui.part("registry/_case_row.html", case=row)
+    return ui.part("registry/_case_row.html", case=row, directions=DIRECTION_WORDS)
 
 
 @lru_cache(maxsize=256)

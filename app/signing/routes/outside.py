@@ -58,7 +58,6 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answe
     shown = render_template(
         "signing/go_to_remote.html",
         begun=begun,
-        groups=sha256_groups(version.sha256),
         name=offered.remote.name if offered.remote else "",
         version=version,
         meeting=version.meeting,

@@ -68,12 +68,15 @@ def test_the_list_tells_what_happened_last_in_each_case(office, db_session, case
     register(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
     register(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
     services.open_case(db_session, actor=None, heading="Utan handlingar")
+    named = services.open_case(db_session, actor=None, heading="Remiss, ny plan")
+    register(db_session, named, dated=date(2017, 2, 10), content="Remiss, ny plan")
 
     words = office.get("/diarium").words
 
     assert "2017-02-14 Komplettering" in words
     assert "i efterhand" not in words
-    assert "2017-02-15 Ärendet öppnades" in words
+    assert "2017-02-15 Öppnat" in words
+    assert "2017-02-10 Inkommen" in words
 
 
 def test_the_list_shows_cases_with_their_state(office, db_session, case):
