@@ -167,7 +167,9 @@ def _newest(*, case_ids: Sequence[int]) -> Statement:
         .limit(1)
     )
     of_each = select(newest.correlate(Case).scalar_subquery()).where(Case.id.in_(case_ids))
-    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(Record.id.in_(of_each))
+    return select(Record.case_id, Record.dated, Record.direction, Record.content).where(
+        Record.id.in_(of_each)
+    )
 
 
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:

@@ -15,7 +15,7 @@ from app.kernel.settings import settings
 from app.kernel.web import Answer, download_stored, see_done, see_other
 from app.minutes.policies import ATTEST_MINUTES
 from app.signing import queries, services
-from app.signing.domain import SigningState, sha256_groups
+from app.signing.domain import SigningState
 from app.signing.forms import AcceptForm, SignedForm
 from app.signing.policies import HANDLE_SIGNING, READ_SIGNING
 from app.signing.routes.attesting import both, frozen_version, page, pages, where
