@@ -163,8 +163,11 @@ def template_in_use(kept: Kept, kind: DocumentKind) -> bytes:
 def _dressed(kept: Kept, kind: DocumentKind, context: Mapping[str, Value]) -> bytes:
     head = context.get("forbund")
     name = str(head.get("namn") or "") if isinstance(head, Mapping) else ""
-    worn = stationery.Dress(name, *(_uploaded(kept, what) for what in _STATIONERY))
-    return stationery.dress(template_in_use(kept, kind), _delivered(kind), worn)
+    return stationery.dress(template_in_use(kept, kind), _delivered(kind), _worn(kept, name))
+
+
+def _worn(kept: Kept, name: str) -> stationery.Dress:
+    return stationery.Dress(name, *(_uploaded(kept, what) for what in _STATIONERY))
 
 
 def sample(kind: DocumentKind) -> dict[str, Value]:
@@ -229,6 +232,7 @@ def take_template(session: Session, *, actor: Actor, kind: DocumentKind, file: U
     with _refusing("template", filename, given):
         kept = stationery.cleaned_template(given)
         _try_on(kind, kept, stationery.Dress(""))
+        stationery.dress(kept, _delivered(kind), _worn(queries.stationery(session), ""))
     _keep(session, actor, kind.name, _template_words(kind), (filename, kept), domain.DOCX)
 
 
@@ -260,7 +264,8 @@ def _refusing(field: str, filename: str, given: bytes) -> Iterator[None]:
     name = domain.clean_filename(filename)
     try:
         domain.check_size(name, given)
-        yield
+        with stationery.or_damaged():
+            yield
     except DomainError as error:
         error.field = field
         raise

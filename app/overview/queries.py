@@ -13,9 +13,11 @@ from app.accounts.models import User
 from app.applications.domain import WRITERS_ACTS
 from app.applications.models import Application
 from app.association.models import Association, Body, Seat
+from app.documents.models import Stationery
 from app.followup.models import Initiative
 from app.kernel import db
 from app.kernel.actor import BOARD, Actor, auditor, office
+from app.kernel.counters import Counter
 from app.kernel.history import AuditEntry
 from app.kernel.occasion import Occasion
 from app.kernel.outbox import OutboxMessage
@@ -82,6 +84,8 @@ class Beginning(NamedTuple):
     meeting: bool
     logins: bool
     mail: bool
+    numbers: bool
+    look: bool
 
 
 _FEWEST = 3  # in a board
@@ -99,12 +103,16 @@ def beginning(session: Session) -> Beginning | None:
             select(func.count()).select_from(logins.subquery()).label("users"),
             exists().where(OutboxMessage.sent_at.is_not(None)).label("sent"),
             exists().where(Meeting.state.not_in((*UNSENT, MeetingState.CANCELLED))).label("met"),
+            exists().where(Counter.said + Counter.brought > 0).label("numbers"),
+            exists().where(Stationery.file_version_id.is_not(None)).label("look"),
         )
     ).one()
     if found.met:
         return None
     people, logged_in = found.seats >= _FEWEST, found.users >= _FEWEST
-    return Beginning(people, found.address, found.meeting, logged_in, found.sent)
+    return Beginning(
+        people, found.address, found.meeting, logged_in, found.sent, found.numbers, found.look
+    )
 
 
 def bodies(session: Session, addresses: set[str]) -> dict[str, str]:

@@ -106,6 +106,8 @@ def _first_steps(session: Session) -> list[dict[str, Any]]:
         ("Flytta in styrelsen, protokollen och diariet", url_for("moving_in.index"), found.people),
         ("Eller skriv in ledamöter och ersättare en i taget", board, found.people),
         ("Fyll i adressen som ska stå i breven", url_for("association.edit"), found.letterhead),
+        ("Ange nästa § och nästa diarienummer", url_for("association.next_numbers"), found.numbers),
+        ("Ladda upp logotyp och brevmall", url_for("association.papers"), found.look),
         ("Planera det första sammanträdet", url_for("meetings.new"), found.meeting),
         ("Bjud in ledamöterna att logga in", url_for("accounts.invite_all"), found.logins),
         ("Se att brev går fram", url_for("overview.installation"), found.mail),

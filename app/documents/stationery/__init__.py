@@ -7,4 +7,4 @@ Pure functions of bytes. What is uploaded is checked and cleaned once (``receive
 from app.documents.stationery.dressing import Dress, dress
 from app.documents.stationery.letterhead import cleaned_letterhead
 from app.documents.stationery.pictures import logotype
-from app.documents.stationery.received import Unusable, cleaned_template
+from app.documents.stationery.received import Unusable, cleaned_template, or_damaged

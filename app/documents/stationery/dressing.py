@@ -121,7 +121,7 @@ class _Dressing:
     def _take_margins(self, wanted: Page, delivered: Page) -> None:
         found = [section for section, _ in sections(self.document)]
         before = Page.of(found[0])
-        if before.on(delivered) != delivered or any(Page.of(one) != before for one in found):
+        if not before.has_sides_of(delivered) or any(Page.of(one) != before for one in found):
             return
         after = wanted.on(before)
         stories = {part for _, shown in sections(self.document) for part in shown.values() if part}

@@ -11,6 +11,7 @@ from app.documents.stationery.wordxml import EMU, every, made, measure, value
 _MARGINS = ("top", "right", "bottom", "left", "header", "footer")
 _LINE = 230  # twips that a line takes at the least
 _AIR = 120  # twips between what floats and Klubba's own lines
+_ROUNDING = 10  # twips
 _STRIPE = 12  # a picture so many times as wide as high is a line, and no logotype
 _VML = ".//w:pict/v:*[contains(@style, 'absolute')]"
 
@@ -46,6 +47,10 @@ class Page:
     def on(self, paper: Page) -> Page:
         """Return these margins on another's paper."""
         return replace(self, width=paper.width, height=paper.height)
+
+    def has_sides_of(self, other: Page) -> bool:
+        """Say whether left and right margins are another's, but for how programs round them."""
+        return abs(self.left - other.left) + abs(self.right - other.right) < _ROUNDING
 
     def write(self, section: Element) -> None:
         """Give a section these margins."""

@@ -6,6 +6,7 @@ import re
 import zipfile
 import zlib
 from collections.abc import Iterator
+from contextlib import contextmanager
 from io import BytesIO
 
 from docx import Document
@@ -14,6 +15,7 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.exceptions import PackageNotFoundError
 from docx.opc.part import Part
+from docx.oxml.exceptions import XmlchemyError
 
 from app.documents.engine.package import LARGEST, Element, name, remove
 from app.documents.stationery.wordxml import every, parsed
@@ -44,6 +46,15 @@ _OF_THE_COMPUTER = ("/attachedTemplate", "/mailMergeSource", "/recipientData", "
 
 class Unusable(Exception):  # noqa: N818 -- an answer
     """The file cannot be used; the arguments say why, in Swedish."""
+
+
+@contextmanager
+def or_damaged() -> Iterator[None]:
+    """Refuse a file that opens, and turns out further in not to be what Word writes."""
+    try:
+        yield
+    except (*_UNREADABLE, LookupError, XmlchemyError) as error:
+        raise Unusable("den verkar vara skadad – öppna den i Word och spara den på nytt") from error
 
 
 def opened(content: bytes) -> WordDocument:
@@ -114,10 +125,7 @@ def _outward(part: Part) -> Iterator[str]:
         elif rel.is_external and not (rel.reltype == RT.HYPERLINK and _WEB.match(rel.target_ref)):
             yield f"mallen är länkad till ”{rel.target_ref[:80]}” – bryt länken i Word"
     if "wordprocessingml" in part.content_type and part.content_type.endswith("+xml"):
-        try:
-            root = parsed(part.blob)
-        except SyntaxError:
-            raise Unusable("filen är skadad – öppna den i Word och spara den på nytt") from None
+        root = parsed(part.blob)
         if every(root, ".//v:*[@src]"):
             yield "mallen har en länkad bild – bryt länken i Word"
         for code in _codes(root):

@@ -88,10 +88,12 @@ def test_a_file_that_cannot_be_used_is_told_and_nothing_is_kept(world, client, s
     sign_in(client, world.director)
     svg = (made.LOGOTYPE.parent / "logotyp.svg").read_bytes()
     fields = made.replaced(made.FIRST_PAGE.read_bytes(), "word/header2.xml", b"Sam", b"{{dnrr}}")
+    damaged = made.replaced(made.floating(), "word/theme/theme1.xml", b"</a:theme>", b"")
 
     for files, said in (
         ({}, "Välj en fil."),
         ({"logotype": ("l.svg", svg)}, "Filen l.svg kan inte användas: det är en SVG-fil"),
+        ({"letterhead": ("b.docx", damaged)}, "den verkar vara skadad"),
         ({"letterhead": ("b.docx", b"")}, "Filen b.docx är tom."),
         ({"logotype": LOGOTYPE, "letterhead": ("b.docx", fields)}, "okänt fält ”dnrr”"),
     ):

@@ -300,6 +300,8 @@ def test_a_new_association_is_led_through_what_comes_first(
     assert "Så kommer ni igång" in page.words
     steps = {a.text: a.get("href") for a in page.tree.iter("a") if a.text}
     assert steps["Planera det första sammanträdet"] == "/sammantraden/nytt"
+    assert steps["Ange nästa § och nästa diarienummer"] == "/forbundet/nummer"
+    assert steps["Ladda upp logotyp och brevmall"] == "/forbundet/brevpapper"
 
     make.send_summons(db_session, world, make.create_seed_meeting(db_session, world))
 
