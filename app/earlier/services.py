@@ -9,7 +9,7 @@ from itertools import count
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.association.domain import spoken
+from app.association.domain import whose
 from app.documents import services as documents
 from app.earlier import queries
 from app.earlier.domain import OWN_CASE, WITHHELD, MinutesFacts, masked, span
@@ -18,6 +18,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.finding import without_numbers
+from app.kernel.words import capfirst
 from app.registry import queries as register
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
@@ -73,7 +74,7 @@ def _read_out(
         session,
         actor=actor,
         number=next(name for name in names if register.find_case(session, name) is None),
-        heading=f"Sammanträde med {spoken(association.body(session, body_id).name)}",
+        heading=capfirst(f"{whose(association.body(session, body_id).name)} sammanträde"),
         opened_on=facts.held_on,
     )
     registry.close_case(session, actor=actor, case_id=case.id)

@@ -53,6 +53,6 @@ def init_app(app: Flask) -> None:
         needed=policies.READ_MEETINGS,
         covers=(  # their pages are parts of a meeting
             *("meetings.", "minutes.", "packets.", "publication.", "dispatch.", "reading."),
-            *("review.", "signing.", "correction.", "disclosure."),
+            *("review.", "signing.", "correction.", "disclosure.", "earlier."),
         ),
     )

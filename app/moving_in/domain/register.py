@@ -70,7 +70,7 @@ GROUPS = (
     Group(
         "numbering",
         "Nya diarienummer",
-        (Field("pattern", "Mönster", required=True),),
+        (Field("pattern", "Mönster för nya diarienummer", required=True),),
         title=("pattern",),
     ),
     Group(

@@ -9,7 +9,7 @@ import pytest
 from PIL import Image
 from sqlalchemy import select
 
-from app.archive import services as archive
+from app.archive.services import exporting as archive
 from app.association import queries as association
 from app.association.domain import BodyKind
 from app.earlier import queries as earlier
@@ -246,3 +246,13 @@ def test_numbers_given_since_stay_given_and_a_case_in_use_keeps_the_import(db_se
     assert "2025-07 har fått en ny handling" in take_back(office, saved).words
     with pytest.raises(DomainError, match="built_on"):
         registry.strike(db_session, actor=None, case_ids=[case.id])
+
+
+def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(db_session, office):
+    for number in (1, 2):
+        move_in(office, text=f"Protokoll styrelsen 2025-02-14\n§ {number} Val")
+    move_in(office, text=HEAD + "A;Avtal;Original;2025-01-02;Uppr;")
+
+    numbers = [case.number for case in register.standing(db_session)]
+    assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
+    assert earlier.cited(db_session, date(2025, 2, 14), 2).heading == "Val"

@@ -258,3 +258,12 @@ def test_words_and_names_that_a_narrow_column_has_parted_are_whole_again():
     assert (found.place, found.held_on) == ("Kansliet", date(2025, 2, 14))
     assert [one.name for one in found.attendance] == ["Lars-Erik Ek", "Siv Alm"]
     assert found.paragraphs[0].background == "Om samordning i hälso- och sjukvård"
+
+
+def test_att_first_on_a_line_begins_a_clause_only_where_the_one_before_has_ended():
+    lines = ["§ 1 Val", "Beslut", "att utse Siv Alm", "att justera, samt", "att tacka henne."]
+    wrapped = [Paragraph(line, page=1, wrapped=line.startswith("att")) for line in lines]
+
+    (one,) = facts(*wrapped, form=Form.PDF).paragraphs
+
+    assert one.clauses == ("utse Siv Alm att justera", "tacka henne")

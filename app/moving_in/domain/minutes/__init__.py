@@ -58,7 +58,7 @@ GROUPS = (
             ),
             Field("title", "Titel"),
             Field("replaces", "Tjänstgör för"),
-            Field("present", "Närvarande", Type.YES),
+            Field("absent", "Frånvarande", Type.YES),
             Field("attests", "Justerare", Type.YES),
             Field("takes_minutes", "Sekreterare", Type.YES),
         ),
@@ -115,7 +115,7 @@ def read(source: Source, context: Context) -> Iterator[Row]:
     values |= {"attested_on": front.attested_on(around), "posted_on": front.posted_on(around)}
     found = [paragraphs.read(section) for section in sections]
     people = front.attendance(said, around, found)
-    children = [*map(_attendee_row, people), *_paragraph_rows(sections, found)]
+    children = [*(_attendee_row(one, above) for one in people), *_paragraph_rows(sections, found)]
     if not found:
         why = "Inga paragrafer hittades" if source.blocks else "Filen är en bild utan text"
         doubts[""] = f"{why}. Filen sparas som den är, med de uppgifter som du fyller i."
@@ -167,8 +167,14 @@ def _body(texts: Sequence[str], context: Context) -> str:
     return ""
 
 
-def _attendee_row(one: Attendee) -> Row:
-    return Row("attendee", asdict(one), extra={"recused_from": one.recused_from})
+def _attendee_row(one: Attendee, lines: Sequence[str]) -> Row:
+    text = next((line for line in lines if one.name in line), one.name)
+    return Row(
+        "attendee",
+        asdict(one) | {"absent": not one.present},
+        text,
+        extra={"recused_from": one.recused_from},
+    )
 
 
 def _paragraph_rows(
@@ -194,17 +200,17 @@ def facts_of(row: Row) -> MinutesFacts:
     Raises:
         DomainError: on ``typed``, for a line that is no §.
     """
-    people = (
-        Attendee(
-            **{**one.values, "capacity": Capacity(one["capacity"])},
-            recused_from=tuple(one.extra.get("recused_from", ())),
-        )
-        for one in row.of("attendee")
-    )
+    people = map(_attendee, row.of("attendee"))
     found = [_paragraph(one) for one in row.of("paragraph")]
     found += [one for line in row.values.get("typed", ()) for one in _typed(line)]
     told = {one.name: row[one.name] for one in _MEETING if one.name != "body"}
     return MinutesFacts(**told, attendance=tuple(people), paragraphs=tuple(found))
+
+
+def _attendee(row: Row) -> Attendee:
+    told = {**row.values, "capacity": Capacity(row["capacity"]), "present": not row["absent"]}
+    del told["absent"]
+    return Attendee(**told, recused_from=tuple(row.extra.get("recused_from", ())))
 
 
 def _paragraph(row: Row) -> ParagraphFacts:
@@ -234,9 +240,8 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
 
 
 def _attendee_json(row: Row) -> dict[str, Any]:
-    return {
-        name: one for name, one in {**row.values, **row.extra}.items() if one or name == "present"
-    }
+    told = asdict(_attendee(row))
+    return {name: plain(one) for name, one in told.items() if one or name == "present"}
 
 
 def _paragraph_json(row: Row) -> dict[str, Any]:
