@@ -52,6 +52,7 @@ from app.economy.models import (
 )
 from app.figures import queries as figures
 from app.followup import queries as followup
+from app.followup.domain import OVER
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock
 from app.kernel.errors import DomainError, NotFound
@@ -193,7 +194,8 @@ def unrecorded(session: Session, found: Initiative, money: Account) -> bool:
 
 def payments_missing(session: Session) -> Sequence[Initiative]:
     """Return the initiatives of which the office has yet to say what was paid before."""
-    missing = select(Initiative).where(Initiative.payments_missing.is_(True))
+    history = Initiative.moved_in & Initiative.state.in_(OVER)  # its own page still says so
+    missing = select(Initiative).where(Initiative.payments_missing.is_(True), ~history)
     return session.scalars(missing.order_by(Initiative.name, Initiative.id)).all()
 
 

@@ -57,6 +57,7 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
     assert office.get(f"/ansokningar/{road.application_id}").location == f"/insatser/{road.id}"
     assert office.get(f"/ansokningar/{road.application_id}/overenskommelse").status_code == 404
     assert new_client().get(f"/beviljade-insatser/{road.id}").status_code == 404
+    assert door not in economy.payments_missing(db_session)
     send_due(db_session)
     assert (outbox(), reports.behind(db_session, date(2025, 11, 3))) == ([], [])
     assert "Vägval Björkå finns redan" in bring(office, TEXT).words
@@ -88,6 +89,12 @@ def test_each_gets_a_case_of_its_own_and_no_number_of_the_series(db_session, off
     assert [one.case.number for one in every] == ["2025-01", "2025-01-1", "Insats-1", "Insats-2"]
     for page in (f"/insatser/{every[0].id}", f"/insatser/{every[0].id}/pengar", "/ansokningar/ram"):
         assert "Tidigare beslut" in office.get(page).words
+
+
+def test_a_later_round_of_the_same_name_is_another_and_may_not_have_begun(db_session, office):
+    for period in ("2024-01-01–2024-12-31", "2026-01-01–2026-12-31"):
+        press(office, bring(office, text=f"Vägval, Björkå kommun. {period}. Beviljat 90 000 kr."))
+    assert [one.state for one in queries.every(db_session)] == ["ended", "agreed"]
 
 
 class Moved(Story):
@@ -123,6 +130,8 @@ def test_a_contact_reports_requests_and_changes(db_session, clock, new_client, s
     office, owner, home = story.office, story.owner, story.home
     goal = {"goals-0-goal": "Fler i arbete", "goals-0-target": "40 %", "direction": "structural"}
     assert "Skriv målet" in office.post(f"{home}/mal", data=goal | {"goals-1-target": "7"}).words
+    named = goal | {"goals-0-target": "121212-1212"}
+    assert "personnummer" in office.post(f"{home}/mal", data=named).words
     story.fill(office, f"{home}/mal", **goal)
     who = {"given_name": "Fatima", "family_name": "Hadad", "email": "fatima@medlefors.example"}
     story.fill(office, f"/ansokningar/{story.first.id}/byt-kontakt", leaving="0", **who)

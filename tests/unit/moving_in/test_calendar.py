@@ -118,3 +118,24 @@ def test_a_damaged_calendar_is_named(text):
     with pytest.raises(DomainError) as refused:
         understood(text)
     assert refused.value.code == "moving_in.damaged_calendar"
+
+
+def test_a_table_with_headings_a_night_over_and_no_word_of_the_board():
+    rows = KIND.rows(
+        documents.pasted(
+            "Ämne;Datum;Tid;Slutdatum;Plats\nHösten 2026;;;;\n"
+            "Förbundet;17/9;12–13;18/9;Fjällgården\nFörbundet;ej bestämt;9–12;;Kansliet"
+        ),
+        Context(),
+    )
+    assert [(str(row["held_on"]), str(row["ends_on"])) for row in rows] == [
+        ("2026-09-17", "2026-09-18")
+    ]
+    assert "inte att det är styrelsen" in rows[0].doubts[""]
+
+
+def test_a_house_number_is_no_hour_and_a_counted_series_ends():
+    meetings, _ = understood("13 februari 2026 Styrelse, Storgatan 4-6, kl 9-12")
+    assert meetings == [("2026-02-13", "09:00", "12:00", "Storgatan 4-6")]
+    _, others = understood(calendar("SUMMARY:Lön\nDTSTART:20260125\nRRULE:FREQ=MONTHLY;COUNT=2"))
+    assert [day for day, _ in others] == ["2026-01-25", "2026-02-25"]

@@ -12,6 +12,7 @@ from app.kernel.errors import DomainError
 from app.moving_in import documents
 from app.moving_in.domain import initiatives
 from app.moving_in.domain.rows import Context
+from app.moving_in.domain.source import Form, Paragraph, Source, table_of
 from app.moving_in.services.initiatives import KIND
 
 ROAD = {
@@ -171,3 +172,19 @@ def test_what_cannot_be_a_grant_is_refused(line, code):
 def test_other_lists_are_not_taken_for_initiatives():
     source = documents.pasted("Namn;Organisation;Telefon\nAnna Ek;Björkå kommun;070-174 06 11")
     assert (KIND.recognise(source), KIND.rows(source, Context())) == (0, [])
+
+
+def test_a_sentence_is_read_across_the_lines_of_a_pdf_and_a_table_below_it():
+    blocks = (
+        Paragraph("Vägval Björkå, Björkå kommun. 1/3 2025–31/12 2026. Beviljat 720", wrapped=True),
+        Paragraph("000 kr (2025), 500 000 kr (2026)."),
+        table_of([["Beslut", "14/2 2025 § 5"], ["Dnr", "2024-31"]]),
+    )
+    found = KIND.rows(Source("Insatser.pdf", Form.PDF, blocks), Context())
+    assert KIND.as_json(found)["initiatives"] == [ROAD]
+
+
+def test_the_column_s_own_unit_goes_before_the_title_and_a_month_needs_its_year():
+    (row,) = rows("Budget i tkr\nInsats;Ägare;Start;År;Belopp (kr)\nA;B;mars;2025;90000")
+    assert row.children[0]["ore"] == 9_000_000
+    assert row.unread == {"starts_on": "mars"}
