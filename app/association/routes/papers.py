@@ -42,7 +42,9 @@ def papers() -> Answer:
             told = f"Sparat. Så här ser nya dokument ut. {_FROM_NOW}"
             return see_done(told, "association.papers")
     kept = files.stationery(session)
-    worn = {what: kept[what].file_version for what in _WORDS if what in kept}
+    worn = {
+        what: file for what, row in kept.items() if what in _WORDS and (file := row.file_version)
+    }
     facts = (one.data or {}) if (one := worn.get(LETTERHEAD)) else {}
     return form.rendered(
         "association/papers.html",
