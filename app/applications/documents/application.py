@@ -28,7 +28,7 @@ from app.applications.queries import deciding
 from app.association import queries as association_queries
 from app.association.domain import letterhead
 from app.documents.domain import in_a_name
-from app.documents.engine import Properties, prose
+from app.documents.engine import prose
 from app.kernel import clock
 from app.kernel.money import HARD_SPACE, kronor
 
@@ -410,19 +410,6 @@ def _sending(sending: Sending | None) -> Mapping[str, str]:
     }
 
 
-def application_properties(context: Context, made_at: datetime, *, title: str = "") -> Properties:
-    """Return what the Word file says about itself."""
-    keywords: Sequence[str] = ("ansökan", "medfinansiering", context["dnr"])
-    return Properties(
-        title=title or f"Ansökan om medfinansiering, {context['rubrik']}",
-        subject=str(context["rubrik"]),
-        keywords=", ".join(filter(None, keywords)),
-        author=str(context["organ"]),
-        created=made_at,
-        identifier=str(context["dnr"]),
-    )
-
-
 def application_filename(application: Application, number: int) -> str:
     """Return "Ansökan Vägen vidare.docx"; a later sending carries its number, a draft the word."""
     name = in_a_name(application.name) or "utan namn"
@@ -483,15 +470,3 @@ def completion_context(
         "handlaggare": made.sent_by,
         "kontakt": ", ".join(filter(None, (association.email, association.telephone))),
     }
-
-
-def completion_properties(context: Context, created: datetime) -> Properties:
-    """Return the properties of the file."""
-    return Properties(
-        title=context["rubrik"],
-        subject=f"Begäran om komplettering, svar senast {context['svar_senast']}",
-        keywords="begäran om komplettering, ansökan",
-        author=context["forbund"]["namn"],
-        created=created,
-        identifier=context["dnr"],
-    )

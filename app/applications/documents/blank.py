@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from datetime import date, datetime, time
 from itertools import groupby
 
 from sqlalchemy.orm import Session
@@ -19,7 +18,7 @@ from app.applications.models import Call
 from app.applications.queries.applicant import places
 from app.association import queries as association_queries
 from app.association.domain import letterhead
-from app.documents.engine import Properties, prose
+from app.documents.engine import prose
 from app.kernel import clock
 
 _HOW = (
@@ -109,15 +108,3 @@ def _table(page: Section, question: Field) -> Part:
         "hjalp": _sentences([question.help, *choices]),
         f"tabell{len(columns)}": [{**numbered([_label(one) for one in columns]), "rader": rows}],
     }
-
-
-def blank_properties(context: Context) -> Properties:
-    """Return what the Word file says about itself."""
-    return Properties(
-        title=f"Ansökningsblankett, {context['rubrik']}",
-        subject=context["rubrik"],
-        keywords="ansökan, blankett",
-        author=context["forbund"]["namn"],
-        created=datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM),
-        identifier="",
-    )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from datetime import date, datetime
+from datetime import date
 from typing import Any
 
 from babel.dates import format_date
@@ -33,7 +33,7 @@ from app.applications.queries.whole import counting_answers
 from app.association import queries as association
 from app.association.domain import letterhead
 from app.documents.domain import in_a_name
-from app.documents.engine import Properties, prose
+from app.documents.engine import prose
 from app.kernel import clock
 from app.kernel.actor import Role
 from app.kernel.money import HARD_SPACE, kronor
@@ -257,30 +257,6 @@ def _frame(year: YearWith) -> dict[str, str]:
 
 def _kronor(ore: int | None) -> str:
     return "" if ore is None else kronor(ore)
-
-
-def report_properties(context: Context, *, created: datetime) -> Properties:
-    """Return what the report says about itself in its properties."""
-    return Properties(
-        title=context["rubrik"],
-        subject=context["organ"],
-        keywords=f"grupprapport, {context['organ']}",
-        author=context["forbund"]["namn"],
-        created=created,
-        identifier=context["dnr"],
-    )
-
-
-def brief_properties(context: Context, *, created: datetime) -> Properties:
-    """Return what the brief says about itself in its properties."""
-    return Properties(
-        title=f"Beredningsunderlag, {context['rubrik']}",
-        subject=context["rubrik"],
-        keywords="beredningsunderlag",
-        author=context["forbund"]["namn"],
-        created=created,
-        identifier=context["dnr"],
-    )
 
 
 def report_filename(meeting: GroupMeeting) -> str:
@@ -582,18 +558,6 @@ def _budget_rows(budget: Budget) -> list[dict[str, str]]:
         total = sum(cost.amounts[year] for cost in costs)
         rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": kronor(total)})
     return rows
-
-
-def board_properties(context: Context, *, created: datetime) -> Properties:
-    """Return what one of these documents says about itself in its properties."""
-    return Properties(
-        title=f"{context['dokumenttyp']}, {context['insats']}",
-        subject=context["rubrik"],
-        keywords=context["dokumenttyp"].lower(),
-        author=context["forbund"]["namn"],
-        created=created,
-        identifier=context["dnr"],
-    )
 
 
 def board_filename(context: Context) -> str:

@@ -306,8 +306,7 @@ def agreement_context(session: Session, application: Application, row: Agreement
 
 def rendered_agreement(session: Session, context: papers.Context) -> Rendered:
     """Return the agreement in Word."""
-    properties = papers.board_properties(context, created=clock.now())
-    return documents.fill(session, OVERENSKOMMELSE, context, properties)
+    return documents.fill(session, OVERENSKOMMELSE, context)
 
 
 def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -327,7 +326,6 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         session,
         OVERENSKOMMELSE,
         context,
-        papers.board_properties(context, created=clock.now()),
         actor=actor,
         filename=papers.board_filename(context),
         title=f"Överenskommelse, {application.name}",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -122,7 +123,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         session,
         ANSOKAN,
         context,
-        papers.application_properties(context, clock.now(), title=title),
+        replace(ANSOKAN.properties(context, clock.now()), title=title),
         actor=actor,
         filename=f"{context['dokumenttyp']} {in_a_name(application.name)}.docx",
         title=title,

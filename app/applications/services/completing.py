@@ -8,7 +8,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
-from app.applications.documents.application import completion_context, completion_properties
+from app.applications.documents.application import completion_context
 from app.applications.domain import CompletionEvent, CompletionState
 from app.applications.domain.checking import hindering
 from app.applications.domain.completing import (
@@ -195,7 +195,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest) -> None:
         session,
         KOMPLETTERING,
         context,
-        completion_properties(context, made.sent_at),
+        KOMPLETTERING.properties(context, made.sent_at),
         actor=actor,
         filename=f"Begäran om komplettering {context['dnr'].replace('/', '-')} {made.number}.docx",
         title=f"Begäran om komplettering {made.number}, {application.name}",

@@ -12,7 +12,6 @@ from app.applications.documents.board import (
     Context,
     brief_context,
     brief_filename,
-    brief_properties,
 )
 from app.applications.domain import (
     PENDING,
@@ -56,8 +55,7 @@ def official_letter(session: Session, application: Application) -> tuple[papers.
     ruling = deciding.ruling_of(row)
     years = deciding.room(session, application=application, ruling=ruling)
     context = papers.official_letter_context(session, application, ruling, frame=years)
-    properties = papers.board_properties(context, created=clock.now())
-    return context, documents.fill(session, TJANSTESKRIVELSE, context, properties)
+    return context, documents.fill(session, TJANSTESKRIVELSE, context)
 
 
 def letter(
@@ -82,8 +80,7 @@ def letter(
 
 def rendered_letter(session: Session, context: papers.Context) -> Rendered:
     """Return the letter in Word."""
-    properties = papers.board_properties(context, created=clock.now())
-    return documents.fill(session, BESLUTSMEDDELANDE, context, properties)
+    return documents.fill(session, BESLUTSMEDDELANDE, context)
 
 
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
@@ -102,7 +99,6 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         session,
         BESLUTSMEDDELANDE,
         context,
-        papers.board_properties(context, created=clock.now()),
         actor=actor,
         filename=papers.board_filename(context),
         title=f"Beslutsmeddelande, {application.name}",
@@ -201,7 +197,6 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
         session,
         BEREDNINGSUNDERLAG,
         context,
-        brief_properties(context, created=clock.now()),
         actor=actor,
         filename=brief_filename(application),
         after=earlier,

@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 from app.applications.documents.board import (
     report_context,
     report_filename,
-    report_properties,
 )
 from app.applications.domain import (
     OPINION_MACHINE,
@@ -367,7 +366,6 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         session,
         GRUPPRAPPORT,
         context,
-        report_properties(context, created=clock.now()),
         actor=actor,
         filename=report_filename(meeting),
         after=meeting.file_version,

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from datetime import date, datetime, time
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.documents.blank import blank_context, blank_properties
+from app.applications.documents.blank import blank_context
 from app.applications.domain import paper
 from app.applications.domain.tailoring import Form
 from app.applications.models import Call
@@ -31,7 +32,9 @@ if TYPE_CHECKING:
 def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
     """Return the empty Word form; nothing is kept."""
     context = blank_context(session, form, call)
-    rendered = documents.fill(session, ANSOKNINGSBLANKETT, context, blank_properties(context))
+    dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
+    properties = ANSOKNINGSBLANKETT.properties(context, dated)
+    rendered = documents.fill(session, ANSOKNINGSBLANKETT, context, properties)
     return RenderedFile(f"Blankett {in_a_name(context['rubrik'])}.docx", rendered)
 
 

@@ -81,7 +81,7 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
             session,
             ANSOKAN,
             context,
-            papers.application_properties(context, sending.at),
+            ANSOKAN.properties(context, sending.at),
             actor=actor,
             filename=papers.application_filename(application, number),
             title=f"Ansökan {application.name}".strip(),
@@ -104,9 +104,7 @@ def draft(session: Session, application: Application) -> RenderedFile:
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
-    rendered = documents.fill(
-        session, ANSOKAN, context, papers.application_properties(context, made_at)
-    )
+    rendered = documents.fill(session, ANSOKAN, context, ANSOKAN.properties(context, made_at))
     return RenderedFile(papers.application_filename(application, 0), rendered)
 
 

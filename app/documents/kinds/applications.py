@@ -9,6 +9,7 @@ from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
 from app.documents.kinds.parts import (
     HEAD,
     STYLES,
+    About,
     DocumentKind,
     lines,
     may,
@@ -59,6 +60,11 @@ FACTS = Rows(
 ANSOKAN = DocumentKind(
     name="ansokan",
     title="Ansökan",
+    about=About(
+        keywords=("ansökan", "medfinansiering", "{dnr}"),
+        title="Ansökan om medfinansiering, {rubrik}",
+        author="{organ}",
+    ),
     template=PurePosixPath("applications/ansokan.docx"),
     fields={
         **HEAD,
@@ -142,6 +148,9 @@ def _blank_table(number: int) -> Rows:
 ANSOKNINGSBLANKETT = DocumentKind(
     name="ansokningsblankett",
     title="Ansökningsblankett",
+    about=About(
+        keywords=("ansökan", "blankett"), title="Ansökningsblankett, {rubrik}", identifier=""
+    ),
     template=PurePosixPath("applications/ansokningsblankett.docx"),
     fields={
         **HEAD,
@@ -187,6 +196,10 @@ ANSOKNINGSBLANKETT = DocumentKind(
 KOMPLETTERING = DocumentKind(
     name="komplettering",
     title="Begäran om komplettering",
+    about=About(
+        keywords=("begäran om komplettering", "ansökan"),
+        subject="Begäran om komplettering, svar senast {svar_senast}",
+    ),
     template=PurePosixPath("applications/komplettering.docx"),
     fields={
         **HEAD,
@@ -218,6 +231,7 @@ KOMPLETTERING = DocumentKind(
 GRUPPRAPPORT = DocumentKind(
     name="grupprapport",
     title="Rapport från beredande grupp",
+    about=About(keywords=("grupprapport", "{organ}"), subject="{organ}"),
     template=PurePosixPath("applications/grupprapport.docx"),
     fields={
         **HEAD,
@@ -259,6 +273,7 @@ GRUPPRAPPORT = DocumentKind(
 BEREDNINGSUNDERLAG = DocumentKind(
     name="beredningsunderlag",
     title="Beredningsunderlag",
+    about=About(keywords=("beredningsunderlag",), title="Beredningsunderlag, {rubrik}"),
     template=PurePosixPath("applications/beredningsunderlag.docx"),
     fields={
         **HEAD,
@@ -324,6 +339,7 @@ BY_YEAR = {"ar": need("Kalenderår: ”2017”."), "belopp": need("”150 000 kr
 TJANSTESKRIVELSE = DocumentKind(
     name="tjansteskrivelse",
     title="Tjänsteskrivelse",
+    about=About(keywords=("tjänsteskrivelse",), title="{dokumenttyp}, {insats}"),
     template=PurePosixPath("applications/tjansteskrivelse.docx"),
     fields={
         **HEAD,
@@ -360,6 +376,7 @@ TJANSTESKRIVELSE = DocumentKind(
 BESLUTSMEDDELANDE = DocumentKind(
     name="beslutsmeddelande",
     title="Beslutsmeddelande",
+    about=About(keywords=("beslutsmeddelande",), title="{dokumenttyp}, {insats}"),
     template=PurePosixPath("applications/beslutsmeddelande.docx"),
     fields={
         **HEAD,
@@ -390,6 +407,7 @@ BESLUTSMEDDELANDE = DocumentKind(
 OVERENSKOMMELSE = DocumentKind(
     name="overenskommelse",
     title="Överenskommelse",
+    about=About(keywords=("överenskommelse",), title="{dokumenttyp}, {insats}"),
     template=PurePosixPath("applications/overenskommelse.docx"),
     fields={
         **HEAD,

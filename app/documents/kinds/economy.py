@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Empty, Group, Rows
-from app.documents.kinds.parts import HEAD, DocumentKind, lines, may, need, prose
+from app.documents.kinds.parts import HEAD, About, DocumentKind, lines, may, need, prose
 
 _AMOUNTS = {
     "beviljat": need("Beviljat, efter det som har omfördelats och återförts."),
@@ -17,6 +17,7 @@ _AMOUNTS = {
 REKVISITION = DocumentKind(
     name="rekvisition",
     title="Rekvisition",
+    about=About(keywords=("rekvisition",), subject="{dokumenttyp}", author="{mottagare}"),
     template=PurePosixPath("economy/rekvisition.docx"),
     fields={
         **HEAD,

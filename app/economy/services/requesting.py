@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Collection, Mapping, Sequence
-from typing import TYPE_CHECKING, Any
+from collections.abc import Collection, Sequence
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.documents import services as files
 from app.documents.domain import in_a_name
-from app.documents.engine import Properties
 from app.documents.kinds.economy import REKVISITION
 from app.economy import documents, notifications, queries
 from app.economy.domain import (
@@ -137,17 +136,6 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
         notifications.ask_next(session, row)
 
 
-def _properties(context: Mapping[str, Any]) -> Properties:
-    return Properties(
-        title=context["rubrik"],
-        subject=context["dokumenttyp"],
-        keywords="rekvisition",
-        author=context["mottagare"],
-        created=clock.now(),
-        identifier=context["dnr"],
-    )
-
-
 def _filename(row: PaymentRequest) -> str:
     return f"Rekvisition {row.number} {in_a_name(row.initiative.name)}.docx"
 
@@ -161,7 +149,6 @@ def _register(
         session,
         REKVISITION,
         context,
-        _properties(context),
         actor=actor,
         filename=_filename(row),
         after=row.file_version,
@@ -186,7 +173,7 @@ def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
         return row.file_version.filename, files.content(row.file_version)
     done = row.file_version and row.state not in WITH_OWNER
     context = documents.afterwards(row) if done else documents.request_context(session, row)
-    return _filename(row), files.fill(session, REKVISITION, context, _properties(context)).content
+    return _filename(row), files.fill(session, REKVISITION, context).content
 
 
 def _refuse_hindered(session: Session, row: PaymentRequest) -> None:
