@@ -51,7 +51,7 @@ class Award(NamedTuple):
         return f"{self.name} får {kronor(self.granted_ore)}{part}"
 
 
-def told_by(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
+def awards_in(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award]:
     """Return the awards that a published § itself tells of, as far as it does (rule GDPR).
 
     The application knows what somebody has masked in the §: that is told by no other way.
@@ -60,11 +60,11 @@ def told_by(paragraph: Mapping[str, Any], awards: Iterable[Award]) -> list[Award
     return [
         one if _flat(one.summary) in text else one._replace(summary="")
         for one in awards
-        if _tells(text, one)
+        if _mentions(text, one)
     ]
 
 
-def _tells(text: str, award: Award) -> bool:
+def _mentions(text: str, award: Award) -> bool:
     said = [award.name, award.organisation]
     if MASK.search(text):  # the amounts may be what is masked
         said += [kronor(award.granted_ore)] if award.granted_ore else []

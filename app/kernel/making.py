@@ -84,7 +84,7 @@ class Turns(Generic[R]):
         return Turn(row.id, number), row
 
     @contextmanager
-    def held(self, turn: Turn) -> Iterator[tuple[Session, R]]:
+    def locked(self, turn: Turn) -> Iterator[tuple[Session, R]]:
         """Give the row in a transaction of its own; raises TakenOver when the turn is over."""
         with db.new_session() as session, db.committing(session):
             row = session.scalar(
@@ -126,7 +126,7 @@ class Jobs(Turns[R]):
     def work_on_next(self, work: Callable[[Turn], None]) -> bool:
         """Make the thing that has waited longest; returns False when nothing was due.
 
-        ``work`` stores what it has made itself, by :meth:`held`.
+        ``work`` stores what it has made itself, by :meth:`locked`.
         """
         turn = self.begin()
         if turn is None:
@@ -177,7 +177,7 @@ class Jobs(Turns[R]):
     def _wait(self, turn: Turn, trouble: str, alike: ColumnElement[bool]) -> None:
         """Put it back, behind those that wait for the same: one of them is tried at a time."""
         later = clock.now() + AGAIN_AFTER
-        with self.held(turn) as (session, row):
+        with self.locked(turn) as (session, row):
             job: Any = row
             job.state, job.trouble = JobState.QUEUED, trouble
             job.tries = from_the_start(turn.number)
@@ -190,7 +190,7 @@ class Jobs(Turns[R]):
             )
 
     def _again(self, turn: Turn, because: str) -> None:
-        with self.held(turn) as (_, row):
+        with self.locked(turn) as (_, row):
             job: Any = row
             if last_try(turn.number):
                 _fail(job, because)
@@ -198,7 +198,7 @@ class Jobs(Turns[R]):
                 job.claimed_until = clock.now() + AGAIN_AFTER
 
     def _give_up(self, turn: Turn, because: str) -> None:
-        with self.held(turn) as (_, row):
+        with self.locked(turn) as (_, row):
             _fail(row, because)
 
 

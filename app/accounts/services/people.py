@@ -90,7 +90,7 @@ def edit_person(
         return False
     if person.user is not None:
         before = _give_address(session, person.user, facts.email)
-        _tell_of_address(session, person.user, before, actor, association_name)
+        _queue_new_address(session, person.user, before, actor, association_name)
     sentence = f"ändrade uppgifterna om {facts.name}"
     note(session, actor, person, "edit_person", sentence, **earlier)
     left = earlier["before"].get("email", "")
@@ -116,7 +116,7 @@ def _give_address(session: Session, user: User, email: str) -> str:
     return before
 
 
-def _tell_of_address(
+def _queue_new_address(
     session: Session, user: User, before: str, actor: Actor | None, association_name: str
 ) -> None:
     """Tell the one who uses a login, where letters came until now, that they go elsewhere."""
@@ -198,7 +198,7 @@ def _login_for(
         user = User(person=person, email="", created_at=clock.now())
     with session.no_autoflush:
         before = _give_address(session, user, email)
-    _tell_of_address(session, user, before, actor, association_name)
+    _queue_new_address(session, user, before, actor, association_name)
     if user.closed_at is not None:
         user.closed_at, user.password_hash = None, None
     if not person.email:

@@ -88,7 +88,7 @@ def awards_in(
 ) -> list[domain.Award]:
     """Return what a published § made of applications, as far as it tells of them itself."""
     here = (meeting_id, paragraph["nummer"])
-    return domain.told_by(
+    return domain.awards_in(
         paragraph, [row.award for row in rows if (row.meeting_id, row.label) == here]
     )
 

@@ -138,34 +138,34 @@ def _make(turn: Turn) -> None:
         meeting_id = session.get_one(Packet, turn.row_id).meeting_id
         meeting = meetings.meeting(session, meeting_id)
         contents, word = contents_of(session, meeting), summons_as_word(session, meeting)
-    with packets.held(turn) as (session, packet):
+    with packets.locked(turn) as (session, packet):
         awaited = bool(waiting_for_packet(session, meeting_id))
         packet.fingerprint = contents.fingerprint()
         packet.of_draft = contents.summons_version is None
         packet.done_papers = 0
         packet.total_papers = 1 + len(contents.papers)
     while awaited and look_at_next():  # no annex goes by mail before it has been looked through
-        _tell(turn, 0)
+        _save_progress(turn, 0)
     with folder_for("packet") as folder, TemporaryFile() as file:
         summons = _part(office_pdf(word, ".docx"), "", folder / "kallelse.pdf")
         parts = []
         for done, paper in enumerate(contents.papers, 1):
-            _tell(turn, done)
+            _save_progress(turn, done)
             parts.append(part_of(paper, contents.held_on, folder))
-        _tell(turn, 1 + len(parts))
+        _save_progress(turn, 1 + len(parts))
         pages = pdf.bind(file, contents, summons=summons, parts=parts, made_at=clock.now())
         _finish(turn, contents, file, pages=pages, left_out=sum(p.left_out for p in parts))
 
 
-def _tell(turn: Turn, done: int) -> None:
-    with packets.held(turn) as (_, packet):
+def _save_progress(turn: Turn, done: int) -> None:
+    with packets.locked(turn) as (_, packet):
         packet.done_papers = done
         packet.claimed_until = clock.now() + packets.lease
 
 
 def _finish(turn: Turn, contents: Contents, file: BinaryIO, *, pages: int, left_out: int) -> None:
     """Store the packet as the next version of the meeting's packet, in the same commit as DONE."""
-    with packets.held(turn) as (session, packet):
+    with packets.locked(turn) as (session, packet):
         before = queries.newest(session, packet.meeting_id, states={JobState.DONE})
         stored = documents.store(
             session,

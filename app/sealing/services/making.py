@@ -89,7 +89,7 @@ def _sealed(content: bytes, key: SealKey) -> _Made:
 
 def _finish(turn: Turn, made: _Made) -> None:
     """Store the PDF and tell those who wait, in the same commit as DONE."""
-    with exports.held(turn) as (session, export):
+    with exports.locked(turn) as (session, export):
         source = export.source
         stored = documents.store(
             session,

@@ -173,7 +173,7 @@ def _work(turn: Turn) -> None:
         _wait_for_pdf(turn)
     elif state is SigningState.STARTED:
         links = service.start(order)
-        with requests.held(turn) as (session, request):
+        with requests.locked(turn) as (session, request):
             request.state = SigningState.WAITING
             request.links = {str(person): link for person, link in links.items()}
             request.sent_id = order.file_id
@@ -181,7 +181,7 @@ def _work(turn: Turn) -> None:
     elif service.status(order) is SigningState.DONE:
         _finish(turn, service.fetch(order))
     else:
-        with requests.held(turn) as (_, request):
+        with requests.locked(turn) as (_, request):
             _next(request, tries=0)
 
 
@@ -211,7 +211,7 @@ def _pdf(session: Session, request: SigningRequest) -> FileVersion | None:
 
 
 def _wait_for_pdf(turn: Turn) -> None:
-    with requests.held(turn) as (session, request):
+    with requests.locked(turn) as (session, request):
         version = minutes.version(session, request.minutes_version_id)
         export = sealing.ask(session, source=version.file_version, sealed=False)
         if export.state is JobState.FAILED:
@@ -223,7 +223,7 @@ def _wait_for_pdf(turn: Turn) -> None:
 
 def _finish(turn: Turn, proven: Proven) -> None:
     """Put every signature and finish the request in the same commit."""
-    with requests.held(turn) as (session, request):
+    with requests.locked(turn) as (session, request):
         version = open_version(session, request.minutes_version_id)
         record(
             session,
@@ -243,11 +243,11 @@ def _next(request: SigningRequest, *, tries: int) -> None:
 
 
 def _later(turn: Turn, trouble: str) -> None:
-    with requests.held(turn) as (_, request):
+    with requests.locked(turn) as (_, request):
         _next(request, tries=request.tries + 1)
         request.trouble = trouble
 
 
 def _fail(turn: Turn, because: str) -> None:
-    with requests.held(turn) as (session, request):
+    with requests.locked(turn) as (session, request):
         end(session, request, SigningState.FAILED, because)

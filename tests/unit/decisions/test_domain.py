@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.applications.domain import Outcome
-from app.decisions.domain import Appeal, Award, appeal, note_of, place_of, title_of, told_by
+from app.decisions.domain import Appeal, Award, appeal, awards_in, note_of, place_of, title_of
 from app.disclosure.domain import matters
 
 WHOLE = Award("Växtplats", "Norsjö kommun", Outcome.GRANTED, 45_000_000, 45_000_000, "Odling")
@@ -57,10 +57,10 @@ def test_rule_gdpr_names_that_are_masked_in_the_paragraph_are_told_nowhere():
     told = paragraph("bevilja Norsjö kommun medel för insatsen Växtplats", background="Odling")
     amount = paragraph("bevilja Norsjö kommun [maskat: sekretess] för insatsen Växtplats")
 
-    assert told_by(told, [WHOLE]) == [WHOLE]
-    assert told_by(open_one, [WHOLE]) == [WHOLE._replace(summary="")]
-    assert told_by(masked, [WHOLE]) == []
-    assert told_by(amount, [WHOLE]) == []
+    assert awards_in(told, [WHOLE]) == [WHOLE]
+    assert awards_in(open_one, [WHOLE]) == [WHOLE._replace(summary="")]
+    assert awards_in(masked, [WHOLE]) == []
+    assert awards_in(amount, [WHOLE]) == []
 
 
 def test_what_a_meeting_decides_about_itself_is_left_out():
