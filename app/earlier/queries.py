@@ -110,11 +110,6 @@ def _listed() -> Statement:
     )
 
 
-def years(session: Session) -> tuple[int, ...]:
-    """Return the years from the newest minutes to the oldest."""
-    return db.years(session, EarlierMinutes.held_on)
-
-
 def _in(year: int) -> ColumnElement[bool]:
     return EarlierMinutes.held_on.between(date(year, 1, 1), date(year, 12, 31))
 

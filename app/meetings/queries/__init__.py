@@ -55,12 +55,11 @@ from app.meetings.queries.meetings import (
     meeting_that_day,
     meetings,
     meetings_of_body,
-    meetings_of_year,
     meetings_that_day,
     meetings_to_summon,
     moves,
-    next_meeting,
     there,
+    year_and_next,
     years,
 )
 from app.meetings.queries.replies import ReplyRow, replies

@@ -429,26 +429,20 @@ def _rows() -> Select[*tuple[Any, ...]]:
     )
 
 
-def meetings_of_year(session: Session, year: int) -> list[MeetingRow]:
-    """Return the year's meetings of every body, the first one first."""
-    between = _between(first=date(year, 1, 1), last=date(year, 12, 31))
-    return db.read(session, MeetingRow, between)
+def year_and_next(
+    session: Session, year: int, today: date
+) -> tuple[list[MeetingRow], MeetingRow | None]:
+    """Return a year's meetings and the next one, which may be of another year; one statement."""
+    asked = _between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
+    rows = db.read(session, MeetingRow, asked)
+    coming = (row for row in rows if row.state in NOT_OVER and row.hours.last_day >= today)
+    return [row for row in rows if row.held_on.year == year], next(coming, None)
 
 
 @prepared
-def _between(*, first: date, last: date) -> Statement:
-    return _rows().where(Meeting.held_on.between(first, last))
-
-
-def next_meeting(session: Session, today: date) -> MeetingRow | None:
-    """Return the meeting that comes next, or is held today and not over."""
-    return db.read_one(session, MeetingRow, _coming(today=today))
-
-
-@prepared
-def _coming(*, today: date) -> Statement:
-    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today)
-    return _rows().where(coming, Meeting.state.in_(NOT_OVER)).limit(1)
+def _between_or_coming(*, first: date, last: date, today: date) -> Statement:
+    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(NOT_OVER)
+    return _rows().where(or_(Meeting.held_on.between(first, last), coming))
 
 
 def years(session: Session) -> tuple[int, ...]:

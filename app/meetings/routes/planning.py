@@ -46,10 +46,9 @@ def index() -> Answer:
     year = request.args.get("ar", today.year, type=int)
     year = min(max(year, 1), 9998)  # the years that have a plan
     may = partial(acting().may, READ_MEETINGS)  # each sees the meetings of the own bodies
-    rows = filter(may, queries.meetings_of_year(session, year))
-    upcoming = queries.next_meeting(session, today) if year == today.year else None
-    upcoming = upcoming if upcoming and may(upcoming) else None
-    others = [row for row in rows if row != upcoming]
+    rows, upcoming = queries.year_and_next(session, year, today)
+    upcoming = upcoming if upcoming and year == today.year and may(upcoming) else None
+    others = [row for row in rows if row != upcoming and may(row)]
     earlier = [one for answer in services.held_earlier(session, acting()) for one in answer]
     other_years = {today.year, *dict(earlier)} if earlier else ()
     return render_template(

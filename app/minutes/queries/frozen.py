@@ -7,13 +7,14 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select, true
 from sqlalchemy import extract as part_of
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.association import queries as association
 from app.association.models import Body
 from app.documents.models import FileVersion
+from app.earlier.models import EarlierMinutes
 from app.kernel import db
 from app.kernel.actor import Actor
 from app.kernel.db import Statement, prepared
@@ -312,12 +313,11 @@ def listed_states(*, attested_only: bool) -> list[MeetingState]:
     return [*sorted(ATTESTED), *([] if attested_only else [MeetingState.FROZEN])]
 
 
-def decision_years(session: Session, *, attested_only: bool) -> list[int]:
-    """Return the years that have numbered §§, the newest first."""
-    rows = db.rows(
-        session, _decision_years(states=listed_states(attested_only=attested_only))
-    ).scalars()
-    return sorted(map(int, rows), reverse=True)
+def decision_years(session: Session, *, attested_only: bool) -> dict[int, bool]:
+    """Return the years that have §§, the newest first, and whether some are from before Klubba."""
+    rows = db.rows(session, _decision_years(states=listed_states(attested_only=attested_only)))
+    found = {(int(row.year), bool(row.earlier)) for row in rows}
+    return {year: (year, True) in found for year, _ in sorted(found, reverse=True)}
 
 
 @prepared
@@ -325,11 +325,9 @@ def _decision_years(*, states: Sequence[MeetingState]) -> Statement:
     numbered = select(Paragraph.id).where(
         Paragraph.meeting_id == Meeting.id, Paragraph.number.is_not(None)
     )
-    return (
-        select(part_of("year", Meeting.held_on))
-        .where(Meeting.state.in_(states), numbered.exists())
-        .distinct()
-    )
+    own = select(part_of("year", Meeting.held_on).label("year"), false().label("earlier"))
+    earlier = select(part_of("year", EarlierMinutes.held_on), true())
+    return own.where(Meeting.state.in_(states), numbered.exists()).union(earlier)
 
 
 def decisions(session: Session, *, year: int, attested_only: bool) -> list[DecisionRow]:

@@ -126,13 +126,8 @@ def word(day: date) -> Answer:
 @requires(READ_DECISIONS)
 def latest_decisions() -> Answer:
     """Show the list of the newest year that has decisions."""
-    years = _years()
-    return decisions(years[0] if years else clock.today().year)
-
-
-def _years() -> tuple[int, ...]:
-    own = queries.decision_years(db.session(), attested_only=_attested_only())
-    return tuple(sorted({*own, *earlier.years(db.session())}, reverse=True))
+    years = queries.decision_years(db.session(), attested_only=_attested_only())
+    return decisions(max(years, default=clock.today().year))
 
 
 @pages.get("/beslut/<int(fixed_digits=4):year>")
@@ -145,11 +140,12 @@ def decisions(year: int) -> Answer:
     may = partial(acting().may, READ_MEETINGS)  # of a committee's, its own members read
     rows = [*filter(may, queries.decisions(session, year=year, attested_only=attested_only))]
     missing = queries.unlisted_numbers(session, year=year, attested_only=attested_only)
-    before = [*filter(may, earlier.decisions(session, year))]
+    years = queries.decision_years(session, attested_only=attested_only)
+    before = [*filter(may, earlier.decisions(session, year))] if years.get(year) else []
     return render_template(
         "minutes/decisions.html",
         year=year,
-        years=_years(),
+        years=tuple(years),
         number=len(rows) + len(before),
         rows=_listed(rows, before, [*filter(may, missing)], association.charter(session), year),
     )
