@@ -21,7 +21,7 @@ _TOKEN = re.compile(
     rf"|(?P<yearly>(?<!\d)\d{{1,2}} (?:{MONTH})[a-z]*\b(?! \d{{4}}))"
     rf"|(?P<month>(?<!\d )\b(?:{MONTH})[a-z]* \d{{4}}\b)"
     rf"|(?P<sum>(?<![\d.,/-])(?:{ROUNDED}|\d{{1,3}}(?:[ .]\d{{3}})+(?![\d.])))"
-    r"|(?P<case>(?<!\d)\d{4}/\d+)"
+    r"|(?P<case>(?<!\d)(?<!\d-)(?:19|20)\d\d[-:/](?!20\d\d)\d+)"  # not from a year to another
     r"|(?P<paragraph>§ ?\d+)"
     r"|(?P<number>\d+)"
     r"|(?P<word>[^\W\d_]+)",
@@ -73,7 +73,7 @@ def _figures(kind: str, written: str) -> tuple[str, ...]:
         case "sum":
             return (next(filter(str.isdecimal, spellings(written)), re.sub(r"\D", "", written)),)
         case "case":
-            year, serial = written.split("/")
+            year, serial = written[:4], written[5:]
             return f"{year}/{int(serial)}", year, str(int(serial))
         case "paragraph":
             number = str(int(written.lstrip("§ ")))

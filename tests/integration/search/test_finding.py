@@ -122,6 +122,16 @@ def test_a_case_is_found_by_its_number_before_what_lies_in_it(db_session, find):
     assert find(f"Dnr {owner.number.replace('/000', '/')}")[0] == (Kind.CASE, "Årsredovisning")
 
 
+def test_a_number_is_one_word_however_the_register_writes_it(db_session, find):
+    owner = case(db_session, "Årsredovisning")
+    record(db_session, owner, "Hör till 2016-04")
+    record(db_session, owner, "Bilaga 4 till budgeten 2016-2018")
+
+    for number in ("2016-04", "2016/0004", "2016:4"):
+        assert find(number) == [(Kind.RECORD, "Hör till 2016-04")]
+    assert len(find("2016-2018")) == 1
+
+
 def test_every_word_must_be_there_and_the_newest_comes_first(db_session, find):
     old = case(db_session, "Budget för insatser", opened_on=date(2015, 1, 9))
     case(db_session, "Insatser och budgetar", opened_on=date(2016, 1, 9))
