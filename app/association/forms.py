@@ -27,6 +27,7 @@ from app.association.domain import (
     as_kept,
 )
 from app.association.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
+from app.association.domain.settings import CALLED
 from app.association.models import MemberOrganisation
 from app.association.services import AssociationFacts, SeatValues
 from app.kernel import clock, reading
@@ -400,67 +401,67 @@ class SettingsForm(Form):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
     summons_days = _days(
-        "Kallelse senast", "Så många dagar före sammanträdet ska den vara skickad."
+        CALLED["summons_days"], "Så många dagar före sammanträdet ska den vara skickad."
     )
     summons_reminder_days = _days(
-        "Påminnelse om kallelsen",
+        CALLED["summons_reminder_days"],
         "Så många dagar före sammanträdet, till dem som inte har öppnat den. Den slås på vid varje "
         "kallelse.",
     )
-    application_days = _days("Sista dag att söka medel", "Så många dagar före sammanträdet.")
-    group_days = _days("Beredande grupp sammanträder", "Så många dagar före sammanträdet.")
+    application_days = _days(CALLED["application_days"], "Så många dagar före sammanträdet.")
+    group_days = _days(CALLED["group_days"], "Så många dagar före sammanträdet.")
     opening_items = LongText(
-        "Fasta punkter först på dagordningen", limit=_LINES, description="En punkt på varje rad."
+        CALLED["opening_items"], limit=_LINES, description="En punkt på varje rad."
     )
     closing_items = LongText(
-        "Fasta punkter sist på dagordningen", limit=_LINES, description="En punkt på varje rad."
+        CALLED["closing_items"], limit=_LINES, description="En punkt på varje rad."
     )
     proposal_words = Text(
-        "Inledning till förslag", "Skriv orden som inleder ett förslag till beslut."
+        CALLED["proposal_words"], "Skriv orden som inleder ett förslag till beslut."
     )
-    decision_words = Text("Inledning till beslut", "Skriv orden som inleder ett beslut.")
-    decision_first = BooleanField("Beslutet står först i paragrafen, före bakgrunden")
+    decision_words = Text(CALLED["decision_words"], "Skriv orden som inleder ett beslut.")
+    decision_first = BooleanField(CALLED["decision_first"])
     paragraph_pattern = Text(
-        "Så skrivs paragrafens nummer",
+        CALLED["paragraph_pattern"],
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} blir löpnumret, {år} året och {år:2} de två sista siffrorna i det.",
     )
     qualified_majorities = LongText(
-        "Beslut som kräver kvalificerad majoritet",
+        CALLED["qualified_majorities"],
         limit=_LINES,
         description=(
             "Ett slags beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
             "tomt när den inte nämner något."
         ),
     )
-    attestation_days = _days("Justering senast", "Så många dagar efter sammanträdet.")
+    attestation_days = _days(CALLED["attestation_days"], "Så många dagar efter sammanträdet.")
     attestation_reminder_days = _days(
-        "Påminnelse om justering", "Så många dagar efter sammanträdet."
+        CALLED["attestation_reminder_days"], "Så många dagar efter sammanträdet."
     )
-    minutes_kept_at = Text("Protokollet förvaras hos", "Skriv var protokollen förvaras.")
+    minutes_kept_at = Text(CALLED["minutes_kept_at"], "Skriv var protokollen förvaras.")
     board_seats = Whole(
-        "Ordinarie platser i styrelsen",
+        CALLED["board_seats"],
         [InputRequired("Skriv ett antal, eller 0.")],
         description="Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
     )
-    appeal_text = LongText("Så överklagar man", "Skriv hur ett beslut överklagas.", limit=3000)
+    appeal_text = LongText(CALLED["appeal_text"], "Skriv hur ett beslut överklagas.", limit=3000)
     appeal_court = LongText(
-        "Förvaltningsrätten",
+        CALLED["appeal_court"],
         limit=_ADDRESS,
         description=(
             "Namn och postadress, en rad för varje del. Står i allt som säger hur man överklagar."
         ),
     )
     decisions_by_mail = BooleanField(
-        "Alla kan få nya beslut med e-post",
+        CALLED["decisions_by_mail"],
         description=(
             "På de publika sidorna kan den som vill lämna sin e-postadress och få ett brev när ett "
             "protokoll är justerat."
         ),
     )
     papers_by_link = BooleanField(
-        "Länken i kallelsen öppnar handlingarna utan inloggning",
+        CALLED["papers_by_link"],
         description=(
             "Varje ledamot och ersättare får en egen länk, som gäller till 30 dagar efter "
             "sammanträdet. Det som är sekretessmarkerat visas aldrig där. Slår du av detta slutar "
@@ -468,34 +469,34 @@ class SettingsForm(Form):
         ),
     )
     arrivals_by_mail = BooleanField(
-        "Brev till kansliet när något kommer in",
+        CALLED["arrivals_by_mail"],
         description="Det som kommer tätt står i samma brev. Breven går på vardagar.",
     )
     report_days_before = Whole(
-        "Första påminnelsen om en rapport",
+        CALLED["report_days_before"],
         [InputRequired("Skriv ett antal dagar.")],
         description="Räknat från rapportens sista dag. En påminnelse går också på den dagen.",
     )
     report_days_after = Whole(
-        "Påminnelse om en sen rapport", [InputRequired("Skriv ett antal dagar.")]
+        CALLED["report_days_after"], [InputRequired("Skriv ett antal dagar.")]
     )
     smallest_group = Whole(
-        "Minsta grupp deltagare som visas",
+        CALLED["smallest_group"],
         [InputRequired("Skriv ett antal personer.")],
         description="Mindre grupper döljs i sammanställningar för styrelsen och allmänheten.",
     )
     move_percent = Whole(
-        "Kansliet får omfördela",
+        CALLED["move_percent"],
         [InputRequired("Skriv ett antal procent.")],
         description="Så stor del av en insats belopp för ett år får flyttas mellan kostnader.",
     )
     board_shown_tolerance_hours = Whole(
-        "Längsta avbrott på anslagstavlan",
+        CALLED["board_shown_tolerance_hours"],
         [InputRequired("Skriv ett antal timmar.")],
         description="Är ett anslag borta längre än så bryts överklagandetiden.",
     )
     login_second_factor = RadioField(
-        "Tvåstegsinloggning",
+        CALLED["login_second_factor"],
         choices=dict(LOGIN_FACTOR_WORDS),
         description=(
             "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift "
@@ -503,7 +504,7 @@ class SettingsForm(Form):
         ),
     )
     per_capsulam = BooleanField(
-        "Beslut per capsulam används",
+        CALLED["per_capsulam"],
         description=(
             "Något tydligt stöd i lag för formen finns inte, och ett beslut kan bli upphävt om det "
             "överklagas. Ett kort sammanträde på distans eller ett brådskande beslut av "
@@ -511,29 +512,29 @@ class SettingsForm(Form):
         ),
     )
     published_months = Whole(
-        "Så länge är protokoll publicerade",
+        CALLED["published_months"],
         [InputRequired("Skriv ett antal månader, eller 0.")],
         description="Sedan avpubliceras de av sig själva. 0 betyder tills vidare.",
     )
     data_protection_contact = LongText(
-        "Frågor om personuppgifter",
+        CALLED["data_protection_contact"],
         limit=_ADDRESS,
         description="Vem man frågar, och hur. Lämnas det tomt gäller förbundets egna uppgifter.",
     )
     data_protection_officer = LongText(
-        "Dataskyddsombud",
+        CALLED["data_protection_officer"],
         limit=_ADDRESS,
         description="Namn, e-postadress och telefon. Visas för alla på sidan om personuppgifter.",
     )
     case_pattern = Text(
-        "Så skrivs ärendenummer",
+        CALLED["case_pattern"],
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} blir löpnumret och {år} året. {nummer:4} ger fyra siffror.",
     )
-    term_years = Whole("Mandatperiodens längd", [InputRequired("Skriv ett antal år.")])
+    term_years = Whole(CALLED["term_years"], [InputRequired("Skriv ett antal år.")])
     term_starts = Text(
-        "Mandatperioden börjar",
+        CALLED["term_starts"],
         "Skriv månad och dag.",
         limit=5,
         description="Månad och dag, till exempel 04-01.",

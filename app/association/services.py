@@ -32,6 +32,7 @@ from app.association.domain import (
 )
 from app.association.domain.charter import Series, fields_in
 from app.association.domain.numbers import Numbered, NumberSeries, check_next
+from app.association.domain.settings import changes
 from app.association.models import (
     Association,
     Body,
@@ -525,17 +526,17 @@ def change_settings(session: Session, *, actor: Actor | None, charter: Charter) 
     check_charter(charter)
     keep_own_pattern(session, charter)
     settings_changing(charter)
-    wanted = differing(charter)
-    before = {row.name: row.value for row in queries.stored_settings(session)}
-    if wanted == before:
+    wanted, told = differing(charter), list(changes(queries.charter(session), charter))
+    if not told:
         return
     for row in queries.stored_settings(session):
         if row.name not in wanted:
             session.delete(row)
     for name, value in wanted.items():
         session.merge(Setting(name=name, value=value, changed_at=clock.now()))
-    association, sentence = queries.get_association(session), "ändrade förbundets inställningar"
-    _note(session, actor, association, "settings", sentence, before=before, after=wanted)
+    association = queries.get_association(session)
+    for sentence, replaced in told:
+        _note(session, actor, association, "settings", sentence, replaced=replaced)
 
 
 def name_of(session: Session) -> str:

@@ -121,6 +121,7 @@ def spaced(number: int) -> str:
 
 SEE_OVERVIEW = permission("overview.see", signed_in)
 # What others have done; the office also sees what it waits for, to remind them.
+READ_LOG = permission("overview.read_log", office, auditor)
 FOLLOW_OTHERS = permission("overview.follow_others", office, board, auditor)
 REMIND_OTHERS = permission("overview.remind_others", office)
 CHECK_INSTALLATION = permission("overview.check_installation", office)

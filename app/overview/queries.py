@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, and_, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, true
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import User
@@ -14,9 +14,11 @@ from app.applications.domain import WRITERS_ACTS
 from app.applications.models import Application
 from app.association.models import Association, Body, Seat
 from app.documents.models import Stationery
+from app.economy.models import PaymentRequest
 from app.followup.models import Initiative
 from app.kernel import db
 from app.kernel.actor import BOARD, Actor, auditor, office
+from app.kernel.clock import STOCKHOLM
 from app.kernel.counters import Counter
 from app.kernel.history import AuditEntry
 from app.kernel.occasion import Occasion
@@ -132,31 +134,38 @@ def _about(model: Any) -> ColumnElement[bool]:
     return and_(AuditEntry.subject_type == model.__tablename__, AuditEntry.subject_id == model.id)
 
 
+def _logged() -> Select[*tuple[Any, ...]]:
+    sent = Application.submitted_at.is_not(None)
+    return select(
+        AuditEntry.at,
+        AuditEntry.actor_name.label("who"),
+        AuditEntry.sentence,
+        Meeting.day.label("meeting_on"),
+        func.coalesce(
+            select(Application.name).where(_about(Application), sent).scalar_subquery(),
+            select(Initiative.name).where(_about(Initiative)).scalar_subquery(),
+            select(Initiative.name)
+            .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
+            .where(_about(ProgressReport))
+            .scalar_subquery(),
+            select(Initiative.name)
+            .join(PaymentRequest, PaymentRequest.initiative_id == Initiative.id)
+            .where(_about(PaymentRequest))
+            .scalar_subquery(),
+            "",
+        ).label("about"),
+    ).outerjoin(Meeting, _about(Meeting))
+
+
 def happenings(session: Session, actor: Actor, since: datetime) -> list[Happening]:
     """Return what others have done since a moment that this person may know of, newest first."""
-    sent = Application.submitted_at.is_not(None)
     told = (
         AuditEntry.action.not_in(_UNTOLD)
         if sees_everything(actor)
         else and_(AuditEntry.action.in_(_TOLD), Meeting.body_id.in_(own_bodies(actor)))
     )
     statement = (
-        select(
-            AuditEntry.at,
-            AuditEntry.actor_name.label("who"),
-            AuditEntry.sentence,
-            Meeting.day.label("meeting_on"),
-            func.coalesce(
-                select(Application.name).where(_about(Application), sent).scalar_subquery(),
-                select(Initiative.name).where(_about(Initiative)).scalar_subquery(),
-                select(Initiative.name)
-                .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
-                .where(_about(ProgressReport))
-                .scalar_subquery(),
-                "",
-            ).label("about"),
-        )
-        .outerjoin(Meeting, _about(Meeting))
+        _logged()
         .where(
             AuditEntry.at > since,
             AuditEntry.user_id != actor.user_id,  # what follows by itself stands in the log alone
@@ -167,3 +176,12 @@ def happenings(session: Session, actor: Actor, since: datetime) -> list[Happenin
         .limit(_READ)
     )
     return db.read(session, Happening, statement)
+
+
+def log(session: Session, year: int) -> list[Happening]:
+    """Return all that was done during a year, oldest first (rule O4)."""
+    first, after = (datetime(one, 1, 1, tzinfo=STOCKHOLM) for one in (year, year + 1))
+    statement = _logged().where(
+        AuditEntry.at >= first, AuditEntry.at < after, AuditEntry.action.not_in(_UNTOLD)
+    )
+    return db.read(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))

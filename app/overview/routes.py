@@ -18,7 +18,8 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import Task, in_order, tasks
 from app.kernel.settings import settings
-from app.kernel.web import Answer, see_other
+from app.kernel.spreadsheets import XLSX, as_xlsx
+from app.kernel.web import Answer, download, see_other
 from app.meetings.domain import STATE_WORDS, UNSENT, MeetingState
 from app.meetings.domain.replying import answer_words
 from app.meetings.policies import READ_AGENDA
@@ -28,6 +29,7 @@ from app.overview import domain, queries
 from app.overview.domain import (
     CHECK_INSTALLATION,
     FOLLOW_OTHERS,
+    READ_LOG,
     REMIND_OTHERS,
     SEE_OVERVIEW,
     When,
@@ -173,7 +175,27 @@ def waiting() -> Answer:
 def news() -> Answer:
     """Show what others have done since the person was here last."""
     since, happenings = _happenings(limit=_PAGE)
-    return render_template("overview/news.html", since=since, happenings=happenings)
+    year = clock.today().year
+    years = (year, year - 1) if acting().may(READ_LOG) else ()
+    return render_template("overview/news.html", since=since, happenings=happenings, years=years)
+
+
+@pages.get("/oversikt/logg-<int(min=1900, max=2999):year>.xlsx")
+@requires(READ_LOG)
+def log(year: int) -> Answer:
+    """Hand out who did what during a year, for Excel."""
+    rows = (
+        (
+            f"{one.at.astimezone(clock.STOCKHOLM):%Y-%m-%d %H:%M:%S}",
+            one.who,
+            one.sentence,
+            f"Sammanträdet {one.meeting_on}" if one.meeting_on else one.about,
+        )
+        for one in queries.log(db.session(), year)
+    )
+    title = f"Logg {year}"
+    content = as_xlsx(title, ("När", "Vem", "Vad", "Gäller"), rows, made_on=clock.today())
+    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
 
 
 def _page_of_tasks(found: list[Task], beginning: str = "", *, waiting: bool = False) -> Answer:
