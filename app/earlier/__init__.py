@@ -7,7 +7,7 @@ from flask import Flask
 from app.earlier import domain, queries, routes
 from app.kernel import errors
 from app.meetings.services import held_earlier
-from app.registry.services import case_panels, meeting_cases
+from app.registry.services import case_panels, decisions_read, meeting_cases
 
 
 def init_app(app: Flask) -> None:
@@ -16,4 +16,5 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     held_earlier.subscribe(routes.listed)
     case_panels.subscribe(routes.case_panel)
+    decisions_read.subscribe(routes.decision_places)
     meeting_cases.subscribe(queries.own_cases)

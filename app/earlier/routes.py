@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from flask import Blueprint, render_template, url_for
@@ -20,7 +21,7 @@ from app.kernel.hooks import PanelLink
 from app.kernel.ui import short_date
 from app.kernel.web import Answer, download
 from app.registry import queries as register
-from app.registry.domain import READ_REGISTER, CasePanel
+from app.registry.domain import READ_REGISTER, CasePanel, DecisionCited
 
 if TYPE_CHECKING:
     from app.registry.models import Case
@@ -108,10 +109,26 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     links = tuple(
         PanelLink(
             f"{row.body_name} {short_date(row.held_on)}, § {row.number}",
-            url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}"),
+            _place(row),
             note=row.heading,
         )
         for row in queries.about(session, case.number)
         if actor.may(READ_EARLIER, row)
     )
     return CasePanel("Behandlat före Klubba", links)
+
+
+def decision_places(
+    session: Session, actor: Actor, cited: Collection[DecisionCited]
+) -> dict[DecisionCited, str]:
+    """Return where somebody reads §§ from before Klubba, if their minutes came along."""
+    rows = {
+        one: queries.cited(session, one.earlier_on, int(number))
+        for one in cited
+        if one.earlier_on and (number := one.paragraph_label.removeprefix("§ ")).isdecimal()
+    }
+    return {one: _place(row) for one, row in rows.items() if row and actor.may(READ_EARLIER, row)}
+
+
+def _place(row: queries.DecisionRow) -> str:
+    return url_for("earlier.read", minutes_id=row.minutes_id, _anchor=f"p{row.number}")

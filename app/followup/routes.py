@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from app.applications.domain import Direction, applicants_word
 from app.applications.queries import changing, deciding
 from app.applications.queries.applications import readable
-from app.earlier import queries as earlier
 from app.followup import queries, services
 from app.followup.domain import (
     EXTEND_INITIATIVE,
@@ -29,7 +28,7 @@ from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor, auditor, board, office
-from app.kernel.authz import PUBLIC, acting, requires, way
+from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.finding import without_numbers
 from app.kernel.hooks import PanelLink, in_order
@@ -77,8 +76,7 @@ def initiative(initiative_id: int) -> Answer:
     found = queries.initiative_for(session, acting(), initiative_id, READ_INITIATIVE)
     actor, access = acting(), queries.access(session, found)
     grants = queries.grants(session, found)
-    places = places_of(session, actor, {_cited(one.application) for one in grants})
-    places |= _in_earlier_minutes(session, found.application)
+    places = places_of(session, actor, {one.application.decision_cited for one in grants})
     ids = queries.application_ids(found)
     changes = [*changing.under_way(session, ids), *changing.drafts(session, ids)]
     opens = readable(session, actor, [*ids, *(one.id for one in changes)])
@@ -108,7 +106,7 @@ def initiative(initiative_id: int) -> Answer:
         opens=opens,
         reasons=_reasons(found),
         states=InitiativeState,
-        events=history.events(session, found),
+        events=[*history.events(session, found), *_moving_in(session, found)],
     )
 
 
@@ -182,19 +180,10 @@ def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Mark
     ]
 
 
-def _cited(application: Application) -> DecisionCited:
-    """Return the decision that granted an application."""
-    return DecisionCited(application.decision_record_id or 0, application.paragraph_label)
-
-
-def _in_earlier_minutes(session: Session, first: Application) -> dict[DecisionCited, str]:
-    """Return where the § of a grant from before the move is read, if its minutes came along."""
-    number = first.paragraph_label.removeprefix("§ ")
-    if not (first.moved_in and first.decided_on and number.isdecimal()):
-        return {}
-    row = earlier.cited(session, first.decided_on, int(number))
-    href = row and way("earlier.read", row, minutes_id=row.minutes_id, _anchor=f"p{number}")
-    return {_cited(first): href or ""}
+def _moving_in(session: Session, found: Initiative) -> list[history.AuditEntry]:
+    """Return who moved it in, which stands in the log of its case."""
+    logged = history.events(session, found.case) if found.moved_in else ()
+    return [one for one in logged if one.action == "initiative.moved_in"][:1]
 
 
 def initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:

@@ -264,6 +264,7 @@ class DecisionCited(NamedTuple):
 
     record_id: int
     paragraph_label: str
+    earlier_on: date | None = None  # one from before Klubba has no record, and is known by its day
 
 
 @dataclass(frozen=True, slots=True)

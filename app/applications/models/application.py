@@ -27,6 +27,7 @@ from app.applications.domain.tailoring import read as read_form
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
 from app.kernel.db import Base, in_enum
+from app.registry.domain import DecisionCited
 from app.registry.models import Case
 
 
@@ -176,6 +177,12 @@ class Application(Base):
     def decision_words(self) -> str:
         """Return the decision with its day, which may be unknown of one that was moved in."""
         return cited(self.paragraph_label, self.decided_on)
+
+    @property
+    def decision_cited(self) -> DecisionCited:
+        """Return the decision as the way to it is asked for."""
+        earlier_on = self.decided_on if self.moved_in else None
+        return DecisionCited(self.decision_record_id or 0, self.paragraph_label, earlier_on)
 
     @property
     def awaits_agreement(self) -> bool:

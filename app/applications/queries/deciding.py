@@ -45,7 +45,6 @@ from app.applications.domain.granting import (
     changed_lines,
     granted_after,
 )
-from app.applications.domain.moving_in import cited
 from app.applications.domain.open_data import Granted
 from app.applications.domain.states import GRANTED
 from app.applications.models import (
@@ -509,33 +508,25 @@ class DecidedRow:
     """What one § takes of one year's frame, or below zero gives back."""
 
     year: int
-    application_id: int
-    name: str
-    paragraph_label: str
-    decided_on: date | None
+    application: Application
     ore: int
-
-    @property
-    def decision_words(self) -> str:
-        """Return the decision with its day."""
-        return cited(self.paragraph_label, self.decided_on)
 
 
 def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
     """Return the §§ that the decided sums of some years are made of, the oldest first."""
-    about = (Application.name, Application.paragraph_label, Application.decided_on)
     ore = cast(func.sum(GrantLine.ore), BigInteger)
     statement = (
         _standing()
-        .with_only_columns(
-            GrantLine.year, Application.id.label("application_id"), *about, ore.label("ore")
-        )
+        .with_only_columns(GrantLine.year, Application, ore)
         .where(GrantLine.year.in_(years))
-        .group_by(Application.id, *about)
+        .group_by(Application.id)
         .having(ore != 0)
         .order_by(GrantLine.year, Application.decided_on, Application.id)
     )
-    return db.read(session, DecidedRow, statement)
+    return [
+        DecidedRow(year, application, sum_)
+        for year, application, sum_ in session.execute(statement)
+    ]
 
 
 def _standing() -> Select[*tuple[Any, ...]]:

@@ -26,6 +26,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.kernel.web import Answer, download, see_done, see_other
+from app.registry.services import places_of
 
 Change = tuple[str, str, str]
 """What, as it was proposed, as it was decided."""
@@ -320,10 +321,12 @@ def _page(form: FrameForm) -> Answer:
     frames = deciding.frames(session)
     looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
     years = deciding.room(session, also=[one.year for one in frames if one.year in looked_at])
+    decided = deciding.decided_for(session, [one.year for one in years])
     return form.rendered(
         "applications/frame.html",
         frame=years,
         frames=frames,
-        decisions=deciding.decided_for(session, [one.year for one in years]),
+        decisions=decided,
+        places=places_of(session, acting(), {one.application.decision_cited for one in decided}),
         may_write=acting().may(MANAGE_FRAME),
     )

@@ -62,7 +62,7 @@ from app.kernel.authz import acting, requires, way
 from app.kernel.hooks import PanelLink
 from app.kernel.money import kronor
 from app.kernel.web import Answer
-from app.registry.domain import CasePanel, DecisionCited, should_be_registered_by
+from app.registry.domain import CasePanel, should_be_registered_by
 from app.registry.services import places_of
 
 if TYPE_CHECKING:
@@ -373,7 +373,7 @@ def _decided_at(session: Session, application: Application, actor: Actor) -> str
     """Return where this reader reads the § that decided the application; nothing for nowhere."""
     if application.decision_record_id is None:
         return ""
-    cited = DecisionCited(application.decision_record_id, application.paragraph_label)
+    cited = application.decision_cited
     return places_of(session, actor, [cited]).get(cited, "")
 
 

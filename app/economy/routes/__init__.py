@@ -43,8 +43,6 @@ def address(row: PaymentRequest) -> str:
 
 def places(grants: Iterable[Application]) -> dict[int, str]:
     """Return where this reader reads the § about each application, by its id."""
-    cited = {
-        one.id: DecisionCited(one.decision_record_id or 0, one.paragraph_label) for one in grants
-    }
+    cited = {one.id: one.decision_cited for one in grants}
     found = places_of(db.session(), acting(), set(cited.values()))
     return {application_id: found.get(one, "") for application_id, one in cited.items()}

@@ -71,9 +71,13 @@ def test_they_count_at_once_raise_nothing_and_can_be_taken_back(
 
 def test_the_paragraph_leads_to_the_minutes_that_came_along(db_session, office):
     press(office, bring(office, LIST, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
-    page = office.get(f"/insatser/{queries.every(db_session)[0].id}")
+    own = f"/insatser/{queries.every(db_session)[0].id}"
+    page = office.get(own)
     (way,) = (one.get("href") for one in page.tree.iter("a") if one.text == "§ 5")
     assert "Vägval" in office.get(way).words
+    assert "flyttade in insatsen Vägval Björkå" in page.words
+    assert way in office.get(f"{own}/pengar").text
+    assert way in office.get("/ansokningar/ram").text
 
 
 def test_each_gets_a_case_of_its_own_and_no_number_of_the_series(db_session, office):
