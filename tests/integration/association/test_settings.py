@@ -54,7 +54,11 @@ class TestSettings:
     ) -> None:
         page = client.get("/forbundet/installningar")
         assert page.value("summons_days") == "7"
-        assert set(SETTING_NAMES) <= set(page.form()) | {"decision_first", "per_capsulam"}
+        assert set(SETTING_NAMES) <= set(page.form()) | {
+            "decision_first",
+            "per_capsulam",
+            "papers_by_link",
+        }
         assert "5 kap. 69 § kommunallagen" in page.words
         client.post("/forbundet/installningar", data=page.form())
         assert db_session.scalars(select(Setting)).all() == []
