@@ -361,6 +361,9 @@ BY_ENDPOINT: dict[str, Maker] = {
     "reading.paper_as_pdf": _of(Annex, "number", "number"),
     "reading.paper_page": _first_pages,
     "association.paper_picture": lambda _session: [{"document": "kallelse", "sheet": 1}],
+    # A link that has lapsed; test_replying looks at one that leads to the papers.
+    "by_link.papers": lambda _session: [{"meeting_id": 1, "token": _TOKEN}],
+    "by_link.annex": lambda _session: [{"meeting_id": 1, "token": _TOKEN, "number": 1}],
     "minutes.call": _called,
     "minutes.motion": _acts(Motion),
     "minutes.proposition": _acts(Proposition),

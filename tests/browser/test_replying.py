@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import date
 from typing import Any
+from urllib.parse import urlsplit
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -12,8 +14,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
+from app.association.queries import charter
+from app.association.services import change_settings
 from app.meetings import queries
-from app.meetings.services import replying
+from app.meetings.services import by_link, replying
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -106,3 +110,23 @@ def test_a_link_that_leads_nowhere_is_readable(address: str, open_page: Any, axe
     page.goto("/sammantraden/svar/nagot-annat")
     expect(page.get_by_role("heading", level=1)).to_have_text("Länken kan inte användas")
     axe(page)
+
+
+def board_without_logins(session: Session) -> None:
+    world = create_world(session)
+    allowed = replace(charter(session), papers_by_link=True)
+    change_settings(session, actor=None, charter=allowed)
+    make.send_summons(session, world, make.create_seed_meeting(session, world))
+
+
+def test_ones_own_link_opens_an_annex_on_a_telephone(live_server, clock, app, open_page, axe):
+    page = open_page(live_server(board_without_logins), width=320)
+    with app.app_context(), Session(app.extensions["engine"]) as session:
+        own, *_ = by_link.links(session, queries.meeting_on(session, HELD)).values()
+
+    page.goto(urlsplit(own).path)
+    axe(page)
+    with page.expect_download() as fetched:
+        page.locator("main a[href*='/bilaga/']").first.click()
+
+    assert fetched.value.path().stat().st_size > 0

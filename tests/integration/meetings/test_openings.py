@@ -135,7 +135,7 @@ class TestDelivery:
         with counting() as seen:
             office.get(f"{DAY}/kallelse")
 
-        assert len(seen) <= 26
+        assert len(seen) <= 30  # three of them ask whether the packet may go by mail
 
 
 class TestMissing:
