@@ -108,6 +108,14 @@ class _Placed:
             place = self.place if child is None else f"{self.place}-{child}"
             yield forms.field_id(place, name), f"{moves.title(groups[row.group], row)}: {told}"
 
+    def doubts(self) -> Iterator[tuple[str, str]]:
+        """Yield the id and the name of the row and of each child that is only in doubt."""
+        groups = self.kind.by_name
+        for n, row in enumerate(self.row.family() if moves.to_save(groups, self.row) else ()):
+            if moves.marked(row) and not row.faults:
+                place = f"{self.place}-{n - 1}" if n else self.place
+                yield forms.field_id(place), moves.title(groups[row.group], row)
+
 
 def _placed(move: Move) -> list[_Placed]:
     found = [
@@ -141,15 +149,14 @@ def _review(session: Session, move: Move, page: int) -> Answer:
     placed = _placed(move)
     last = placed[-1].page if placed else 1
     page = min(max(page, 1), last)
-    faults = [
-        (f"#{field}" if one.page == page else f"?sida={one.page}#{field}", told)
-        for one in placed
-        for field, told in one.faults()
-    ]
-    marked: Counter[int] = Counter()
-    for one in placed:
-        if moves.to_save(one.kind.by_name, one.row):
-            marked[one.page] += sum(moves.marked(row) for row in one.row.family())
+
+    def way(one: _Placed, target: str) -> str:
+        return f"#{target}" if one.page == page else f"?sida={one.page}#{target}"
+
+    faults = [(way(one, field), told) for one in placed for field, told in one.faults()]
+    unsure = [(way(one, row), told) for one in placed for row, told in one.doubts()]
+    marked = Counter(one.page for one in placed for _ in one.doubts())
+    marked.update(one.page for one in placed if any(one.faults()))
     shown: dict[MovePart, list[dict[str, Any]]] = {}
     for one in placed:
         if one.page == page:
@@ -162,6 +169,7 @@ def _review(session: Session, move: Move, page: int) -> Answer:
         shown=shown,
         rows=len(placed),
         faults={"summary_errors": faults[:_MOST_FAULTS]},
+        unsure=unsure,
         marked=marked,
         page=page,
         last=last,

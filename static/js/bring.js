@@ -72,7 +72,7 @@ export const start = (part) => {
 
   form.addEventListener("submit", (event) => {
     const files = [...form.elements.files.files, ...form.elements.folder.files];
-    if (files.length === 0) return;
+    if (files.length < 2 && !files.some((file) => file.size > LARGEST)) return;
     event.preventDefault();
     bring(files);
   });

@@ -26,7 +26,7 @@ MEMBERS = {
 }
 
 
-def new_association(session: Session) -> User:
+def new_association(session: Session, password: str | None = None) -> User:
     """Make the association as it is on its first day; return its director."""
     people.create_association(session, name="Samordningsförbundet Björkådalen", town="Björkå")
     for name, party in MEMBERS.items():
@@ -34,7 +34,7 @@ def new_association(session: Session) -> User:
     people.create_body(session)
     tuva = people.create_person(session, "Tuva Lindelöf", email="tuva@bjorkadalen.example")
     people.create_seat(session, tuva, Role.DIRECTOR, valid_from=date(2023, 1, 1))
-    return people.create_login(session, tuva, password=None)
+    return people.create_login(session, tuva, password=password)
 
 
 def bring(client: HtmlClient, *files: Path | tuple[str, bytes], **fields: str) -> Page:

@@ -251,7 +251,8 @@ def newcomer(body_id: int) -> Answer:
             values=form.to_values(body_id),
         )
     ):
-        told = f"{seat.person.name} är nu {ROLE_WORDS[seat.role]}."
+        member = f" för {seat.member_organisation.name}" if seat.member_organisation else ""
+        told = f"{seat.person.name} är nu {ROLE_WORDS[seat.role]}{member}."
         if request.form.get("do") == "done":
             return place.done(told)
         return see_done(told, "association.newcomer", body_id=body_id, efter=seat.id)

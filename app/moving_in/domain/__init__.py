@@ -41,7 +41,7 @@ SENTENCES = {
     ),
     "moving_in.picture": (
         "{name} är en bild och innehåller ingen text som kan läsas. Logotypen läggs in under "
-        "Förbundet."
+        "Förbundet, Logotyp och brevmall."
     ),
     "moving_in.too_long": (
         "{name} har fler än {most} {unit}. Dela upp filen, till exempel med ett år i varje."

@@ -5,13 +5,10 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from datetime import date
 from enum import StrEnum
 from itertools import pairwise
 from typing import NamedTuple
 
-from app.kernel import reading
 from app.kernel.actor import Role
 from app.kernel.finding import MASKED
 from app.kernel.texts import folded
@@ -227,13 +224,6 @@ def body_named(text: str, context: Context) -> str:
     if "styrelse" in text.lower():
         return context.board
     return next(same, text.capitalize() if text.islower() else text)
-
-
-def day_or_text(text: str) -> date | str:
-    """Return a day; what cannot be read as one stays, to be marked."""
-    with suppress(reading.UnreadableError):
-        return reading.day(text)
-    return "" if key(text) in {"", "tv", "tillsvidare", "pågående"} else text
 
 
 def gaps(line: str, found: Sequence[Mention]) -> list[str]:

@@ -12,7 +12,7 @@ from typing import Any
 
 from app.association.domain import ROLE_WORDS, BodyKind, PartyType
 from app.kernel.actor import Role
-from app.kernel.texts import one_line
+from app.kernel.texts import folded, one_line
 from app.moving_in.domain import mentions as told
 from app.moving_in.domain.mentions import About, Mention, mentions
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
@@ -111,6 +111,8 @@ _FORMER = re.compile(
 )
 _IN_A_NOTE = re.compile(r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|(?:v\.|vice)? ?ordf")
 _OF_A_MAIL = re.compile(r"(?i)(?:från|from|skickat|sent|ämne|subject):")
+_OPEN_ENDED = {"", "tv", "tillsvidare", "pågående"}
+_SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
 _LONGEST_HEADING = 60  # characters
@@ -184,6 +186,8 @@ class _Reader:
     def _line(self, head: Head, line: Line) -> None:
         first = line.filled[0]
         alone = len(set(line.filled)) == 1
+        if _SUM.match(first):
+            return
         if alone and all(one.about is not About.NAME for one in mentions(first, self.context)):
             self._heading(first)
             return
@@ -398,7 +402,7 @@ def _row(entry: _Entry, once: Facts, context: Context) -> Row:
         role = Role.SUBSTITUTE
     body = told.body_named(facts.get(About.BODY, context.board), context)
     body = "" if role in OUTSIDE or not role else body
-    member = told.member_named(one_line(facts.get(About.MEMBER, "")), context)
+    member = told.member_named(one_line(folded(facts.get(About.MEMBER, ""))), context)
     email = facts.get(About.EMAIL, "")
     given, family, sure = told.name_parts(one_line(facts.get(About.NAME, "")), email)
     values: dict[str, Any] = {
@@ -416,7 +420,7 @@ def _row(entry: _Entry, once: Facts, context: Context) -> Row:
     if facts.get(About.NAME) == told.VACANT:
         return Row(VACANT.name, values, read, entry.where)
     if not sure:
-        doubts["family_name"] = "Kontrollera vad som är förnamn och vad som är efternamn."
+        doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")
     if "former" in facts:
         doubts[""] = f"Står under ”{facts['former']}” och tas därför bara med om du väljer det."
     doubts = dict(_lacking(values, context)) | doubts
@@ -432,7 +436,7 @@ def _term(facts: Facts, own: Facts, doubts: dict[str, str]) -> dict[str, Any]:
         if re.fullmatch(r"\d{4}", days[about]):
             days[about] += f"-{day}"
             doubts[about] = "Bara året står i filen. Kontrollera dagen."
-    return {about: told.day_or_text(text) for about, text in days.items()}
+    return {about: "" if key(text) in _OPEN_ENDED else text for about, text in days.items()}
 
 
 def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, str]]:
@@ -442,6 +446,8 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
         yield "email", "Står inte i filen. Utan adress går det inte att kalla personen med mejl."
     if not values["role"]:
         yield "role", "Står inte i filen. Utan uppdrag läggs personen bara in i personregistret."
+        if not member:
+            yield "member_organisation", "Behövs för en plats i styrelsen."
         return
     if not values["valid_from"]:
         yield "valid_from", "Står inte i filen. Lämnas det tomt gäller uppdraget från i dag."
@@ -449,8 +455,9 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
         yield "order_of_call", "Ordningen för inkallelse står inte i filen."
     if body == context.board and not member:
         yield "member_organisation", "Står inte i filen. En plats i styrelsen hör till en medlem."
-    if context.members and party_type(member) and member not in context.members:
-        yield "member_organisation", f"{member} är inte medlem ännu och läggs till som medlem."
+    if context.members and body and member and member not in context.members:
+        new = "ännu och läggs till" if party_type(member) else "i förbundet. Välj i listan"
+        yield "member_organisation", f"{member} är inte medlem {new}."
     if context.bodies and body and body not in context.bodies:
         yield "body", f"{body} finns inte ännu och läggs till som organ."
 

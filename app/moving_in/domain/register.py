@@ -71,6 +71,7 @@ GROUPS = (
         "numbering",
         "Nya diarienummer",
         (Field("pattern", "Mönster för nya diarienummer", required=True),),
+        counted=False,
         title=("pattern",),
     ),
     Group(

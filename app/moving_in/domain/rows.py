@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import date, time
+from datetime import date, time, timedelta
 from enum import StrEnum
 from typing import Any
 
@@ -57,6 +57,7 @@ class Group:
     title: tuple[str, ...] = ()
     saved: bool = True
     note: str = ""
+    counted: bool = True  # False for a setting that comes along
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,6 +136,14 @@ def texts(group: Group, row: Row) -> dict[str, str]:
     }
 
 
+def _day(text: str) -> date:
+    """Read a day, also the number that Excel shows for one when it has lost its format."""
+    if re.fullmatch(r"[3-5]\d{4}", text):
+        return date(1899, 12, 30) + timedelta(days=int(text))
+    return reading.day(text)
+
+
+_EITHER_WAY = re.compile(r"0?(1[0-2]|[1-9])/(?!0?\1/)0?(?:1[0-2]|[1-9])/\d{4}")  # 10/1/2024
 _CONTROL = re.compile("[\x00-\x08\x0e-\x1f\x7f\ufffe\uffff]")
 _NO = {"", "nej", "n", "no", "false", "falskt", "0"}
 _EMPTY: Mapping[Type, Any] = {
@@ -146,7 +155,7 @@ _READERS: Mapping[Type, Callable[[str], Any]] = {
     Type.TEXT: one_line,
     Type.LONG: clean,
     Type.LINES: lambda text: tuple(filter(None, map(one_line, text.split("\n")))),
-    Type.DAY: reading.day,
+    Type.DAY: _day,
     Type.CLOCK: reading.clock,
     Type.WHOLE: reading.whole,
     Type.MONEY: reading.ore,
@@ -169,12 +178,15 @@ def settled(groups: Mapping[str, Group], row: Row) -> Row:
     """Return a row with typed values, its faults named and no personnummer left (rule GDPR)."""
     group = groups[row.group]
     values, unread, faults, telephones = {}, {}, {}, []
+    doubts = dict(row.doubts)
     for one, given in zip(group.fields, texts(group, row).values(), strict=True):
         text = clean(_CONTROL.sub("", clean(given)))
         if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
             text = without_numbers(text)
+        if one.type is Type.DAY and _EITHER_WAY.fullmatch(text):
+            doubts[one.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
         values[one.name] = _EMPTY.get(one.type)
         try:
             if text:
@@ -189,7 +201,7 @@ def settled(groups: Mapping[str, Group], row: Row) -> Row:
         unread=unread,
         faults=faults,
         read=_masked(row.read, telephones),
-        doubts=_masked_data(dict(row.doubts)),
+        doubts=_masked_data(doubts),
         extra=_masked_data(dict(row.extra)),
         children=tuple(settled(groups, child) for child in row.children),
     )

@@ -12,6 +12,7 @@ from app.kernel.finding import MASKED, personal_number_spans
 from app.kernel.texts import clean, folded
 
 Stored = str | int | float | bool | date | datetime | time | None
+_TELLING = 80  # rows; a document may have several pages before its first §
 
 
 class Form(StrEnum):
@@ -130,6 +131,19 @@ class Source:
             if isinstance(block, Paragraph)
             else "\n".join("\t".join(line.filled) for line in block.lines)
             for block in self.blocks
+        )
+
+    def beginning(self) -> Source:
+        """Return enough of it to tell what it is."""
+
+        def cut(table: Table) -> Table:
+            return replace(table, lines=table.lines[:_TELLING])
+
+        blocks = self.blocks[: _TELLING if self.form is Form.TEXT else _TELLING * 4]
+        return replace(
+            self,
+            blocks=tuple(cut(one) if isinstance(one, Table) else one for one in blocks),
+            separated=self.separated and cut(self.separated),
         )
 
 

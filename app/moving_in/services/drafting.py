@@ -52,7 +52,8 @@ def read(filename: str, content: bytes, context: Context, kind: Kind | None = No
 
 
 def _recognised(source: Source) -> Kind:
-    sure, _, kind = max((one.recognise(source), one.name, one) for one in KINDS.values())
+    beginning = source.beginning()
+    sure, _, kind = max((one.recognise(beginning), one.name, one) for one in KINDS.values())
     if sure < _SURE_ENOUGH:
         raise _nothing_in(source, None)
     return kind

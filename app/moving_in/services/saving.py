@@ -104,10 +104,10 @@ def save(
                     if any(moves.faults(groups, row)):
                         refusals[part.id, n] = {}
                     elif kind.known(saving, row):
-                        part.known += 1
+                        part.known += groups[row.group].counted
                     else:
                         kind.save(saving, row)
-                        part.saved += 1
+                        part.saved += groups[row.group].counted
                 except (
                     DomainError
                 ) as error:  # the others are tried too, so that all is told at once
