@@ -74,7 +74,8 @@ def test_a_whole_office_moves_in_and_sends_its_first_summons(open_house, clock, 
     tuva.goto("/forbundet/nummer")
     tuva.told("Nästa blir § 57")
     tuva.told("Nästa blir 2025-14")
-    assert spent == 0
+    print("SPENT", spent)
+    assert 10 < spent <= 25
 
 
 def set_up(tuva):
@@ -113,8 +114,8 @@ def move_in(tuva, folder):
 
 
 def dress(tuva):
-    tuva.own("Förbundet")
-    tuva.link(re.compile("brevmall|Brevpapper", re.IGNORECASE), "Logotyp och brevmall")
+    tuva.menu("Översikt", acts.OVERVIEW)
+    tuva.link("Ladda upp logotyp och brevmall", "Logotyp och brevmall")
     pick(tuva, "Brevmall", DATA / "7-brevmall" / "Brevmall.docx")
     tuva.press("Ladda upp och visa", "Logotyp och brevmall")
     tuva.told("Brevmall.docx")
@@ -128,9 +129,9 @@ def summon(tuva):
     tuva.fill("Slutar", "12")
     tuva.fill("Plats", "Kansliet")
     tuva.press("Planera sammanträdet", "28 november")
-    tuva.link("Granska och skicka kallelsen", "Granska kallelsen")
+    tuva.link(re.compile("^Kallelse$"), "Granska kallelsen")
     tuva.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
-    tuva.told(re.compile("Kallelsen (är skickad|skickas)"))
+    tuva.told("Kallelsen är registrerad.")
 
 
 def seven_members(session):

@@ -1,4 +1,4 @@
-"""People and their seats, out of a list with columns, a table of any shape or running text. Pure.
+"""People and their seats as rows to look through, with what the list leaves out. Pure.
 
 A person's own facts go before those of the heading above, and those before what the file says once.
 """
@@ -6,24 +6,20 @@ A person's own facts go before those of the heading above, and those before what
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from app.association.domain import ROLE_WORDS, BodyKind, PartyType
 from app.kernel.actor import Role
 from app.kernel.texts import folded, one_line
 from app.moving_in.domain import mentions as told
-from app.moving_in.domain.mentions import About, Mention, mentions
+from app.moving_in.domain import people_lists
+from app.moving_in.domain.mentions import About
+from app.moving_in.domain.people_lists import OUTSIDE, Entry, Facts
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
 from app.moving_in.domain.source import (
-    Form,
-    Head,
-    Line,
-    Paragraph,
     Source,
-    Table,
-    find_head,
     key,
 )
 
@@ -34,7 +30,6 @@ _ROLES = {
         *(Role.MEMBER, Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR),
     )
 }
-OUTSIDE = {Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR}
 _PLACE = (
     Field("body", "Organ", suggests="bodies"),
     Field("role", "Uppdrag", Type.CHOICE, choices=_ROLES),
@@ -71,329 +66,23 @@ SENTENCES = {
     ),
 }
 
-_COLUMNS = {
-    "given": ("förnamn", "tilltalsnamn", "first name", "fnamn"),
-    "family": ("efternamn", "last name", "enamn"),
-    "name": (
-        *("namn", "för- och efternamn", "fullständigt namn", "name", "visningsnamn", "person"),
-        *("förtroendevald", "representant", "kontaktperson"),
-    ),
-    "email": ("e-post", "e-postadress", "e-mail", "mejl", "mejladress", "mail", "mailadress"),
-    "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile"),
-    "telephone": ("telefon", "tel", "tfn", "telefonnummer", "telefonnr", "telnr", "arbetstelefon"),
-    "role": (
-        *("uppdrag", "roll", "funktion", "post", "ord/ers", "ordinarie/ersättare"),
-        *("ledamot/ersättare", "uppdragstyp"),
-    ),
-    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel"),
-    "note": ("anm", "anmärkning", "kommentar", "notering", "anteckningar", "övrigt"),
-    "order": ("ordning", "inkallelseordning", "inkallandeordning", "turordning", "inträdesordning"),
-    "member": (
-        *("medlem", "huvudman", "part", "medlemsorganisation", "organisation", "representerar"),
-        *("företräder", "utsedd av", "vald av", "myndighet", "kommun", "företag", "company"),
-    ),
-    "body": ("organ", "grupp", "nämnd"),
-    "from": (
-        *("fr.o.m.", "från och med", "från", "start", "startdatum", "tillträde", "vald från"),
-        *("gäller från", "mandat från", "mandat fr.o.m.", "uppdrag från", "mandatstart"),
-    ),
-    "to": (
-        *("t.o.m.", "till och med", "till", "slut", "slutdatum", "vald till", "gäller till"),
-        *("mandat till", "mandat t.o.m.", "uppdrag till", "mandatslut"),
-    ),
-    "term": ("mandatperiod", "mandattid", "period", "mandat", "uppdragstid"),
-    Role.REGULAR: ("ordinarie", "ledamot", "ordinarie ledamot", "ledamöter", "ordinarie ledamöter"),
-    Role.SUBSTITUTE: ("ersättare", "suppleant", "suppleanter"),
-}
-_NAMING = ("name", "family", Role.REGULAR, Role.SUBSTITUTE)
-_FORMER = re.compile(
-    r"(?i)avgång|avgått|tidigare|slutat|f\.? ?d\b|före detta|gamla|historik|avslut"
-)
-_IN_A_NOTE = re.compile(r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|(?:v\.|vice)? ?ordf")
-_OF_A_MAIL = re.compile(r"(?i)(?:från|from|skickat|sent|ämne|subject):")
+_A_FEW = 2
 _OPEN_ENDED = {"", "tv", "tillsvidare", "pågående"}
-_SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
-_SHARED = {About.ROLE, About.MEMBER, About.BODY}
-_TERM = {About.FROM, About.TO, About.YEARS}
-_LONGEST_HEADING = 60  # characters
-_LONGEST_LINE = 20_000
-
-Facts = dict[str, str]
-
-
-@dataclass(slots=True)
-class _Entry:
-    """Somebody who is mentioned, with what is said of this one and what is said above."""
-
-    own: Facts
-    above: Facts
-    read: list[str]
-    where: str = ""
-    doubts: dict[str, str] = field(default_factory=dict)
-
-    def learn(self, found: Iterable[Mention]) -> None:
-        for one in found:
-            if one.about is About.ROLE and self.own.get(one.about) == Role.REGULAR:
-                del self.own[one.about]  # "ledamot och ordförande"
-            self.own.setdefault(one.about, one.value)
-
-
-class _Reader:
-    """Goes through a source from the top, remembering the headings that it has passed."""
-
-    def __init__(self, context: Context) -> None:
-        self.context = context
-        self.entries: list[_Entry] = []
-        self.once: Facts = {}  # the term, when it is said for all
-        self.above: Facts = {}
-
-    def _heading(self, text: str) -> None:
-        found = {one.about: one.value for one in reversed(mentions(text, self.context))}
-        if About.FROM not in found or About.TO in found or "mandat" in text.lower():
-            self.once |= {about: found[about] for about in _TERM & found.keys()}
-        if len(text) > _LONGEST_HEADING:
-            return
-        if About.BODY in found or self.above.get(About.ROLE) in OUTSIDE:
-            self.above = {}
-        self.above |= {about: found[about] for about in _SHARED & found.keys()}
-        if len({one.value for one in mentions(text, self.context) if one.about is About.ROLE}) > 1:
-            del self.above[About.ROLE]  # "Ledamöter och ersättare"
-        if _FORMER.search(text):
-            self.above["former"] = text
-
-    def table(self, table: Table, *, aside: bool = False, loose: bool = False) -> None:
-        """Read a table by its columns, or else each row by what stands in it.
-
-        A ``loose`` one is made with tabs, where an empty cell leaves no trace.
-        """
-        before = dict(self.above)
-        self._heading(table.name)
-        if aside or table.hidden:
-            self.above["former"] = table.name
-        if head := _head(table):
-            for line in head.above:
-                self._heading(line.text)
-            for line in head.below:
-                if loose and len(line.cells) != len(head.line.cells):
-                    self.text([Paragraph("\t".join(line.filled))])
-                else:
-                    self._line(head, line)
-        else:
-            rows = ("\t".join(line.filled).replace("\n", "\t") for line in table.lines)
-            self.text([Paragraph(row) for row in rows], where=table.name)
-        self.above = before
-
-    def _line(self, head: Head, line: Line) -> None:
-        first = line.filled[0]
-        alone = len(set(line.filled)) == 1
-        if _SUM.match(first):
-            return
-        if alone and all(one.about is not About.NAME for one in mentions(first, self.context)):
-            self._heading(first)
-            return
-        own = self._columns(head, line)
-        where, count = head.table.where(line), len(self.entries)
-        if head.columns.keys() & {"name", "family"} or not head.columns.keys() & {Role.SUBSTITUTE}:
-            self._named(head, line, own)
-        else:
-            for role in (Role.REGULAR, Role.SUBSTITUTE):
-                self._side(head, line, role, own)
-        for entry in self.entries[count:]:
-            entry.where = where
-            earlier = self.entries[count - 1].own.get(About.MEMBER) if count else None
-            lacks = About.MEMBER not in entry.above | entry.own and "member" in head.columns
-            if earlier and lacks and entry.own.get(About.ROLE) not in OUTSIDE:
-                entry.own[About.MEMBER] = earlier
-                entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
-
-    def _columns(self, head: Head, line: Line) -> Facts:
-        """Return what the row's columns say, but for the name."""
-        said = _Entry({}, {}, [])
-        for column in ("role", "title", "term"):
-            found = mentions(head.text(line, column), self.context)
-            said.learn(one for one in found if one.about is not About.NAME)
-        if _IN_A_NOTE.match(note := head.text(line, "note")):
-            said.learn(one for one in mentions(note, self.context) if one.about is not About.NAME)
-        role = head.text(line, "role")
-        order = re.search(r"\d+", head.text(line, "order")) or re.search(r"(?<=^[Ee])\d+", role)
-        number = head.text(line, "mobile") or head.text(line, "telephone")
-        whole = {
-            About.ROLE: said.own.get(About.ROLE) or told.role_letter(role) or role,
-            About.ORDER: order[0] if order else "",
-            About.EMAIL: head.text(line, "email"),
-            About.TELEPHONE: re.split(r"[,;\n]| / | eller ", number)[0],
-            About.MEMBER: head.text(line, "member"),
-            About.BODY: head.text(line, "body"),
-            About.FROM: head.text(line, "from"),
-            About.TO: head.text(line, "to"),
-        }
-        said.own |= {about: text for about, text in whole.items() if key(text)}
-        found = mentions("\t".join(line.filled), self.context)
-        if not head.columns.keys() & {Role.SUBSTITUTE}:
-            said.learn(one for one in found if one.about is About.EMAIL)
-        return said.own
-
-    def _named(self, head: Head, line: Line, own: Facts) -> None:
-        given, family = (head.text(line, column) for column in ("given", "family"))
-        given = given or (head.text(line, "name") if family else "")
-        cell = head.text(line, "name") or head.text(line, Role.REGULAR) or f"{given} {family}"
-        entry = _Entry(own, dict(self.above), [line.text])
-        found = mentions(cell.replace("\n", "\t"), self.context)
-        if all(one.value != told.VACANT for one in found) and given and family:
-            own[About.NAME] = f"{family}, {given}"
-        entry.learn(found)
-        for role in (Role.REGULAR, Role.SUBSTITUTE):  # a column that is ticked
-            if key(head.text(line, role)) in {"x", "ja"}:
-                own.setdefault(About.ROLE, role)
-        if key(cell) or About.ROLE in own or About.EMAIL in own:
-            own.setdefault(About.NAME, cell if key(cell) or About.EMAIL in own else told.VACANT)
-            self.entries.append(entry)
-
-    def _side(self, head: Head, line: Line, role: Role, shared: Facts) -> None:
-        """Read the column of the ordinary or of the substitutes, with the addresses beside it."""
-        start = head.columns.get(role)
-        if start is None:
-            return
-        ends = [head.columns.get(other, 0) for other in (Role.REGULAR, Role.SUBSTITUTE)]
-        end = min((one for one in ends if one > start), default=len(line.cells))
-        beside = "\t".join(line.at(n).text for n in range(start + 1, end))
-        inner = _Reader(self.context)
-        inner.text([Paragraph(line.at(start).text)], titled=False)
-        for entry in inner.entries:
-            found = mentions(beside, self.context)
-            entry.learn(one for one in found if one.about is not About.NAME)
-            of_all = {
-                a: text for a, text in shared.items() if a not in {About.EMAIL, About.TELEPHONE}
-            }
-            entry.above = self.above | of_all | {About.ROLE: role} | entry.above
-            entry.read += filter(None, [head.text(line, "member")])
-            self.entries.append(entry)
-
-    def text(
-        self, paragraphs: Sequence[Paragraph], where: str = "", *, titled: bool = True
-    ) -> None:
-        """Read running text: a line without a name is a heading, or more about the one above."""
-        lines = [
-            (sentence, paragraph, mentions(sentence, self.context))
-            for paragraph in paragraphs
-            for sentence in re.split(
-                r"\n|(?<=[^\W\d_]{5}\.|.{4}[)\d]\.) (?=[A-ZÅÄÖ])", paragraph.whole
-            )
-            if 0 < len(sentence.strip()) < _LONGEST_LINE and not _OF_A_MAIL.match(sentence)
-        ]
-        terms = sum("mandat" in text.lower() for text, _, _ in lines)
-        last: _Entry | None = None
-        for text, paragraph, found in lines:
-            abouts = {one.about for one in found}
-            alone = About.EMAIL in abouts and (last is None or About.EMAIL in last.own)
-            if About.NAME in abouts or alone:
-                last = self._people(text, found, where)
-            elif last is None or (titled and self._heads(text, paragraph, abouts, last, terms)):
-                self._heading(text)
-                last = None
-            else:
-                last.learn(found)
-                last.read.append(text)
-
-    def _heads(
-        self, text: str, paragraph: Paragraph, abouts: set[About], last: _Entry, terms: int
-    ) -> bool:
-        if abouts & {About.EMAIL, About.TELEPHONE}:
-            return False
-        if abouts & _TERM:
-            return "mandat" in text.lower() and terms == 1
-        marked = paragraph.bold or paragraph.heading or text.rstrip().endswith(":")
-        plural = re.search(r"(?i)ledamöter|suppleanter|revisorer", text) or _FORMER.search(text)
-        again = abouts & _SHARED & (last.own.keys() | self.above.keys())
-        return bool(marked or plural or again or About.BODY in abouts)
-
-    def _people(self, text: str, found: list[Mention], where: str) -> _Entry | None:
-        """Part a line among those who are named in it; return the last of them."""
-        gaps = told.gaps(text, found)
-        ahead, made = dict(self.above), list[_Entry]()
-        starts: list[int] = []
-        for at, one in enumerate(found):
-            new_address = one.about is About.EMAIL and (not made or one.about in made[-1].own)
-            if one.about is About.NAME or new_address:
-                made.append(_Entry({one.about: one.value}, dict(ahead), [text], where))
-                starts.append(one.start if starts else 0)
-                ahead.pop(About.ORDER, None)
-                if ahead.get(About.ROLE) in {Role.CHAIR, Role.VICE_CHAIR}:
-                    del ahead[About.ROLE]
-            elif not made or _leads(found[at:], gaps[at:]):
-                ahead[one.about] = one.value
-            else:
-                made[-1].learn([one])
-        if len(text) > _LONGEST_HEADING * 4:  # an address line: each one is shown its own part
-            for entry, start, end in zip(made, starts, [*starts[1:], None], strict=True):
-                entry.read = [text[start:end]]
-        self.entries += made
-        return made[-1]
-
-
-def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
-    """Say whether it belongs to the next name: "…, ersättare Björn", not "… som ersättare"."""
-    at = next((n for n, one in enumerate(found) if one.about is About.NAME), None)
-    if at is None or found[0].about not in {*_SHARED, About.ORDER}:
-        return False
-    between = "".join(gaps[1 : at + 1])
-    return ":" in between or not re.search(r"[,;)\t]| och | med | samt ", between)
-
-
-def _head(table: Table) -> Head | None:
-    head = find_head(table, _COLUMNS)
-    if head is None or not head.columns.keys() & set(_NAMING):
-        return None
-    # A first person who is "Ordinarie" and has a "Tel. 070…" is no head.
-    return None if re.search(r"@|\d{3}[- ]\d\d", head.line.text) else head
 
 
 def read(source: Source, context: Context) -> Iterator[Row]:
     """Yield a row for each person and each vacant seat."""
-    reader = _Reader(context)
-    tables = [block for block in source.blocks if isinstance(block, Table)]
-    listed = [table for table in source.tables if _head(table)]
-    if listed and not tables:
-        reader.table(listed[0], loose=source.form is not Form.TEXT)
-    else:
-        run: list[Paragraph] = []
-        for block in source.blocks:
-            if isinstance(block, Paragraph):
-                run.append(block)
-                continue
-            reader.text(run)
-            run = []
-            reader.table(
-                block, aside=source.form is Form.WORKBOOK and bool(listed) and block not in listed
-            )
-        reader.text(run)
-    entries = _joined(reader.entries)
+    entries, once = people_lists.entries(source, context)
     bare = [(one.above | one.own).keys() == {About.NAME} and not one.where for one in entries]
     for entry, only_a_name in zip(entries, bare, strict=True):
-        row = _row(entry, reader.once, context)
+        row = _row(entry, once, context)
         # Two words with capitals may be anything, when the others have more to them.
         if only_a_name and not all(bare):
             row = replace(row, doubts={"": "Det här är kanske inte en person."}, left_out=True)
         yield row
 
 
-def _joined(entries: Sequence[_Entry]) -> list[_Entry]:
-    """Make one of a person who is named twice, once without a role: in a mail's head and text."""
-    found: list[_Entry] = []
-    by_name: dict[frozenset[str], _Entry] = {}
-    for entry in entries:
-        name = entry.own.get(About.NAME, "")
-        first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)
-        roles = [About.ROLE in one.above | one.own for one in (first, entry)]
-        if first is entry or all(roles) or name in {"", told.VACANT} or entry.where:
-            found.append(entry)
-        else:
-            first.own, first.above = entry.own | first.own, entry.above | first.above
-            first.read += entry.read
-    return found
-
-
-def _row(entry: _Entry, once: Facts, context: Context) -> Row:
+def _row(entry: Entry, once: Facts, context: Context) -> Row:
     facts, doubts = once | entry.above | entry.own, dict(entry.doubts)
     role = facts.get(About.ROLE, "")
     if role == told.SECOND_VICE:
@@ -483,13 +172,10 @@ def body_kind(body: str) -> BodyKind:
 
 def recognise(source: Source) -> float:
     """Return how much a source looks like a list of people; minutes name people and roles too."""
-    start = source.text[:_LONGEST_LINE]
-    if "BEGIN:VCALENDAR" in start or start.count("§") > len("§§") > start.count("@"):
+    text = source.text
+    if "BEGIN:VCALENDAR" in text or text.count("§") > _A_FEW > text.count("@"):
         return 0
-    if any(
-        head and head.columns.keys() & {"role", "email", "given", Role.SUBSTITUTE}
-        for head in map(_head, source.tables)
-    ):
+    if people_lists.has_columns(source):
         return 0.85
     rows = [row for row in read(source, Context()) if not row.left_out]
     known = sum(bool(row["email"] or row["role"]) for row in rows)
