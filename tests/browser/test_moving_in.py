@@ -67,13 +67,13 @@ def test_a_whole_office_moves_in_and_sends_its_first_summons(open_house, clock, 
 
     set_up(tuva)
     move_in(tuva, folder)
+    tuva.goto("/forbundet/nummer")
+    tuva.told("Nästa blir § 57")
+    tuva.told("Nästa blir 2025-14")
     dress(tuva)
     summon(tuva)
 
     spent = len(clicks)
-    tuva.goto("/forbundet/nummer")
-    tuva.told("Nästa blir § 57")
-    tuva.told("Nästa blir 2025-14")
     print("SPENT", spent)
     assert 10 < spent <= 25
 

@@ -75,3 +75,14 @@ def test_a_file_is_understood_saved_once_and_taken_back(app, db_session, office,
     assert anew.exit_code == 0, anew.output
     assert "fanns redan" not in anew.stdout.splitlines()[0]
     assert rows(db_session) == saved
+
+
+def test_every_kind_comes_in_at_once_continues_the_numbers_and_goes_out_again(db_session, office):
+    one_of_each = dict(one.values for one in FILES)
+    done = press(office, bring(office, *one_of_each.values()))
+
+    numbers = office.get("/forbundet/nummer").words
+    assert "Nästa blir § 8." in numbers
+    assert "Nästa blir 2025-14." in numbers
+    assert office.post(f"{done.request.path}/ta-tillbaka").status_code == 303
+    assert "Nästa blir § 1." in office.get("/forbundet/nummer").words
