@@ -73,9 +73,7 @@ def test_a_whole_office_moves_in_and_sends_its_first_summons(open_house, clock, 
     dress(tuva)
     summon(tuva)
 
-    spent = len(clicks)
-    print("SPENT", spent)
-    assert 10 < spent <= 25
+    assert 10 < len(clicks) <= 22
 
 
 def set_up(tuva):

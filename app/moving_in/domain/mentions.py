@@ -107,7 +107,11 @@ def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
         rf"(?i)(?:uppdater|revider|senast|född|beslut)\w*:? (?:den )?(?:{_DAY})",
         "",
     )
-    yield About.TO, rf"(?i)(?:(?:{_DAY}) ?[-\t;,]+|\b(?:{_UNTIL}):?) ?(?:den )?(?P<it>{_DAY})(?!\d)", ""
+    yield (
+        About.TO,
+        rf"(?i)(?:(?:{_DAY}) ?[-\t;,]+|\b(?:{_UNTIL}):?) ?(?:den )?(?P<it>{_DAY})(?!\d)",
+        "",
+    )
     yield About.FROM, rf"(?i)(?<![\d-])(?:{_DAY})(?!\d)", ""
     yield About.YEARS, r"\b20\d\d ?- ?(?:20)?\d\d\b(?!-)", ""
     yield About.TELEPHONE, r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)", ""
