@@ -245,9 +245,15 @@ def _is_used(session: Session, seat: Seat) -> bool:
 
 
 def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
-    """Return who holds those of the seats that something has followed from."""
-    seats = (session.get(Seat, one) for one in seat_ids)
-    return [seat.person.name for seat in seats if seat and _is_used(session, seat)]
+    """Return who holds those of the seats that something has followed from.
+
+    What somebody does who has another seat at the office follows from that one.
+    """
+    office = queries.office_at(session, clock.today())
+    anyway = {one.person_id for one in office if one.id not in seat_ids}
+    seats = (seat for one in seat_ids if (seat := session.get(Seat, one)))
+    needed = (seat for seat in seats if seat.body_id or seat.person_id not in anyway)
+    return [seat.person.name for seat in needed if _is_used(session, seat)]
 
 
 def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from datetime import date
+from io import BytesIO
 
 import pytest
+from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy import select
 
 from app.accounts import queries as accounts
 from app.association import queries as association
 from app.kernel.actor import Role
 from app.kernel.db import Base
+from app.kernel.errors import DomainError
 from app.moving_in.domain import moves
 from app.moving_in.models import Move
-from app.moving_in.services import drafting, saving
+from app.moving_in.services import drafting, saving, taking_back
+from tests.factories import people
 from tests.factories.moving import BOARD_LIST, START, bring, press
 
 HEAD = "Namn\tUppdrag\tMedlem\tE-post\tFr.o.m.\n"
@@ -233,3 +237,58 @@ def test_one_form_a_person_suggests_the_seat_that_comes_next(db_session, office)
         ("Bo Ås", Role.REGULAR, "Försäkringskassan", 0),
     }
     assert {seat.valid_from for seat in seats} == {date(2023, 1, 1)}
+
+
+def test_a_seat_that_somebody_has_worked_by_keeps_its_import_but_a_second_one_does_not(
+    db_session, office, new_client, sign_in
+):
+    login = people.create_login(db_session, people.create_person(db_session, "Bo Alm"))
+    own, others = (
+        press(office, bring(office, text=f"{name}, sekreterare")).request.path
+        for name in ("Tuva Lindelöf", "Bo Alm")
+    )
+    bo = new_client()
+    sign_in(bo, login)
+    bo.post("/forbundet/personer/ny", data={"given_name": "Åsa", "family_name": "Ek"})
+
+    assert "Bo Alm har kallats, deltagit eller arbetat" in office.get(f"{others}/ta-tillbaka").words
+    assert office.post(f"{own}/ta-tillbaka").status_code == 303
+    assert office.get(f"{own}/ta-tillbaka").location == own
+    with pytest.raises(DomainError, match="not_saved"):
+        taking_back.take_back(db_session, actor=None, move_id=int(own.rpartition("/")[2]))
+
+
+def test_a_scan_and_too_many_files_are_refused(db_session, office):
+    scan = Canvas(BytesIO())
+    scan.showPage()
+    assert "är inskannad" in bring(office, ("a.pdf", scan.getpdfdata()), kind="people").words
+
+    readings = [drafting.Reading("a", refusal="b")] * (moves.MOST_FILES + 1)
+    with pytest.raises(DomainError, match="too_many"):
+        drafting.add(db_session, actor=None, readings=readings)
+
+
+def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(151))
+    first = bring(office, text=f"Förnamn;Efternamn;E-post\n{many}")
+
+    second = press(office, first, "page:2", **{"0.given_name": "Ylva"})
+
+    assert "Åsa Ek150" in second.words
+    assert "Ylva Ek0" in press(office, second, "page:1").words
+
+
+def test_the_command_takes_a_folder_and_names_the_file_that_stops_it(
+    app, db_session, office, tmp_path
+):
+    db_session.commit()
+    (tmp_path / "a.txt").write_text(HEAD + ASA)
+    (tmp_path / "b.txt").write_text("")
+    (tmp_path / ".DS_Store").write_text("")
+    args = ["import", "people", str(tmp_path)]
+
+    stopped = app.test_cli_runner().invoke(args=args)
+    (tmp_path / "b.txt").write_text(HEAD + BO)
+
+    assert (stopped.exit_code, "Filen b.txt är tom" in stopped.stderr) == (1, True)
+    assert app.test_cli_runner().invoke(args=args).stdout == "a.txt: 1 ny.\nb.txt: 1 ny.\n"
