@@ -10,7 +10,7 @@ from typing import Any
 from flask import Blueprint, flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.kernel import db
+from app.kernel import db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Form
@@ -141,6 +141,7 @@ def move(move_id: int) -> Answer:
         parts=drafting.in_order(found),
         state=STATE_WORDS[found.state],
         outcome=moves.outcome,
+        entries=history.events(session, found),
         progress=found.state is MoveState.SAVING and (saving.progress(move_id), saving.size(found)),
     )
 

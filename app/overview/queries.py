@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, true
+from sqlalchemy import ColumnElement, Select, String, and_, cast, exists, func, or_, select, true
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import User
@@ -148,7 +148,7 @@ def _logged() -> Select[*tuple[Any, ...]]:
             .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
             .where(_about(ProgressReport))
             .scalar_subquery(),
-            select(Initiative.name)
+            select(Initiative.name + ", rekvisition " + cast(PaymentRequest.number, String))
             .join(PaymentRequest, PaymentRequest.initiative_id == Initiative.id)
             .where(_about(PaymentRequest))
             .scalar_subquery(),

@@ -184,7 +184,7 @@ def claim(initiative_id: int) -> Answer:
     form = _claim_form(money)
     if form.validate_on_submit() and _enters(form, adjusting.claim_back, found, claim=_claim(form)):
         return see_done("Återkravet är registrerat.", ".show", initiative_id=found.id)
-    return _ask(form, "economy/claim.html", found, money=money, settles=False)
+    return _ask_back(form, found, money=money, settles=False)
 
 
 @pages.route("/slutreglera", methods=["GET", "POST"])
@@ -206,9 +206,12 @@ def settle(initiative_id: int) -> Answer:
         asked = _claim(form) if isinstance(form, forms.ClaimForm) else None
         if _enters(form, adjusting.settle, found, claim=asked):
             return see_done("Insatsen är slutreglerad.", ".show", initiative_id=found.id)
-    return _ask(
-        form, "economy/claim.html", found, money=money, settles=True, claims=claims, offset=offset
-    )
+    return _ask_back(form, found, money=money, settles=True, claims=claims, offset=offset)
+
+
+def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> Answer:
+    paid = {one.request.payee for one in queries.payments(db.session(), found) if one.request}
+    return _ask(form, "economy/claim.html", found, former=sorted(paid - {found.owner}), **values)
 
 
 @pages.route("/stryk/<kind>/<int:entry_id>", methods=["GET", "POST"])

@@ -290,10 +290,10 @@ def strike(session: Session, entry: Entry, *, row: Payment | LineChange | Repaym
     _tell(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
 
 
-def follow_decision(session: Session, actor: Actor | None, decision: DecisionRecorded) -> None:
+def follow_decision(session: Session, _actor: Actor | None, decision: DecisionRecorded) -> None:
     """Let a § that lowers a grant take the place of the office's entries that no longer fit."""
     for found in queries.lowered(session, decision.case_id):
-        _give_way(session, actor, found)
+        _give_way(session, None, found)  # not the doing of whoever attested last
 
 
 def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import TypeVar
 
 from app.kernel.money import HARD_SPACE
@@ -34,14 +34,18 @@ def change(now: int, before: int) -> str:
 
 
 def without_small(
-    cells: Mapping[K, int], sums: Sequence[tuple[K, Sequence[K]]], least: int
+    cells: Mapping[K, int],
+    sums: Sequence[tuple[K, Sequence[K]]],
+    least: int,
+    telling: Iterable[K] = (),
 ) -> dict[K, int | None]:
     """Hide groups under ``least``, and what would let them be worked out (rule SMALL).
 
     ``sums`` holds each whole with its parts. No sum is left with a single unknown, or with hidden
-    parts that are a small group together. Nought is nobody, and is shown.
+    parts that are a small group together. Nought is nobody, and is shown, but for
+    those that are ``telling``.
     """
-    hidden = {key for key, value in cells.items() if 0 < value < least}
+    hidden = {key for key, value in cells.items() if 0 < value < least}.union(telling)
     before = 0
     while len(hidden) > before:
         before = len(hidden)

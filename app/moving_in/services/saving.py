@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -17,6 +18,7 @@ from app.kernel import causes, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence, sentences
 from app.kernel.settings import settings
+from app.kernel.words import counted, listed
 from app.moving_in.domain import moves
 from app.moving_in.domain.moves import MoveState
 from app.moving_in.models import Move
@@ -118,10 +120,20 @@ def save(
         if not any(part.saved or part.known for part in move.parts):
             raise DomainError("moving_in.nothing_to_save")
         saved = sum(part.saved for part in move.parts)
-        note(session, actor, move, "save", "sparade en inflyttning", rows=saved)
+        note(session, actor, move, "save", f"flyttade in {brought(move)}", rows=saved)
     move.state, move.made = MoveState.SAVED, made
     for part in move.parts:
         part.rows, part.content = [], b""
+
+
+def brought(move: Move) -> str:
+    """Return what an import held, for the log; a file's name may tell too much."""
+    rows: Counter[str] = Counter()
+    for part, kind in in_order(move):
+        rows[kind.label.lower()] += part.saved
+    return listed(
+        [f"{label} ({counted(n, 'en ny rad', 'nya rader')})" for label, n in rows.items()]
+    )
 
 
 def keep_refusals(session: Session, *, move_id: int, error: DomainError) -> None:

@@ -17,7 +17,7 @@ from app.moving_in.models import Move
 from app.moving_in.queries import moves as queries
 from app.moving_in.services.drafting import in_order
 from app.moving_in.services.kind import Kind
-from app.moving_in.services.saving import note, noting
+from app.moving_in.services.saving import brought, note, noting
 from app.registry import services as registry
 
 _BUILDS = {  # by the table that refers to something that was moved in
@@ -112,7 +112,8 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
                 _remove(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
         registry.strike(session, actor=actor, case_ids=cases, record_ids=records)
-        note(session, actor, move, "take_back", "tog tillbaka en inflyttning")
+        did = f"tog tillbaka inflyttningen {clock.day_of(move.changed_at)} av {brought(move)}"
+        note(session, actor, move, "take_back", did)
     move.made = {
         name: [*move.made.get(name, ()), *made.get(name, ())] for name in {*move.made, *made}
     }

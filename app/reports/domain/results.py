@@ -157,7 +157,9 @@ def results(
         ((key, whole), [(key, one) for one in parts]) for key in lines for whole, parts in _SUMS
     ]
     sums += [(("all", name), [(key, name) for key in counts]) for name in lines["all"]]
-    shown = without_small(cells, sums, least)
+    # That none of two went to work tells how it went for both.
+    few = [(key, "to_work") for key, line in lines.items() if 0 < line["ended"] < least]
+    shown = without_small(cells, sums, least, telling=few)
     return Results(
         lines={key: {name: shown[key, name] for name in COLUMNS} for key in counts},
         whole={name: shown["all", name] for name in COLUMNS},

@@ -115,6 +115,11 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
     day = row.payment.made_on
     paying.mark_paid(story.session, actor=story.actor, row=row, version=row.version_id, day=day)
     assert story.user.email in {one.recipient for one in outbox() if "utbetald" in one.heading}
+    story.sign_in(story.office, story.world.director)
+    money = f"/insatser/{row.initiative_id}/pengar"
+    assert "till Medlefors folkhögskola" in story.office.get(money).words
+    told = "betalats till Medlefors folkhögskola. Ett återkrav härifrån går till Älvby kommun"
+    assert told in story.office.get(f"{money}/aterkrav").words
 
 
 def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
@@ -132,6 +137,7 @@ def test_an_early_end_overrules_the_office_and_has_an_advance_claimed(story):
     adjusting.enter_earlier(session, entry, amounts=advance, day=found.starts_on)
     story.decide(change)
     assert story.frame == {2017: 150_000, 2018: 140_000, 2019: 75_000}
+    assert "Klubba lät styrelsens beslut" in story.office.get(f"/insatser/{found.id}").words
     assert "Begär tillbaka 25 000 kr" in story.office.get(f"/insatser/{found.id}").words
     assert "Belopp sänks enligt §" in story.office.get(f"/insatser/{found.id}/pengar").words
 

@@ -169,6 +169,12 @@ def test_rule_small_neither_the_total_nor_the_rest_gives_anybody_away():
     assert "arbete" not in all_but_one.summary()
 
 
+def test_rule_small_a_nought_does_not_tell_how_it_went_for_a_few():
+    counts = {1: sheet(women(40, 0, 2)).counts, 2: sheet(women(40, 10, 10)).counts}
+    found = results(counts, USUAL, least=5)
+    assert [one["to_work"] for one in (*found.lines.values(), found.whole)] == [None, None, 10]
+
+
 def test_rule_small_the_sentences_say_no_more_than_the_table():
     assert results({1: sheet(women(2)).counts}, USUAL, least=5).summary() == ""
     one_man = results({1: sheet(women(20) | {"new-men": 1}).counts}, USUAL, least=5)
