@@ -196,6 +196,8 @@ def _deviations(found: Situation) -> Iterator[str]:
         for goal in one.goals:
             if goal.verdict is Verdict.MISSED:
                 yield f"{name} har inte nått målet ”{goal.text.rstrip('.')}”."
+        for decision in one.unsigned:
+            yield f"Ändringen av {name} ({decision}) räknas här först när den är undertecknad."
         if (over := (one.used or 0) - one.granted) > 0:
             yield f"{name} har använt {kronor(over)} mer än beviljat."
         elif (over := (one.forecast or 0) - one.granted) > 0:

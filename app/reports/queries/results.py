@@ -9,6 +9,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.applications.domain.differences import day_words
+from app.applications.queries import changing
 from app.figures import queries as figures
 from app.figures.domain import Count, Measure, total
 from app.figures.domain.goals import Outcome, recounted
@@ -33,6 +34,7 @@ class Standing:
     granted: int
     used: int | None
     forecast: int | None
+    unsigned: Sequence[str]  # §§ about changes that the frame counts already
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +79,7 @@ def situation(
         until = [
             c for one in own.sent.values() for c in counts[one.batch_id] if c.ends_on.year <= year
         ]
+        changes = changing.under_way(session, followup.application_ids(own.initiative))
         return Standing(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
@@ -84,6 +87,7 @@ def situation(
             goals=[recounted(one, until, choices) for one in said],
             attended=sum(total(one, Measure.ATTENDED) for one in reports),
             granted=followup.granted_by_year(session, own.initiative).get(year, 0),
+            unsigned=[one.decision_words for one in changes if one.awaits_agreement],
             used=_latest(reports, Measure.USED),
             forecast=_latest(
                 reports, Measure.USED if sent and _closes_year(sent[-1]) else Measure.FORECAST

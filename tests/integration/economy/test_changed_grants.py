@@ -61,7 +61,10 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
         approve(story, second)
     assert "mer än de 10 000 kr" in story.office.get(second.place).words
     assert paying.can_be_listed(story.session, first)
+    unsigned = "räknas här först när den är undertecknad"
+    assert unsigned in story.office.get("/rapporter/laget?ar=2017").words
     story.agree(change)
+    assert unsigned not in story.office.get("/rapporter/laget?ar=2017").words
     assert queries.account(story.session, story.initiative).left_in(2017) == 50_000 * KR
 
 
