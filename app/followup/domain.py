@@ -104,6 +104,14 @@ STATE_WORDS = {
     InitiativeState.CANCELLED: "Genomförs inte",
 }
 
+
+def status_word(state: InitiativeState, ends_on: date, today: date) -> str:
+    """Return a word that is true also before the office has noted the start or the end."""
+    if state is InitiativeState.RUNNING and ends_on < today:
+        return "Slutredovisas"
+    return "Beviljad" if state is InitiativeState.AGREED else STATE_WORDS[state]
+
+
 HANDED_OVER = (
     "{owner} har tagit över insatsen {name}. Era ansökningar och rekvisitioner kan ni läsa som "
     "förut. Kansliet lämnar ut det övriga."

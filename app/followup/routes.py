@@ -23,6 +23,7 @@ from app.followup.domain import (
     InitiativeEvent,
     InitiativePanel,
     InitiativeState,
+    status_word,
 )
 from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
@@ -62,7 +63,7 @@ def index() -> Answer:
     return render_template(
         "followup/index.html",
         initiatives=found,
-        words=STATE_WORDS,
+        word=_word,
         marks=STATE_MARKS,
         granted=sum(one.granted_ore for one in found if one.state is not InitiativeState.ENDED),
     )
@@ -90,7 +91,7 @@ def initiative(initiative_id: int) -> Answer:
     return render_template(
         "followup/initiative.html",
         initiative=found,
-        word=STATE_WORDS[found.state],
+        word=_word(found),
         mark=STATE_MARKS[found.state],
         steps=_steps(found),
         grants=grants,
@@ -125,7 +126,7 @@ def public_initiative(initiative_id: int) -> Answer:
         "followup/public.html",
         initiative=found,
         owner=without_numbers(found.owner),
-        word=STATE_WORDS[found.state],
+        word=_word(found),
         grants=grants[::-1],
         pages={
             key: page for one in decisions_published(session, cited) for key, page in one.items()
@@ -147,6 +148,10 @@ def public_addresses(session: Session) -> dict[int, PanelLink]:
         )
         for application_id, one in queries.open_initiatives(session).items()
     }
+
+
+def _word(found: Initiative) -> str:
+    return status_word(found.state, found.ends_on, clock.today())
 
 
 def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
@@ -195,7 +200,7 @@ def initiative_link(session: Session, application_id: int, actor: Actor) -> Pane
         found.name,
         url_for("followup.initiative", initiative_id=found.id),
         note=f"{found.owner}, {kronor(found.granted_ore)}",
-        state=STATE_WORDS[found.state],
+        state=_word(found),
         kind=STATE_MARKS[found.state],
     )
 

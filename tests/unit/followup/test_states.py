@@ -18,6 +18,7 @@ from app.followup.domain import (
     InitiativeFacts,
     InitiativeState,
     owns,
+    status_word,
 )
 from app.kernel.actor import BOARD, OFFICE, Actor, Role
 from app.kernel.errors import DomainError
@@ -83,3 +84,16 @@ def test_who_sees_initiatives(role):
 def test_nobody_signed_in_sees_none():
     assert not READ_INITIATIVE.allows(None, InitiativeAccess())
     assert not owns(None, InitiativeAccess())
+
+
+@pytest.mark.parametrize(
+    ("state", "day", "word"),
+    [
+        (InitiativeState.AGREED, 30, "Beviljad"),
+        (InitiativeState.RUNNING, 30, "Pågår"),
+        (InitiativeState.RUNNING, 31, "Slutredovisas"),
+        (InitiativeState.ENDED, 31, "Avslutad"),
+    ],
+)
+def test_what_is_past_its_last_day_is_not_said_to_run(state, day, word):
+    assert status_word(state, date(2017, 10, 30), date(2017, 10, day)) == word
