@@ -4,20 +4,21 @@
  * @module budget
  */
 
-const AMOUNT = /^(\d{1,3}(?:\d*|(?: \d{3})+))(?:,(\d{1,2}))?$/;
+const AMOUNT = /^(\d{1,3}(?:\d*|(?:[ .]\d{3})+))(?:,(\d{1,2}))? ?(?:(tkr|mkr)|kr(?:onor)?\.?|sek|[:,]-)?$/;
+const TIMES = { tkr: 1000, mkr: 1000000 };
 const AGREES = "Kostnader och finansiering stämmer överens.";
 
 /**
- * Reads a Swedish amount ("600 000", "1 250,50 kr") as öre; null when it cannot be read.
+ * Reads a Swedish amount ("600 000", "1 250,50 kr", "20 000:-", "40 tkr") as öre; null when it cannot be read.
  * @param {string} text
  * @returns {number | null}
  */
 export function ore(text) {
-  const plain = text.replace(/[\s\u00a0\u202f]+/g, " ").trim().replace(/kr$/, "").trim();
-  if (plain === "") return 0;
+  const plain = text.replace(/[\s\u00a0\u202f]+/g, " ").trim().toLowerCase();
+  if (/^[-–]? ?(kr)?$/.test(plain)) return 0;
   const found = AMOUNT.exec(plain);
   if (!found) return null;
-  return Number(found[1].replaceAll(" ", "")) * 100 + Number((found[2] ?? "0").padEnd(2, "0"));
+  return (Number(found[1].replace(/\D/g, "")) * 100 + Number((found[2] ?? "0").padEnd(2, "0"))) * (TIMES[found[3]] ?? 1);
 }
 
 /**

@@ -14,7 +14,10 @@ const KINDS = [
 const LEVEL = /^(?:mycket|ganska|hög|låg|medel|medium|måttlig|liten|litet|små|stor|sannolik|osannolik|trolig|möjlig|allvarlig|lindrig|kännbar|försumbar|kritisk|katastrofal|röd|gul|grön|[hlms]$)/;
 const STEM = 5; // letters: "Lokalhyra" is "Lokaler"
 
-const stem = (/** @type {string} */ word) => word.toLowerCase().slice(0, STEM);
+/** What budgets call the usual kinds of costs. */
+const ALSO = [[/^lön(?:er|e|\b)/, "personal"], [/^hyr(?:a|or)$/, "lokaler"], [/^konsult/, "externa"], [/^(?:overhead|oh\b)/, "indirekta"]];
+
+const stem = (/** @type {string} */ word) => (ALSO.find(([said]) => said.test(word.toLowerCase()))?.[1] ?? word.toLowerCase()).slice(0, STEM);
 const wordsOf = (/** @type {any} */ choice) => (choice.text ?? choice.labels[0].textContent).trim();
 const choicesOf = (/** @type {Element} */ row) => [...row.querySelectorAll("option:not([value='']), [type=radio]")];
 
