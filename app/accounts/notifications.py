@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Invitation, User
 from app.kernel import clock
 from app.kernel.outbox import queue_mail
+from app.kernel.words import day_words
 
 _INVITATION = """Hej {name}
 
@@ -48,7 +49,7 @@ def send_invitation(
         "given": f"{by} har gett dig" if by else "Du har fått",
         "association": association_name,
         "link": link,
-        "last_day": clock.day_of(invitation.expires_at).isoformat(),
+        "last_day": day_words(clock.day_of(invitation.expires_at)),
     }
     heading = f"Din inloggning till {association_name}"
     _send(session, invitation, invitation.user.email, heading, _INVITATION, **words)

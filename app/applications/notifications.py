@@ -14,6 +14,7 @@ from app.applications.models import Application, SignUp
 from app.association import queries as association_queries
 from app.kernel import clock
 from app.kernel.outbox import queue_mail
+from app.kernel.words import day_words
 from app.release import queries as release
 
 if TYPE_CHECKING:
@@ -87,13 +88,15 @@ def tell(
     to: Iterable[Recipient] | None = None,
     file: FileVersion | None = None,
     attached: str = "",
+    last: str = "",
     why: str = "arbetar med",
 ) -> int:
     """Put the same mail to each recipient in the outbox, once per address; return how many.
 
-    It goes to :func:`recipients` when nobody else is named. ``attached`` is the sentence about the
-    ``file``. A document with something that may have to stay inside is not attached; the letter
-    says where it is read instead (rule GDPR). ``why`` says what the application is to them.
+    It goes to :func:`recipients` when nobody else is named. ``attached`` is what is said about or
+    from the ``file``, and ``last`` comes after it. A document with something that may have to stay
+    inside is not attached; the letter says where it is read instead (rule GDPR). ``why`` says what
+    the application is to them.
     """
     place = letter_place(application)
     attachments = (
@@ -103,7 +106,7 @@ def tell(
     )
     if release.undecided(session, release.in_generated(session, attachments, place=place)):
         attachments, attached = [], _READ_INSIDE
-    text = "\n\n".join(filter(None, [text, attached]))
+    text = "\n\n".join(filter(None, [text, attached, last]))
     association = association_queries.find_association(session)
     seen: set[str] = set()
     for one in recipients(session, application) if to is None else to:
@@ -150,7 +153,7 @@ def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known
     """Mail the one-time link, or where to log in; the link is nowhere else."""
     association = association_queries.find_association(session)
     title = asked.call.title
-    last_day = clock.day_of(asked.expires_at).isoformat()
+    last_day = day_words(clock.day_of(asked.expires_at))
     text = (
         f"Du har redan en inloggning hos oss. Logga in och börja på er ansökan till {title} här:"
         if known

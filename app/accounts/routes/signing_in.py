@@ -357,7 +357,7 @@ def use_invitation_post(token: str) -> Answer:
         start_session(signed)
         waits = _PENDING in flask.session
         flash(f"Lösenordet är sparat{'' if waits else ' och du är inloggad'}.", "success")
-        return _onward(HOME)
+        return _onward(request.args.get("next"))
     return _invitation_page(token, form)
 
 

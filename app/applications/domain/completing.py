@@ -130,8 +130,14 @@ def request_text(letter: Letter) -> str:
     return (
         f"{lead_in(letter.due_on.isoformat())}\n\n{_points(letter)}{said}\n\n"
         f"Ändra i de delarna och skicka kompletteringen här: {letter.link}\n\n"
-        "Resten av ansökan är låst så länge."
+        "Där kan ni också svara med egna ord. Resten av ansökan är låst så länge."
     )
+
+
+def invitation_text(letter: Letter) -> str:
+    """Return the mail that asks for the whole application after an idea: nothing was wrong."""
+    asked = f"Fyll i resten av ansökan senast den {letter.due_on.isoformat()} här: {letter.link}"
+    return f"{letter.message}\n\n{asked}".strip()
 
 
 def reminder_text(letter: Letter, *, late: bool) -> str:

@@ -63,6 +63,22 @@ def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
     ).all()
 
 
+def last_sent_by(session: Session, actor: Actor) -> Application | None:
+    """Return the latest new application that the person's side has sent."""
+    return session.scalar(
+        select(Application)
+        .join(Collaborator, Collaborator.application_id == Application.id)
+        .where(
+            Collaborator.person_id == actor.person_id,
+            Collaborator.part.in_([Part.WRITE, Part.SUBMIT]),
+            Application.case_id.is_not(None),
+            Application.extends_id.is_(None),
+        )
+        .order_by(Application.id.desc())
+        .limit(1)
+    )
+
+
 def taken(session: Session, application: Application) -> Mapping[ApplicationEvent, date]:
     """Return the day of each event, the latest when it came twice."""
     return {

@@ -170,7 +170,7 @@ def applicant_page(session: Session, application: Application, access: Access, a
         may_decline=leads
         and application.awaits_agreement
         and may_decline(session, actor, application),
-        told=_told(application, seen, act),
+        told=_told(session, application, seen, act),
         refused=_refused(session, application),
         sections=_sections(application, draft) if draft else (),
         closes_on=application.reopened_until or (application.call and application.call.closes_on),
@@ -305,13 +305,16 @@ def _next(
     return {"label": step.label, "href": href, "text": step.text}
 
 
-def _told(application: Application, seen: Seen, act: Act) -> list[tuple[str, str]]:
+def _told(
+    session: Session, application: Application, seen: Seen, act: Act
+) -> list[tuple[str, str]]:
     """Return (words, address) of what can be read about the decision, besides the next step."""
     offered = seen.agreement not in {None, AgreementState.DRAFT}
+    prepared = application.outcome is not None and preparing.rounds(session, application.id)
     found = (
         ("Läs beslutet", "told", seen.letter_sent and act is not Act.READ_DECISION),
         ("Läs överenskommelsen", "agreement_told", offered and act is not Act.SIGN),
-        ("Läs yttrandena om ansökan", "opinions_told", application.outcome is not None),
+        ("Läs yttrandena om ansökan", "opinions_told", bool(prepared)),
     )
     return [
         (words, url_for(f"applications.{page}", application_id=application.id))

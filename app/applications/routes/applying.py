@@ -73,9 +73,12 @@ def start() -> Answer:
             extends_id=earlier.id if earlier else None,
             on_paper=on_paper,
             as_file=on_paper and earlier is None and bool(form.as_file.data),
+            as_last_time=not on_paper,
         )
     ):
         told = "Ansökan är påbörjad. Allt sparas medan du skriver."
+        if made.organisation and earlier is None:
+            told += " Organisation och kontakter kommer från er förra ansökan. Se att de stämmer."
         return see_page("applications.workspace", made.id, told)
     return form.rendered(
         "applications/start.html",

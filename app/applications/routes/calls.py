@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from urllib.parse import urlsplit
 
-from flask import Blueprint, redirect, render_template, request
+from flask import Blueprint, redirect, render_template, request, url_for
 
 from app.applications.domain import ApplicationState
 from app.applications.domain.asking import START_HELP, START_WORDS
@@ -257,7 +257,8 @@ def begin_post(token: str) -> Answer:
         return _lapsed(error)
     if link:
         # The same page as in the letter, by the name that this browser knows us by.
-        return redirect(urlsplit(link).path, 303)  # type: ignore[return-value]
+        draft = url_for("applications.workspace", application_id=made.id)
+        return redirect(f"{urlsplit(link).path}?next={draft}", 303)  # type: ignore[return-value]
     return see_other("applications.workspace", application_id=made.id)
 
 

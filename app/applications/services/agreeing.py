@@ -60,6 +60,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook, PanelLink
 from app.kernel.money import kronor
+from app.kernel.settings import full_address
 from app.registry.domain import Direction
 
 
@@ -338,7 +339,8 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         "Överenskommelsen om er insats är klar. Läs den, låt den som får teckna er organisation "
         "skriva under och skicka tillbaka den till oss. "
         f"{'Ändringen gäller' if application.extends_id else 'Insatsen kan börja'} när båda parter "
-        "har skrivit under.",
+        "har skrivit under. Här står vart den skickas: "
+        + full_address(f"/ansokningar/{application.id}/overenskommelse/las"),
         file=file,
         attached="Överenskommelsen är bifogad som Word-dokument.",
     )

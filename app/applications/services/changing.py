@@ -81,13 +81,19 @@ def welcome_owner(
         person = collaborating.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
         collaborating.add(session, actor, application, person, Part.SUBMIT)
     first = "Ni har tagit över som huvudman. " if takes_over else ""
-    notifications.tell(
-        session,
-        application,
-        f"Överenskommelsen om {application.name} gäller",
-        f"{first}Båda parter har undertecknat överenskommelsen. Insatsens sida visar vad som "
-        f"gäller, och där lämnas rapporter och rekvisitioner:\n{page}",
+    heading, then = (
+        (f"Insatsen {application.name} är inställd", "Ni behöver inte göra något mer.")
+        if application.topic is Topic.CANCEL
+        else (
+            f"Överenskommelsen om {application.name} gäller",
+            (
+                f"Insatsens sida visar vad som gäller, och där lämnas rapporter och "
+                f"rekvisitioner:\n{page}"
+            ),
+        )
     )
+    text = f"{first}Båda parter har undertecknat överenskommelsen. {then}"
+    notifications.tell(session, application, heading, text)
 
 
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:

@@ -15,6 +15,7 @@ from app.applications.domain.completing import (
     Letter,
     check_request,
     every_title,
+    invitation_text,
     request_text,
 )
 from app.applications.domain.differences import changed
@@ -110,6 +111,7 @@ def request(
     points: Sequence[tuple[str, str]],
     due_on: date,
     message: str = "",
+    after_idea: bool = False,
 ) -> CompletionRequest:
     """Ask the applicant to complete: written, registered as outgoing (rule O2) and mailed.
 
@@ -148,7 +150,7 @@ def request(
     )
     session.add(made)
     session.flush()
-    _send(session, actor, made)
+    _send(session, actor, made, after_idea=after_idea)
     parts = counted(len(points), "en del", "delar")
     sentence = f"begärde komplettering av {parts} senast {due_on.isoformat()}"
     asked = {point.key: point.text for point in made.points}
@@ -184,10 +186,11 @@ def ask_for_whole(
         points=points,
         due_on=due_on,
         message=message,
+        after_idea=True,
     )
 
 
-def _send(session: Session, actor: Actor, made: CompletionRequest) -> None:
+def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea: bool) -> None:
     """Write the request in Word, register it and mail it."""
     application, due_on = made.application, made.due_on.isoformat()
     context = completion_context(session, application, made)
@@ -205,8 +208,9 @@ def _send(session: Session, actor: Actor, made: CompletionRequest) -> None:
     notifications.tell(
         session,
         application,
-        f"Komplettera ansökan senast {due_on}: {application.name}",
-        request_text(letter_of(made)),
+        f"{'Skriv hela' if after_idea else 'Komplettera'} ansökan senast {due_on}: "
+        f"{application.name}",
+        (invitation_text if after_idea else request_text)(letter_of(made)),
         file=file,
         attached="Begäran är också bifogad som Word-dokument.",
     )

@@ -45,6 +45,7 @@ from app.applications.queries.applicant import (
     application_for_update,
     attached_files,
     attachment,
+    last_sent_by,
 )
 from app.applications.queries.applicant import call as call_by_id
 from app.applications.services.recording import note
@@ -78,11 +79,13 @@ def create_draft(
     as_file: bool = False,
     collaborator_id: int | None = None,
     change: Change | None = None,
+    as_last_time: bool = False,
 ) -> Application:
     """Begin an application; an extension or a change inherits the answers of the earlier one.
 
     It keeps the questions that the call has today. ``as_file`` asks only for what lists and
-    decisions need, since the file that came is the application.
+    decisions need, since the file that came is the application. ``as_last_time`` fills in
+    organisation and contacts from the last application that the actor's side has sent.
 
     ``collaborator_id`` is the person who may write and submit it: the actor when left out, nobody
     when the office writes for one that came on paper.
@@ -123,8 +126,22 @@ def create_draft(
         )
     if earlier is not None:
         _inherit(session, actor, earlier, made)
+    elif as_last_time and (last := last_sent_by(session, actor)):
+        _take_over_who(session, actor, last, made)
     note(session, actor, made, "draft_created", "började skriva en ansökan")
     return made
+
+
+def _take_over_who(session: Session, actor: Actor, last: Application, made: Application) -> None:
+    """Copy what both forms ask in the same words: calls have questions of their own."""
+    answers = queries.answers(session, last.id)
+    for key in NEW_OWNERS_PAGES:
+        before, now = section(last.form, key), section(made.form, key)
+        asked = {(one.name, one.label) for one in (before.fields if before else ())}
+        same = {one.name for one in (now.fields if now else ()) if (one.name, one.label) in asked}
+        if content := {name: one for name, one in answers.get(key, {}).items() if name in same}:
+            _add_row(session, actor, made, key, deepcopy(content))
+            write_head(session, made, key, content)
 
 
 def _latest(session: Session, earlier: Application) -> Application:

@@ -31,15 +31,16 @@ from app.documents.kinds import BEREDNINGSUNDERLAG, BESLUTSMEDDELANDE, TJANSTESK
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.settings import full_address
 from app.registry import services as registry
 from app.registry.domain import Direction
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
-_MAIL = """Styrelsen har beslutat i ert ärende {number}.
+_MAIL = """{opening} Beslutet fattades {where}.
 
-{opening} Beslutet fattades {where}."""
+Ärende {number}: {link}"""
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
 
 
@@ -83,6 +84,13 @@ def rendered_letter(session: Session, context: papers.Context) -> Rendered:
     return documents.fill(session, BESLUTSMEDDELANDE, context)
 
 
+def _gist(context: papers.Context, reasons: str) -> str:
+    """Return what was decided and why, for those who do not open the document."""
+    decided = "\n".join(f"att {clause}" for clause in context["beslut"])
+    why = f"Skäl\n{reasons}\n\n" if reasons else ""
+    return f"Beslut\n{decided}\n\n{why}Beslutsmeddelandet är bifogat som Word-dokument."
+
+
 def send_letter(session: Session, *, actor: Actor, application_id: int) -> DecisionLetter:
     """Freeze the letter, register it as outgoing and mail it to those on the applicant's side.
 
@@ -105,18 +113,21 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     )
     people = notifications.recipients(session, application)
     text = _MAIL.format(
-        number=context["dnr"], opening=context["inledning"], where=context["beslutet"]
+        number=context["dnr"],
+        opening=context["inledning"],
+        where=context["beslutet"],
+        link=full_address(f"/ansokningar/{application.id}"),
     )
-    if row.kind in _REFUSED and context["overklagande"]:  # rule A5
-        text += f"\n\nSå överklagar man\n{context['overklagande']}"
+    appeal = context["overklagande"] if row.kind in _REFUSED else ""  # rule A5
     count = notifications.tell(
         session,
         application,
-        f"Beslut om er ansökan {application.name}",
+        f"Beslut om er ansökan {application.title}",
         text,
         to=people,
         file=file,
-        attached="Beslutsmeddelandet är bifogat som Word-dokument.",
+        attached=_gist(context, deciding.ruling_of(row).reasons),
+        last=appeal and f"Så överklagar man\n{appeal}",
     )
     made = DecisionLetter(
         decision_id=row.id,

@@ -164,7 +164,9 @@ def test_another_asks_its_own_questions_and_sets_its_own_terms(client, office, d
     assert terms.terms == "Medlen betalas ut i efterskott."
 
 
-def test_a_third_takes_ideas_that_become_applications(client, office, db_session, fatima, world):
+def test_a_third_takes_ideas_that_become_applications(
+    client, office, db_session, fatima, world, outbox
+):
     create_meeting(db_session, world, held_on=date(2017, 5, 19))
     call = written(office, db_session, "idea")
     idea = begun(client, db_session, call)
@@ -182,6 +184,8 @@ def test_a_third_takes_ideas_that_become_applications(client, office, db_session
 
     change(office, f"{one}/hela-ansokan", asks="whole")
     assert "Det här är en idé" not in office.get(one).words
+    assert outbox()[-1].heading.startswith("Skriv hela ansökan")
+    assert "låst" not in outbox()[-1].body
     client.get(one)
     need = client.get(f"{one}/del/need")
     assert "Analys" in need.words

@@ -121,8 +121,9 @@ class TestTheLink:
 
         chosen = client.get(gone_on.headers["Location"]).form()
         chosen |= {"password": PASSWORD, "again": PASSWORD}
-        assert client.post(gone_on.headers["Location"], data=chosen).status_code == 303
-        assert client.get(f"/ansokningar/{application.id}").status_code == 200
+        draft = client.post(gone_on.headers["Location"], data=chosen).headers["Location"]
+        assert draft == f"/ansokningar/{application.id}"
+        assert client.get(draft).status_code == 200
 
     def test_it_can_be_used_once(self, client, db_session, call, outbox):
         ask(client, call)

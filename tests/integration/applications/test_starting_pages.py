@@ -38,6 +38,17 @@ class TestStart:
         (member,) = db_session.scalars(select(Collaborator))
         assert (member.person_id, member.part) == (fatima.id, Part.SUBMIT)
 
+    def test_the_next_one_begins_with_who_sent_the_last(self, client, db_session, fatima):
+        open_call(db_session)
+        last = create_application(db_session, applicant=fatima, state=ApplicationState.SUBMITTED)
+        form = {**client.get("/ansokningar/ny").form(), "kind": "new"}
+        draft = client.post("/ansokningar/ny", data=form).headers["Location"]
+        assert "kommer från er förra ansökan" in client.get(draft).words
+        before = queries.answers(db_session, last.id)
+        assert queries.answers(db_session, int(draft.rpartition("/")[2])) == {
+            key: before[key] for key in ("organisation", "contacts")
+        }
+
     def test_what_it_is_about_must_be_chosen(self, client, db_session, fatima):
         open_call(db_session)
         page = client.post("/ansokningar/ny", data={"call_id": "1"})

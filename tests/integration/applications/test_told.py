@@ -70,7 +70,7 @@ class TestTheDecision:
         assert "Låt underteckna överenskommelsen om Vägen vidare" in client.get("/oversikt").words
 
     def test_a_no_says_why_first_and_then_what_one_can_do(
-        self, client, db_session, world, applicant, fatima, clock, sign_in
+        self, client, db_session, world, applicant, fatima, clock, sign_in, outbox
     ):
         refused = board.decided(
             db_session,
@@ -84,6 +84,8 @@ class TestTheDecision:
 
         lettering.send_letter(db_session, actor=cycle.office(world), application_id=refused.id)
 
+        mail = outbox()[-1].body
+        assert mail.index(page) < mail.index("ryms inte i ramen") < mail.index("Så överklagar man")
         shown = client.get(page)
         assert shown.words.index("Insatsen ryms inte i ramen.") < shown.words.index("Sök igen")
         assert 'class="tag tag-rejected"' in shown.text

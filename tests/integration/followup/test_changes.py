@@ -220,7 +220,7 @@ def rows_of(page) -> list[str]:
 
 
 @pytest.mark.parametrize("topic", KINDS)
-def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic):
+def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic, outbox):
     """Rule CHANGE."""
     typed, row, clause, kronor, final = KINDS[topic]
     made = story.write(topic, **typed)
@@ -248,6 +248,7 @@ def test_rule_change_each_kind_is_told_everywhere_and_counted_once(story, topic)
     assert all(found.starts_on <= one.due_on <= found.ends_on for one in agreement.payments)
     cancelled = topic == "cancel"
     assert (found.state == "cancelled") is cancelled
+    assert any("är inställd" in one.heading for one in outbox()) is cancelled
     assert agreement.terms.count("Styrelsens villkor:") == (not cancelled)  # the first § only
     for address in (here, f"/insatser/{found.id}", f"/beviljade-insatser/{found.id}"):
         words = story.owner.get(address).words
