@@ -308,6 +308,7 @@ def accessibility() -> Answer:
 
 def _shown(posting: NoticeRow) -> dict[str, Any]:
     return {
+        "id": posting.id,  # what the watch looks for (rule K20)
         "title": posting.title,
         "lead": lead_of(posting),
         "alone": posting.alone,

@@ -244,7 +244,7 @@ class _Inside(HTTPConnection):
 
 def _found(page: bytes, expected: Sequence[int]) -> Look:
     text = page.decode("utf-8", "replace")
-    if all(f'href="{BOARD_PATH}/{number}"' in text for number in expected):
+    if all(f'id="anslag-{number}"' in text for number in expected):
         return Look.SHOWN
     return Look.HIDDEN if _ANY_BOARD in text else Look.UNKNOWN
 

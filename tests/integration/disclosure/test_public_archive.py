@@ -15,12 +15,14 @@ from app.kernel import clock as kernel_clock
 from app.kernel.machine import JobState
 from app.minutes import queries as minutes_queries
 from app.publication import queries as publication
+from app.publication.services.proving import Look, look
 from app.registry import queries as registry
 from app.registry.domain import DecisionCited
 from app.registry.services import decisions_published
 from app.sealing import queries as sealing
 from tests.factories import cycle
 from tests.integration.disclosure.minutes import PLACE, SECRET, TELLING
+from tests.integration.publication.test_watch import answering
 
 pytestmark = pytest.mark.both_databases
 
@@ -272,6 +274,15 @@ def test_a_notice_leads_to_the_minutes_once_they_are_published(client, db_sessio
 
     services.unpublish(db_session, actor=None, meeting_id=meeting.id, reason="Fel namn")
     assert "Läs protokollet" not in client.get(address).words
+
+
+def test_rule_k20_the_watch_sees_a_notice_whose_minutes_are_published(app, db_session, published):
+    meeting, _ = published()
+    (notice,) = publication.postings_of(db_session, meeting.id)
+    db_session.commit()
+
+    with answering(app) as server:
+        assert look(f"http://127.0.0.1:{server.server_port}", [notice.id]) is Look.SHOWN
 
 
 def test_rule_unl_a_correction_is_told_at_once_and_stands_at_its_paragraph_in_the_next_version(
