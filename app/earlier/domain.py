@@ -18,6 +18,8 @@ OWN_CASE = "Protokoll "
 """How the number of a case that holds earlier minutes begins; the day follows."""
 WITHHELD = "Sekretess"
 """The heading of a § whose words stay in the file, and the mark on that file."""
+MARKED_AS_READ = f"{WITHHELD} enligt protokollet"
+"""How the mark begins that a file gets for such §§; it says nothing of the other §§."""
 
 
 class Capacity(StrEnum):

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.models import Body
 from app.documents.models import FileVersion
-from app.earlier.domain import decided
+from app.earlier.domain import MARKED_AS_READ, WITHHELD, decided
 from app.earlier.models import EarlierMinutes, EarlierParagraph
 from app.kernel import db
 from app.kernel.db import Statement, prepared
@@ -86,6 +86,16 @@ def own_cases() -> Select[int]:
     return select(EarlierMinutes.case_id)
 
 
+def marked() -> Select[int]:
+    """Ask for the minutes that the office has marked itself, so that any § may be secret (O3)."""
+    mark = Record.confidentiality_provision
+    files = select(Record.case_id).where(
+        Record.moved_in, mark != "", ~mark.startswith(MARKED_AS_READ)
+    )
+    either = (Case.confidentiality_provision != "") | Case.id.in_(files)
+    return select(EarlierMinutes.id).join(EarlierMinutes.case).where(either).correlate(None)
+
+
 def listed(session: Session) -> list[MinutesRow]:
     """Return every meeting, the latest first."""
     return db.read(session, MinutesRow, _listed())
@@ -127,9 +137,13 @@ def numbers(session: Session, body_id: int, year: int) -> set[int]:
     return set(session.scalars(asked.where(EarlierMinutes.body_id == body_id, _in(year))))
 
 
-def decisions(session: Session, year: int) -> list[DecisionRow]:
-    """Return the §§ of a year."""
-    return _decisions(session, _in(year))
+def decisions(session: Session, year: int, *, whole: bool = True) -> list[DecisionRow]:
+    """Return the §§ of a year; unless ``whole``, only the numbers of those in marked minutes."""
+    hidden = () if whole else set(session.scalars(marked()))
+    return [
+        row._replace(heading=WITHHELD, clauses=()) if row.minutes_id in hidden else row
+        for row in _decisions(session, _in(year))
+    ]
 
 
 def about(session: Session, case_number: str) -> list[DecisionRow]:

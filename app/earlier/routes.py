@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.documents import services as documents
 from app.earlier import queries
-from app.earlier.domain import OWN_CASE, Attendee, span
+from app.earlier.domain import OWN_CASE, Attendee, ParagraphFacts, span
 from app.earlier.models import EarlierMinutes
 from app.earlier.policies import READ_EARLIER
 from app.kernel import db
@@ -36,9 +36,16 @@ def read(minutes_id: int) -> Answer:
     minutes = _minutes(minutes_id)
     records = register.records(db.session(), minutes.case_id)
     files = _files(minutes, records)
+    whole = acting().may(READ_REGISTER) or minutes.id not in set(
+        db.session().scalars(queries.marked())
+    )
     return render_template(
         "earlier/read.html",
         minutes=minutes,
+        paragraphs=[
+            one if whole else ParagraphFacts(one.number, "", one.case_number, withheld=True).kept
+            for one in minutes.paragraphs
+        ],
         span=span(one.number for one in minutes.paragraphs),
         attendance=[Attendee(**one) for one in minutes.attendance],
         cases=queries.cases_named(db.session(), minutes),

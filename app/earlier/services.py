@@ -12,7 +12,7 @@ from app.association import queries as association
 from app.association.domain import whose
 from app.documents import services as documents
 from app.earlier import queries
-from app.earlier.domain import OWN_CASE, WITHHELD, MinutesFacts, masked, span
+from app.earlier.domain import MARKED_AS_READ, OWN_CASE, MinutesFacts, masked, span
 from app.earlier.models import EarlierMinutes, EarlierParagraph
 from app.kernel import clock, history
 from app.kernel.actor import Actor
@@ -70,11 +70,12 @@ def _read_out(
     # The number is outside the series: the office's own register may come in later.
     first = f"{OWN_CASE}{facts.held_on}"
     names = (f"{first} ({number})" if number > 1 else first for number in count(1))
+    body = association.body(session, body_id)
     case = registry.adopt_case(
         session,
         actor=actor,
         number=next(name for name in names if register.find_case(session, name) is None),
-        heading=capfirst(f"{whose(association.body(session, body_id).name)} sammanträde"),
+        heading=capfirst(f"{whose(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
     registry.close_case(session, actor=actor, case_id=case.id)
@@ -117,7 +118,7 @@ def _register(
     secret = {one.number for one in facts.paragraphs if one.withheld}
     secret |= {one.number for one in minutes.paragraphs if one.withheld}
     if secret:
-        provision = f"{WITHHELD} enligt protokollet, § {', '.join(map(str, sorted(secret)))}"
+        provision = f"{MARKED_AS_READ}, § {', '.join(map(str, sorted(secret)))}"
         mark = Confidentiality(provision, association.get_association(session).name, clock.today())
         registry.mark_record(
             session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark

@@ -141,7 +141,10 @@ def decisions(year: int) -> Answer:
     rows = [*filter(may, queries.decisions(session, year=year, attested_only=attested_only))]
     missing = queries.unlisted_numbers(session, year=year, attested_only=attested_only)
     years = queries.decision_years(session, attested_only=attested_only)
-    before = [*filter(may, earlier.decisions(session, year))] if years.get(year) else []
+    whole = bool(way("registry.index"))
+    before = (
+        [*filter(may, earlier.decisions(session, year, whole=whole))] if years.get(year) else []
+    )
     return render_template(
         "minutes/decisions.html",
         year=year,

@@ -32,7 +32,10 @@ _CASE = re.compile(
     r"((?-i:[A-ZÅÄÖ]{1,6}[ .-]?)?\d+(?:[-/:.]\d+)*)",
     re.IGNORECASE,
 )
-_PARAGRAPH = re.compile(r"(?:§|\bparagraf)[:\s]*(\d+)(?:[/:]\d+)?", re.IGNORECASE)
+_PARAGRAPH = re.compile(
+    r"(?:§|\bparagraf)[:\s]*(\d+)(?:[/:]\d+)?|(?<![-/.:\d])(\d{1,3})\s?§(?![:\s]*\d)",
+    re.IGNORECASE,
+)
 _DELEGATED = re.compile(r"deleg|\bdel\b\.|ordförande|\bordf\b|förbundschef", re.IGNORECASE)
 _DECIDED = re.compile(r"beslut|styrelse|bevilja|delega", re.IGNORECASE)
 
@@ -98,7 +101,7 @@ def take_decision(facts: Facts, text: str) -> str:
     if found := _CASE.search(text):
         facts.case, text = found[1], _without(text, found)
     if found := _PARAGRAPH.search(text):
-        facts.paragraph, text = found[1], _without(text, found)
+        facts.paragraph, text = found[1] or found[2], _without(text, found)
     facts.delegated |= _DELEGATED.search(text) is not None
     return text
 

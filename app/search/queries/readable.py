@@ -21,6 +21,7 @@ from app.applications.queries import applicant, applications
 from app.delegation.domain import READ_DELEGATED
 from app.disclosure import queries as disclosure
 from app.disclosure.models import PublishedParagraph, PublishedVersion
+from app.earlier import queries as earlier
 from app.earlier.models import EarlierMinutes, EarlierParagraph
 from app.earlier.policies import READ_EARLIER
 from app.economy import queries as economy
@@ -129,6 +130,8 @@ def _earlier(actor: Actor, bodies: tuple[int, ...]) -> dict[Kind, Ids]:
     read = [one for one in bodies if READ_EARLIER.allows(actor, EarlierMinutes(body_id=one))]
     minutes = select(EarlierMinutes.id).where(EarlierMinutes.body_id.in_(read))
     paragraphs = select(EarlierParagraph.id).where(EarlierParagraph.minutes_id.in_(minutes))
+    if not READ_REGISTER.allows(actor):
+        paragraphs = paragraphs.where(EarlierParagraph.minutes_id.not_in(earlier.marked()))
     return {Kind.EARLIER_MEETING: minutes, Kind.EARLIER_PARAGRAPH: paragraphs}
 
 

@@ -20,6 +20,7 @@ from app.kernel.outbox import OutboxMessage
 from app.minutes.domain.terms import counter_name, series_of
 from app.registry import queries as register
 from app.registry import services as registry
+from app.registry.domain import Confidentiality
 from app.registry.models import Case
 from tests.factories import cycle, people
 from tests.factories.moving import DATA, bring, press
@@ -127,6 +128,16 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     assert member.get(file).status_code == 404
     assert office.get(file).data == text.encode()
     assert "/tidigare-protokoll" not in office.get("/sok?q=klagomål").text
+
+    def reads_wages(who) -> list[bool]:
+        pages = page_of(db_session), "/sammantraden/beslut/2025", "/sok?q=9"
+        return ["Lön" in who.get(one).words for one in pages]
+
+    assert reads_wages(member) == [True] * 3
+    (minutes,) = earlier.of_year(db_session, 2025)
+    mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", date(2025, 3, 4))
+    registry.mark_record(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark)
+    assert (reads_wages(member), reads_wages(office)) == ([False] * 3, [True] * 3)
 
 
 def test_a_scan_is_kept_with_what_is_typed(db_session, office):

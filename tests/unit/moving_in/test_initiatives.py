@@ -81,7 +81,7 @@ Period: 2025-03-01 – 2026-12-31
 Beviljat 2025: 720 000 kr
 Beviljat 2026: 500 000 kr
 Totalt: 1 220 000 kr
-Beslut: 2025-02-14, § 5
+Beslut: 2025-02-14, 5 §
 Dnr: 2024-31
 Insats: Steg för steg
 Huvudman: Arbetsförmedlingen

@@ -201,6 +201,21 @@ def test_rule_o3_a_secret_paragraph_is_marked_and_only_its_numbers_are_kept():
     assert other.kept is other
 
 
+@pytest.mark.parametrize(
+    "said",
+    [
+        "Paragrafen är hemlig.",
+        "Se 19 kap. 3 § offentlighets- och sekretesslagen.",
+        "KONFIDENTIELLT",
+        "Bilagan är ej offentlig.",
+        "Hon har skyddade personuppgifter.",
+        "Personalärende – sekretess",
+    ],
+)
+def test_rule_o3_secrecy_is_seen_however_it_is_said(said):
+    assert facts(FRONT, f"§ 1 Anbud\n{said}").paragraphs[0].withheld
+
+
 def test_personnummer_are_masked_however_deep_they_stand():
     assert "1212" not in str(masked({"rows": (("Eva 19121212-1212", 4),)}))
     assert "står kvar i filen" in row(FRONT, f"§ 1 Plan\n{masked('121212-1212')}").doubts[""]

@@ -38,7 +38,10 @@ _JOINT = re.compile(r"(?:[,;]?\s+(?:samt|och)|[,;.])$")
 _INFINITIVE = re.compile(r"(?:\w+a|Utse|Ge|Avslå|Föreslå|Anse|Avge|Inte|Ej)\b(?! \w+[ae]r\b)")
 _SECRET = re.compile(
     r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd)"
-    r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b",
+    r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b"
+    r"|sekretesslag|2009:400|\bhemlig(?:t|a|stämpl\w*)?\b|konfidentiell"
+    r"|(?:ej|inte|icke) offentlig\b|[-–\[] ?sekretess\]?$"
+    r"|(?:lyckta|stängda) dörrar|skyddade? (?:identitet|personuppgift)",
     re.IGNORECASE | re.MULTILINE,
 )
 
