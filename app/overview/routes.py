@@ -20,7 +20,7 @@ from app.kernel.hooks import Task, in_order, tasks
 from app.kernel.settings import settings
 from app.kernel.spreadsheets import XLSX, as_xlsx
 from app.kernel.web import Answer, download, see_other
-from app.meetings.domain import STATE_WORDS, UNSENT, MeetingState
+from app.meetings.domain import STATE_WORDS, UNSENT, can_be_led
 from app.meetings.domain.replying import answer_words
 from app.meetings.policies import READ_AGENDA
 from app.meetings.queries.replies import replies_ahead
@@ -132,7 +132,7 @@ class Card(NamedTuple):
     today: bool
     answer: tuple[str, str]  # its mark and its word, or nothing when nobody has asked
     read: Standing | None  # nothing before there is anything to read
-    leads: bool  # it goes on, and this person leads it
+    leads: bool  # it goes on or is about to, and this person leads it
 
 
 def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[Card]:
@@ -149,7 +149,7 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
             reading.standing(session, one, actor.person_id)
             if actor.may(READ_AGENDA, one) and one.state not in UNSENT
             else None,
-            one.state is MeetingState.IN_SESSION and actor.may(WRITE_MINUTES, one),
+            can_be_led(one.state, one.held_on, day) and actor.may(WRITE_MINUTES, one),
         )
         for one in meetings
     ]

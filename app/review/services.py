@@ -38,6 +38,7 @@ if TYPE_CHECKING:
 log = logging.getLogger(__name__)
 
 PATH = "/sammantraden/{day}/granskning/{version}"
+SIGN_PATH = "/sammantraden/{day}/justering"
 WRITE_PATH = "/sammantraden/{day}/protokoll/skriv"
 MORNING = 7  # the hour in Sweden before which nobody is reminded
 
@@ -285,5 +286,6 @@ def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
     session.add(
         ReviewReminder(minutes_version_id=version.id, person_id=signer.person_id, sent_on=today)
     )
-    notifications.remind(session, _letter(session, version), (signer.name, signer.email))
+    letter = _letter(session, version, PATH if version.paragraph_id else SIGN_PATH)
+    notifications.remind(session, letter, (signer.name, signer.email))
     _note(session, None, version.meeting, "reminded", f"påminde {signer.name} om justeringen")

@@ -6,9 +6,26 @@
 
 const EVERY = 2000;
 const PATIENCE = 10_000;
+const SMALLEST = 0.5;
+
+/**
+ * Nobody scrolls a wall: makes the letters smaller until the last line is on the screen.
+ * @param {HTMLElement} wall
+ */
+function fit(wall) {
+  const last = wall.querySelector(".wall-sheet > :last-child");
+  let share = 1;
+  wall.style.removeProperty("--fit");
+  while (last && share > SMALLEST && last.getBoundingClientRect().bottom + scrollY > innerHeight - 16) {
+    share -= 0.05;
+    wall.style.setProperty("--fit", String(share));
+  }
+}
 
 /** @param {HTMLElement} wall */
 export function start(wall) {
+  fit(wall);
+  addEventListener("resize", () => fit(wall));
   const notice = /** @type {HTMLElement} */ (document.querySelector("[data-wall-notice]"));
   let tag = wall.dataset.tag ?? "";
   let seen = wall.dataset.seen ?? "";
@@ -29,6 +46,7 @@ export function start(wall) {
     tag = answer.headers.get("ETag") ?? "";
     seen = found.seen;
     if (wall.innerHTML.trim() !== found.html.trim()) wall.innerHTML = found.html;
+    fit(wall);
     return tell("");
   }
 

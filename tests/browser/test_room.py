@@ -166,6 +166,8 @@ def test_the_wall_follows_the_secretary_within_some_seconds(
     step(helena, "^Nästa", 6)
     expect(shown).to_have_text(seed_summons.ITEMS[5].heading)
     axe(anneli.page)
+    anneli.page.set_viewport_size({"width": 1920, "height": 360})  # nobody scrolls a wall
+    expect(anneli.page.locator(".wall-sheet > :last-child")).to_be_in_viewport(ratio=1)
 
     anneli.context.set_offline(True)
     expect(anneli.page.locator("[data-wall-notice]")).to_contain_text(

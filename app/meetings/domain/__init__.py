@@ -30,6 +30,7 @@ from app.meetings.domain.journey import (
     Panel,
     PanelLack,
     PaperPanel,
+    can_be_led,
     lacks,
     next_step,
     steps,

@@ -170,6 +170,11 @@ _SUMMON_AGAIN = NextStep(
 LEAD = NextStep("Led mötet", "minutes.lead", "Ärendet, yrkandena och orden att säga, ett i taget.")
 
 
+def can_be_led(state: MeetingState, held_on: date, today: date) -> bool:
+    """Say whether a meeting goes on, or waits to be opened today."""
+    return state is _S.IN_SESSION or (state is _S.SUMMONED and held_on == today)
+
+
 def next_step(state: MeetingState, *, office: bool, called_off: bool = False) -> NextStep | None:
     """Return the one next step for the office, or for those who read.
 

@@ -172,7 +172,8 @@ def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
 def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[str, Any] | None:
     called_off = meeting.calendar_sequence > 0
     found = domain.next_step(meeting.state, office=office, called_off=called_off)
-    if meeting.state is MeetingState.IN_SESSION and chairs_its_body(acting(), meeting):
+    begins = domain.can_be_led(meeting.state, meeting.held_on, clock.today())
+    if begins and chairs_its_body(acting(), meeting):
         found = domain.LEAD
     if found is None or not may_open(found.endpoint, meeting):
         return None

@@ -69,6 +69,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         else [],
         "say": to_say(facts, paragraph.place) if paragraph.proposal else None,
         "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
+        "others": [one for one in facts.paragraphs if one.id != paragraph.id],
         "previous": here.beside(-1),
         "following": here.beside(1),
     }
@@ -102,5 +103,7 @@ def lead_on(day: date) -> Answer:
     if follows.outcome is Outcome.REFERRED_BACK:
         flash("Skriv varför ärendet återremitteras.", "info")
         return see_other("minutes.outcome", day=day, place=paragraph.place, **FROM_LEADING)
+    if act == Side.NO:  # an amendment won: the page points it out, and may have more to ask
+        return see_other("minutes.lead", day=day)
     flash("Skriv in hur beslutet lyder.", "info")
     return see_other("minutes.room", day=day)

@@ -324,7 +324,7 @@ def _lapse(session: Session, found: PerCapsulamDecision) -> None:
     places = queries.places(session, found)
     silent = [voter.name for voter in _silent(found, places.seated)]
     silent += [seat.name for seat, _ in places.new]
-    missing = [f"Svar saknades från {', '.join(silent)} när svarstiden gick ut."] if silent else []
+    missing = [f"Svar saknades från {listed(silent)} när svarstiden gick ut."] if silent else []
     if places.vacant:
         names = ", ".join(voter.name for voter in places.vacant)
         missing.append(f"Ingen hade tagit över platsen efter {names}.")

@@ -44,14 +44,14 @@ if TYPE_CHECKING:
 _note = history.Noting("per_capsulam")
 _ENDS = {  # what the log says, and what people are told
     PcEvent.STOP: (
-        "frågan stoppades",
+        "stoppade frågan",
         (
             "{because} Inget beslut har fattats. Frågan kan tas upp vid ett kort sammanträde på "
             "distans, eller avgöras av ordföranden om den är brådskande."
         ),
     ),
     PcEvent.LAPSE: (
-        "svarstiden gick ut",
+        "avslutade frågan, eftersom svarstiden gick ut",
         "{because} Inget beslut har fattats. Frågan kan tas upp vid ett sammanträde.",
     ),
     PcEvent.WITHDRAW: (

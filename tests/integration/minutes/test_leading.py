@@ -9,7 +9,7 @@ from app.minutes.domain.facts import BallotFacts, MotionFacts
 from app.minutes.domain.terms import MotionKind, Outcome
 from app.reading import services as reading
 from tests.factories import people as factory
-from tests.factories.minutes import seed_minutes_opened
+from tests.factories.minutes import seed_minutes_opened, seed_minutes_summoned
 
 PAGE = "/sammantraden/2016-11-18/motet/led"
 EDITOR = "/sammantraden/2016-11-18/protokoll/skriv/6"
@@ -161,10 +161,7 @@ def test_an_amendment_that_won_is_pointed_out_until_the_decision_is_written_anew
     press(chair, f"go:{opened.paragraph(62)}")
     move(opened, MotionKind.AMENDMENT, "beloppet ändras till 400 000 kr")
 
-    done = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"})
-
-    assert done.location == PAGE.removesuffix("/led")
-    assert "Beslutet ska skrivas om" in chair.get(PAGE).words
+    assert "Beslutet ska skrivas om" in press(chair, "no").words
     assert "ett ändringsyrkande vann" in chair.get(EDITOR).words
     save(opened, services.write_decision, clauses=["bevilja 400 000 kr"])
     assert "Så lyder beslutet" in chair.get(PAGE).words
@@ -175,3 +172,23 @@ def test_the_chair_comes_back_from_choosing_attesters(chair):
     duties = "/sammantraden/2016-11-18/narvaro/uppdrag?fran=led"
 
     assert chair.post(duties, data=chair.get(duties).form()).location == PAGE
+
+
+def test_the_chair_reaches_every_paragraph_and_comes_back_from_a_recusal(chair, opened):
+    page = press(chair, f"go:{opened.paragraph(62)}").text
+    recusal = f"/sammantraden/2016-11-18/narvaro/jav?paragraf={opened.paragraph(62)}&fran=led"
+
+    assert f'value="go:{opened.paragraph(70)}"' in page
+    assert recusal.replace("&", "&amp;") in page
+    chosen = chair.get(recusal).form() | {"person": opened.attendee("karin")}
+    assert chair.post(recusal, data=chosen).location == PAGE
+
+
+def test_on_the_day_the_chair_is_led_to_open_the_meeting(client, sign_in, db_session, clock):
+    clock.stop("2016-11-11T09:00")
+    summoned = seed_minutes_summoned(db_session)
+    for moment, offered in (("2016-11-17T09:00", False), ("2016-11-18T08:50", True)):
+        clock.stop(moment)
+        sign_in(client, summoned.user("ingrid"))
+        for page in ("/oversikt", "/sammantraden/2016-11-18"):
+            assert (PAGE in client.get(page).text) is offered

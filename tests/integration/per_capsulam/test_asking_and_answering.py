@@ -234,7 +234,7 @@ def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
     clock.stop("2017-02-23T00:30")
     asking.watch_deadlines(db_session)
     assert asked.state is PcState.LAPSED
-    silent = ", ".join(user.person.name for user in world.board_users[3:5])
+    silent = " och ".join(user.person.name for user in world.board_users[3:5])
     assert asked.ended_because == f"Svar saknades från {silent} när svarstiden gick ut."
 
 

@@ -256,7 +256,7 @@ def test_it_is_told_what_was_missing_when_the_time_ran_out(
     asking.watch_deadlines(db_session)
     assert asked.state is PcState.LAPSED
     assert asked.ended_because == (
-        "Svar saknades från Kent Arvidsson, Per Ny när svarstiden gick ut. "
+        "Svar saknades från Kent Arvidsson och Per Ny när svarstiden gick ut. "
         "Ingen hade tagit över platsen efter Mats Lundvall."
     )
 

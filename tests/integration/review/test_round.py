@@ -295,6 +295,7 @@ def test_rule_k7_reminders_begin_on_day_ten_and_nobody_gets_two_the_same_day(
     assert reminded_on(12, 2) == [attester] * 2
     assert reminded_on(12, 3) == [attester] * 3
     assert "Sista dagen var 2 december 2016." in letters(db_session, "Påminnelse")[-1].body
+    assert "/2016-11-18/justering\n" in letters(db_session, "Påminnelse")[-1].body
     assert reminded_on(12, 8) == [attester] * 3
     assert reminded_on(12, 9) == [attester] * 4
     assert {row.sent_on.day for row in db_session.scalars(select(ReviewReminder))} == {28, 2, 3, 9}
