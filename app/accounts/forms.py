@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from wtforms import SelectMultipleField, StringField
 from wtforms.validators import InputRequired
 from wtforms.widgets import EmailInput, HiddenInput, TelInput
@@ -38,6 +40,10 @@ class SecondStepForm(Form):
     code = Text("Kod från kodappen, eller en reservkod", limit=60)
     assertion = StringField(widget=HiddenInput())
     step = StringField(widget=HiddenInput(), default="2")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.code.flags.optional = False  # unless a passkey answers
 
 
 class AppPasswordForm(Form):

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from functools import cache
+from operator import itemgetter
 from typing import Any, NamedTuple, TypeVar
 
 from sqlalchemy import (
@@ -34,6 +35,7 @@ from app.association.domain import (
     Charter,
     PartyType,
     SeatFacts,
+    in_text,
 )
 from app.association.models import (
     Association,
@@ -49,6 +51,7 @@ from app.kernel.actor import OFFICE, Role
 from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
+from app.kernel.words import day_words
 
 R = TypeVar("R", bound=Base)
 
@@ -241,6 +244,19 @@ def seats_outside_bodies(session: Session) -> list[SeatRow]:
 def seats_held_by(session: Session, person_id: int) -> list[SeatRow]:
     """Return every seat that a person has had, has or will have."""
     return _rows(session, Seat.person_id == person_id)
+
+
+def term_words(session: Session, person_id: int, day: date) -> str:
+    """Tell somebody without a seat on a day when the next one begins, or when the last ended."""
+    seats = seats_held_by(session, person_id)
+    ends = [(one.valid_to, one) for one in seats if one.valid_to and one.valid_to < day]
+    starts = [(one.valid_from, one) for one in seats if one.valid_from > day]
+    if not seats or len(ends) + len(starts) < len(seats):
+        return ""
+    when, seat = min(starts, key=itemgetter(0)) if starts else max(ends, key=itemgetter(0))
+    where = f" i {in_text(seat.body_name)}" if seat.body_name else ""
+    verb = "börjar" if starts else "gällde till och med"
+    return f"Ditt uppdrag som {seat.role_word}{where} {verb} den {day_words(when)}."
 
 
 def seats_of_person(

@@ -93,6 +93,7 @@ def index() -> Answer:
         everything=everything,
         follows=actor.may(FOLLOW_OTHERS),
         seated=bool(actor.seats),
+        term="" if actor.seats else association.term_words(session, actor.person_id, day),
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from datetime import date
 from typing import Any
 
 from sqlalchemy import select
@@ -32,6 +33,13 @@ def readers(session: Session, meeting: Meeting) -> set[int]:
     )
     closed = select(User.person_id).where(User.closed_at.is_not(None))
     return (then & now) - set(session.scalars(closed))
+
+
+def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
+    """Return the last day of a reader's link: the person's seats may end before its time does."""
+    seats = association.seats_held_by(session, person_id)
+    ends = [one.valid_to or date.max for one in seats if one.body_id == meeting.body_id]
+    return min(max(ends), meeting.hours.last_day + LASTS)
 
 
 def can_log_in(session: Session) -> set[int]:

@@ -15,7 +15,9 @@ from app.meetings.domain import MeetingState
 from app.meetings.domain.by_link import LASTS, without
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import AnnexRow
-from app.meetings.queries.by_link import withheld
+from app.meetings.queries.by_link import last_day, withheld
+from app.meetings.queries.sent import time_and_place
+from app.meetings.routes.replying import way_to_answer
 from app.meetings.services import by_link
 
 pages = Blueprint("by_link", __name__, url_prefix="/handlingar/<int:meeting_id>/<token>")
@@ -23,8 +25,8 @@ pages = Blueprint("by_link", __name__, url_prefix="/handlingar/<int:meeting_id>/
 _GONE = 410
 _LAPSED = (
     "Länken är felaktig eller gäller inte längre. Den gäller så länge du har uppdraget, till "
-    f"{LASTS.days} dagar efter sammanträdet. Logga in för att läsa handlingarna, eller hör av dig "
-    "till kansliet."
+    f"{LASTS.days} dagar efter sammanträdet. Har du uppdraget kvar kan du logga in och läsa "
+    "handlingarna. Annars hjälper kansliet dig."
 )
 
 
@@ -65,20 +67,22 @@ def _annexes(meeting: Meeting, sent: Summons) -> list[AnnexRow]:
 @requires(PUBLIC)
 def papers(meeting_id: int, token: str) -> Answer:
     """Show the newest summons without what may be secret."""
-    meeting, sent, _ = _behind(meeting_id, token)
+    meeting, sent, person_id = _behind(meeting_id, token)
     closed, annexes = withheld(db.session(), meeting, sent.data), _annexes(meeting, sent)
     here: dict[str, Any] = {"meeting_id": meeting_id, "token": token}
     return render_template(
         "meetings/by_link.html",
         meeting=meeting,
         cancelled=meeting.state is MeetingState.CANCELLED,
+        moved=sent.data["tid"]["dag"] != time_and_place(meeting)["dag"],
         d=without(sent.data, closed),
         closed=closed,
         files=annexes,
         links={
             str(one.number): url_for("by_link.annex", number=one.number, **here) for one in annexes
         },
-        until=meeting.hours.last_day + LASTS,
+        until=last_day(db.session(), meeting, person_id),
+        answer=way_to_answer(meeting, person_id),
     )
 
 

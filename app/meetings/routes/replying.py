@@ -15,6 +15,7 @@ from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.hooks import PanelLink
 from app.kernel.settings import full_address
 from app.kernel.web import Answer, see_done, see_other
 from app.meetings import queries
@@ -136,6 +137,20 @@ _THANKS = {
 def reply_link(token: str) -> str:
     """Return the whole address where the one with the token answers."""
     return full_address(url_for("meetings.reply", token=token))
+
+
+def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
+    """Return the person's own link to the answer, for as long as one can be given."""
+    rows = queries.replies(db.session(), meeting.id)
+    own = next((row for row in rows if row.person_id == person_id), None)
+    if own is None or own.asked_for != meeting.held_on:
+        return []
+    if not may_answer(meeting.state, meeting.held_on, clock.today()):
+        return []
+    href = url_for("meetings.reply", token=replying.token_for(meeting.id, person_id, own.asked_for))
+    if own.answer is None:
+        return [PanelLink("Svara om du kommer", href)]
+    return [PanelLink("Ändra ditt svar", href, f"Ditt svar: {ANSWER_WORDS[own.answer]}.")]
 
 
 @pages.get(_TOKEN)

@@ -43,7 +43,7 @@ from app.meetings.queries import (
 )
 from app.meetings.routes.day import may_open, meeting_for, pages
 from app.meetings.routes.parts import agenda_part, events_part, people_part, steps_part
-from app.meetings.routes.replying import replies_part
+from app.meetings.routes.replying import replies_part, way_to_answer
 from app.meetings.routes.summons import opened
 from app.meetings.routes.words import (
     _AGENDA_ACTS,
@@ -52,6 +52,7 @@ from app.meetings.routes.words import (
     facts_of,
     put_right,
 )
+from app.meetings.services import by_link
 from app.registry.domain import READ_REGISTER, CasePanel
 
 if TYPE_CHECKING:
@@ -63,6 +64,19 @@ _SENT = f"meeting.{MeetingEvent.SUMMON}"
 _PAPERS = "reading.papers"  # of a capability above
 
 
+def _called(session: Session, meeting: Meeting, actor: Actor) -> Answer:
+    """Show what is somebody's own although no seat gives the papers today."""
+    panels = services.workspace_panels(session, meeting, actor)
+    own = [link for panel in panels for link in panel.own]
+    return render_template(
+        "meetings/called.html",
+        meeting=meeting,
+        own=[*own, *way_to_answer(meeting, actor.person_id)],
+        papers=by_link.links(session, meeting).get(actor.person_id),
+        term=association_queries.term_words(session, actor.person_id, clock.today()),
+    )
+
+
 @pages.get("/<day:day>")
 @requires(FOLLOW_SUMMONS)
 def workspace(day: date) -> Answer:
@@ -72,9 +86,7 @@ def workspace(day: date) -> Answer:
     if not actor.may(READ_MEETINGS, meeting) and queries.was_called(
         session, meeting.id, actor.person_id
     ):
-        panels = services.workspace_panels(session, meeting, actor)
-        own = [link for panel in panels for link in panel.own]
-        return render_template("meetings/called.html", meeting=meeting, own=own)
+        return _called(session, meeting, actor)
     authorize(READ_MEETINGS, meeting)
     office = actor.may(PLAN_MEETINGS, meeting)
     reads = actor.may(READ_AGENDA, meeting)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 from datetime import date
+from io import BytesIO
 from urllib.parse import urlsplit
 
 import pytest
@@ -20,8 +21,9 @@ from app.kernel import outbox as letters
 from app.meetings import queries, services
 from app.meetings.domain import ItemDetails
 from app.meetings.domain.by_link import LARGEST_PACKET
-from app.meetings.services import by_link
-from app.packets.services import making
+from app.meetings.services import by_link, summoning
+from app.packets.models import Packet
+from app.packets.services import asking, making
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
 from app.release.services.files import look_at_next
@@ -114,10 +116,58 @@ def test_the_link_ends_with_setting_seat_login_and_time(
     seat.valid_to = date(2017, 2, 28)
     accounts.close_user(db_session, actor=director, person_id=world.board_users[2].person_id)
     assert answers() == [200, 200, 410]
+    assert "till och med den 26 mars 2017" in client.get(stays).words
+    assert "till och med den 28 februari 2017" in client.get(leaves).words
     clock.stop("2017-03-26T12:00")
     assert answers() == [200, 410, 410]
     clock.move(days=1)
     assert answers() == [410] * 3
+
+
+def href_of(page, words):
+    (link,) = (one for one in page.tree.iter("a") if words in "".join(one.itertext()))
+    return urlsplit(link.get("href")).path
+
+
+def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move(
+    db_session, world, director, meeting, add, client, outbox, clock
+):
+    add("budgeten")
+    turn(db_session, director, on=True)
+    make.send_summons(db_session, world, meeting)
+    link = link_of(outbox, world.chair)
+    summoning.set_reminder(db_session, actor=director, meeting=meeting, wanted=True)
+    clock.stop("2017-02-21T12:00")
+    summoning.remind_unopened(db_session)
+    assert "Du har inte öppnat den" in outbox()[-1].body
+    assert link_of(outbox, world.chair) == link
+
+    page = client.get(link)
+    assert "flyttas" not in page.words
+    client.post(href_of(page, "Svara om du kommer"), data={"answer": "attends"})
+    assert "Ditt svar: Kommer." in client.get(link).words
+    meeting.held_on = date(2017, 3, 3)
+    words = client.get(link).words
+    assert "Sammanträdet flyttas till en annan dag" in words
+    assert "Ditt svar" not in words
+
+
+def test_whoever_is_called_before_the_seat_begins_answers_and_reads_when_logged_in(
+    db_session, world, director, meeting, add, browser_for
+):
+    add("budgeten")
+    turn(db_session, director, on=True)
+    seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
+    seat.valid_from = date(2017, 2, 20)
+    make.send_summons(db_session, world, meeting)
+    elected = browser_for(world.vice_chair)
+
+    begins = "Ditt uppdrag som vice ordförande i styrelsen börjar den 20 februari 2017."
+    assert begins in elected.get("/oversikt").words
+    page = elected.get("/sammantraden/2017-02-24")
+    assert begins in page.words
+    assert "Kommer du till" in elected.get(href_of(page, "Svara om du kommer")).words
+    assert "Bilaga 1, budgeten" in elected.get(href_of(page, "din egen länk")).words
 
 
 def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, meeting, office):
@@ -128,8 +178,7 @@ def test_the_review_counts_those_who_cannot_log_in(db_session, world, director, 
     turn(db_session, director, on=True)
     page = office.get(SUMMONS)
     assert "men läser handlingarna genom länken" in page.words
-    (offer,) = (one for one in page.tree.iter("a") if "Bjud in" in "".join(one.itertext()))
-    assert world.chair.person.family_name in office.get(offer.get("href")).words
+    assert world.chair.person.family_name in office.get(href_of(page, "Bjud in")).words
 
 
 def send(office):
@@ -151,6 +200,27 @@ def test_the_letters_wait_for_the_packet_and_go_with_it(db_session, add, office,
         ("docx", ".pdf")
     }
     assert "och alla handlingar som en PDF" in outbox()[0].body
+
+
+def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters(
+    db_session, world, director, meeting, add, outbox
+):
+    add("budgeten")
+    begun = asking.ask(db_session, actor=director, meeting=meeting)
+    draft = asking.contents_of(db_session, meeting)
+    db_session.commit()
+
+    def summons_goes_meanwhile(turn):
+        make.send_summons(db_session, world, meeting, with_packet=True)
+        db_session.commit()
+        making._finish(turn, draft, BytesIO(drawn("utkast")), pages=1, left_out=0)
+
+    assert making.packets.work_on_next(summons_goes_meanwhile)
+    db_session.expire_all()
+    first, anew = db_session.scalars(select(Packet).order_by(Packet.id))
+    assert (first, first.pages, anew.of_draft) == (begun, 1, False)
+    assert not letters.any_due(db_session)
+    assert {len(one.attachments) for one in outbox()} == {1}
 
 
 @pytest.mark.parametrize(

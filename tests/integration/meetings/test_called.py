@@ -26,6 +26,8 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
 
     assert page.status_code == 200
     assert "Du har fått kallelsen med e-post." in page.words
+    assert "i styrelsen gällde till och med den 14 februari 2017." in page.words
+    assert "Svara om du kommer" not in page.words
     assert "Förslag till beslut" not in page.words
     assert former.get(f"{DAY}/las-handlingar").status_code == 403
     services.edit_meeting(
