@@ -1,4 +1,4 @@
-"""The text of a PDF, line by line; a wide gap in a line is a tab."""
+"""The text of a PDF: its ruled tables, and the rest line by line; a wide gap in a line is a tab."""
 
 from __future__ import annotations
 
@@ -6,32 +6,39 @@ import ctypes
 import math
 from collections.abc import Iterator
 from contextlib import closing
-from typing import Any, NamedTuple
+from dataclasses import dataclass
+from itertools import groupby, pairwise
+from typing import Any
 
 from app.documents.pdf.drawing import ONE_AT_A_TIME, opened
 from app.kernel.errors import DomainError
-from app.moving_in.domain.source import Form, Paragraph, Source, kept
+from app.moving_in.documents import pdf_tables
+from app.moving_in.documents.pdf_lines import Letter, Letters, lines_of, paragraphs_of
+from app.moving_in.documents.pdf_tables import NEAR, Grid, Rule
+from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, table_of
 
 _MOST_PAGES = 300
-_GAP = 0.75  # of a line's height: wider than any space
-_SPACE = 0.25  # of its height too
-_CLOSE = 0.6  # of its height too: more lies between paragraphs than between lines
-_DIGITS_APART = 0.1  # a tab that ended just before its stop; digits are never spaced so
+_MOST_RULES = 5000  # on a page; more is a drawing
 _LABEL = 6  # letters of a number, a bullet or an "att" with its tab
 _HYPHENS = {"\x02", "\ufffe"}  # PDFium's signs for a hyphen at the end of a line
+_MARGIN = 0.13  # of a page's height, where headers and footers are
+_NARROWEST = 0.65  # of a page's width: no text is broken further to the left
 
 
-class _Letter(NamedTuple):
-    sign: str
-    left: float
-    bottom: float
-    right: float
-    top: float
-    bold: bool
+@dataclass(frozen=True, slots=True)
+class _Page:
+    number: int
+    width: float
+    height: float
+    letters: Letters
+    grids: list[Grid]
+
+    def in_margin(self, bottom: float, top: float) -> bool:
+        return top < self.height * _MARGIN or bottom > self.height * (1 - _MARGIN)
 
 
 def read(name: str, content: bytes) -> Source:
-    """Return the lines of every page; none for a page that is a picture."""
+    """Return what stands on every page; nothing for a page that is a picture."""
     import pypdfium2  # noqa: PLC0415 -- only whoever reads a PDF pays for the library
 
     with ONE_AT_A_TIME:
@@ -44,37 +51,80 @@ def read(name: str, content: bytes) -> Source:
         with closing(document):
             if len(document) > _MOST_PAGES:
                 raise DomainError("moving_in.too_long", name=name, most=_MOST_PAGES, unit="sidor")
-            pages = [_lines(page.get_textpage()) for page in document]
-    running = (line for lines in pages for line in lines if not _has_columns(line))
-    edge = max((line[-1].right for line in running), default=math.inf)
-    found = (one for n, lines in enumerate(pages, start=1) for one in _paragraphs(lines, n, edge))
-    return Source(name, Form.PDF, tuple(found))
+            pages = [
+                _Page(n, *page.get_size(), list(_letters(page.get_textpage())), _grids(page))
+                for n, page in enumerate(document, start=1)
+            ]
+    return _source(name, pages)
 
 
-def _lines(page: Any) -> list[list[_Letter]]:
-    """Return the letters of each line as they were written, which keeps a cell's lines together."""
+def _source(name: str, pages: list[_Page]) -> Source:
+    parts = list(_parts(pages))
+    texts = [(page, part) for page, part in parts if not isinstance(part, _Ruled)]
+    running = (line[-1].right for _, lines in texts for line in lines if not _has_columns(line))
+    edge = max([*running, *(page.width * _NARROWEST for page in pages[:1])], default=math.inf)
+    blocks: list[Paragraph | Table] = []
+    for page, part in parts:
+        if not isinstance(part, _Ruled):
+            blocks += paragraphs_of(part, page.number, edge)
+        elif (table := table_of(part.rows)).lines:
+            blocks.append(table)
+    rows = pdf_tables.aligned(lines for _, lines in texts)
+    return Source(name, Form.PDF, tuple(blocks), separated=table_of(rows) if rows else None)
+
+
+@dataclass(slots=True)
+class _Ruled:
+    xs: list[float]
+    page: int  # the last that it has reached
+    rows: list[list[Cell]]
+
+    def goes_on_in(self, grid: Grid, page: _Page) -> bool:
+        same = len(self.xs) == len(grid.xs) and math.dist(self.xs, grid.xs) < NEAR
+        return same and self.page == page.number - 1
+
+
+def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]:
+    """Yield tables and runs of lines; a table that goes on overleaf gets those rows too."""
+    last: _Ruled | None = None
+    for page in pages:
+        # One row is only a box, and what lies in the margin a header, unless it goes on from before.
+        grids = [
+            one
+            for one in page.grids
+            if (one.ys[2:] and not page.in_margin(one.bottom, one.top))
+            or (last and last.goes_on_in(one, page))
+        ]
+        places = [next((grid for grid in grids if grid.holds(one)), None) for one in page.letters]
+        placed, done = list(zip(places, page.letters, strict=True)), set[Grid]()
+        for grid, run in groupby(placed, key=lambda one: one[0]):
+            if grid is None:
+                lines = lines_of(letter for _, letter in run)
+                if not all(page.in_margin(line[0].bottom, line[0].top) for line in lines):
+                    last = None
+                yield page, lines
+            elif grid not in done:
+                done.add(grid)
+                rows = grid.rows((one for place, one in placed if place is grid), page.number)
+                if last and last.goes_on_in(grid, page):
+                    last.rows, last.page = last.rows + rows, page.number
+                else:
+                    yield page, (last := _Ruled(grid.xs, page.number, rows))
+
+
+def _letters(page: Any) -> Iterator[Letter]:
     import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
 
-    lines: list[list[_Letter]] = []
-    font, spaced = ctypes.create_string_buffer(128), False
+    font, space = ctypes.create_string_buffer(128), ""
     for index in range(page.count_chars()):
         sign = chr(pdfium.FPDFText_GetUnicode(page, index))
         if sign.isspace() or not (sign.isprintable() or sign in _HYPHENS or sign >= "\ue000"):
-            spaced = True
+            space = " "
             continue
         pdfium.FPDFText_GetFontInfo(page, index, font, len(font), None)
-        left, bottom, right, top = _box(page, index)
         sign = "-" if sign in _HYPHENS else sign
-        last = lines[-1][-1] if lines else None
-        if last is None or not last.bottom <= (bottom + top) / 2 <= last.top:
-            lines.append([])
-        elif left - last.right > _widest(last.sign[-1] + sign, spaced=spaced) * (top - bottom):
-            sign = f"\t{sign}"
-        elif spaced:
-            sign = f" {sign}"
-        lines[-1].append(_Letter(sign, left, bottom, right, top, b"bold" in font.value.lower()))
-        spaced = False
-    return lines
+        yield Letter(space + sign, *_box(page, index), b"bold" in font.value.lower())
+        space = ""
 
 
 def _box(page: Any, index: int) -> tuple[float, float, float, float]:
@@ -89,32 +139,41 @@ def _box(page: Any, index: int) -> tuple[float, float, float, float]:
     return left, y.value, right, y.value + size
 
 
-def _widest(signs: str, *, spaced: bool) -> float:
-    """Return the widest gap between two signs that is no tab."""
-    return _DIGITS_APART if signs.isdecimal() and not spaced else _GAP
+def _grids(page: Any) -> list[Grid]:
+    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
+
+    upright, level = [], []
+    for path in page.get_objects([pdfium.FPDF_PAGEOBJ_PATH], max_depth=1):
+        for left, bottom, right, top in _strokes(path):
+            if right - left <= NEAR < top - bottom:
+                upright.append(Rule((left + right) / 2, bottom, top))
+            elif top - bottom <= NEAR < right - left:
+                level.append(Rule((bottom + top) / 2, left, right))
+        if len(upright) + len(level) > _MOST_RULES:
+            return []
+    return pdf_tables.grids(upright, level, page.get_height())
 
 
-def _has_columns(line: list[_Letter]) -> bool:
+def _strokes(path: Any) -> Iterator[tuple[float, ...]]:
+    """Yield the box of each stroke; Word draws its rules as thin filled boxes instead."""
+    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
+
+    filled, stroked = ctypes.c_int(), ctypes.c_int()
+    pdfium.FPDFPath_GetDrawMode(path, filled, stroked)
+    if not stroked.value:
+        yield path.get_bounds()
+        return
+    x, y, matrix, points = ctypes.c_float(), ctypes.c_float(), path.get_matrix(), []
+    for n in range(pdfium.FPDFPath_CountSegments(path)):
+        segment = pdfium.FPDFPath_GetPathSegment(path, n)
+        pdfium.FPDFPathSegment_GetPoint(segment, x, y)
+        drawn = pdfium.FPDFPathSegment_GetType(segment) == pdfium.FPDF_SEGMENT_LINETO
+        points.append((*matrix.on_point(x.value, y.value), drawn))
+    for (x1, y1, _), (x2, y2, drawn) in pairwise(points):
+        if drawn:
+            yield min(x1, x2), min(y1, y2), max(x1, x2), max(y1, y2)
+
+
+def _has_columns(line: Letters) -> bool:
     """Say whether a line is of a table or a header, which may reach beyond the text's margin."""
     return any(letter.sign[0] == "\t" for letter in line[_LABEL:])
-
-
-def _paragraphs(lines: list[list[_Letter]], page: int, edge: float) -> Iterator[Paragraph]:
-    for line, following in zip(lines, [*lines[1:], []], strict=False):
-        yield Paragraph(
-            kept("".join(letter.sign for letter in line)),
-            bold=all(letter.bold for letter in line),
-            page=page,
-            wrapped=_goes_on(line, following, edge),
-        )
-
-
-def _goes_on(line: list[_Letter], following: list[_Letter], edge: float) -> bool:
-    """Say whether the next line lies close below, and its first word had no room on this one."""
-    if not following:
-        return False
-    height = line[-1].top - line[-1].bottom
-    end = next((one for one in following[1:] if one.sign[0].isspace()), following[-1])
-    word = end.left - following[0].left + height * _SPACE
-    close = -height < line[-1].bottom - following[0].top < height * _CLOSE
-    return close and line[-1].right + word > edge

@@ -103,7 +103,7 @@ def _row(entry: Entry, usual: Entry, *, named: bool, timed: bool) -> Row:
     if not _SOMETHING_ELSE.search(f"{entry.what} {entry.under}"):
         if not entry.what:
             return _meeting(entry, usual)
-        if not named and entry.loose and (entry.starts_at or not timed):
+        if not named and entry.loose and (entry.starts_at or usual.starts_at or not timed):
             return _meeting(replace(entry, place=_place(entry.what)), usual)
         if not named and entry.starts_at:
             return _meeting(entry, usual, unsure=True)

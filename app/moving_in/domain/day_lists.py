@@ -6,9 +6,9 @@ import re
 from collections.abc import Iterator
 from datetime import date, time
 
-from app.moving_in.domain import times
+from app.moving_in.domain import flow, times
 from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.source import Head, Line, Source, heads
+from app.moving_in.domain.source import Head, Line, Source, Table, heads
 
 _COLUMNS = {
     "day": ("startdatum", "start date", "datum", "mötesdatum", "sammanträdesdag", "start", "dag"),
@@ -24,15 +24,20 @@ _COLUMNS = {
     "remark": ("anmärkning", "kommentar", "anm", "notering", "övrigt"),
     "board": ("styrelsemöte", "styrelse", "styrelsen", "styrelsesammanträde"),
 }
-_AROUND = " \t,;:.-|"
+_AROUND = " \t,;:.-|•*"
 _PLACE_OF_ALL = re.compile(
-    r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder)\b.*?\b(?:på|i|hos) )"
+    r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder|ses|träffas)\b.*?\b(?:på|i|hos) )"
     r"(.+?)(?:,? (?:om|där) (?:inte|inget|ej)\b.*)?$",
     re.IGNORECASE,
 )
 _INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
 _WITH_A_POINT = re.compile(r"(?m)^(\d\d?)\.(\d\d?)\.? ")  # "13.2", which later in a line is a clock
 _LINE_OR_SENTENCE = re.compile(r"\n|(?<=\d\.) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])")
+_IN_A_MONTH = re.compile(
+    r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
+)
+_TITLES = 10  # rows above a head
+_A_TERM = 4  # months
 _ABOUT_THE_LIST = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§")
 
 
@@ -46,13 +51,42 @@ def read(source: Source) -> list[Entry]:
         if not times.DAY.search(times.flat(head.line.text))
         for entry in _of_table(head, [*titles, source.name])
     ]
-    return found or list(_of_lines(source))
+    found = found or [
+        entry for table in source.tables for entry in _of_months(table, [*titles, source.name])
+    ]
+    return found or list(_of_lines(_running(source)))
+
+
+def _running(source: Source) -> Source:
+    return flow.flowed(flow.unwrapped(source), lambda _, text: times.DAY.search(times.flat(text)))
+
+
+def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
+    """Yield the days of a table with a column for each month and a row for each body."""
+    for place, head in enumerate(table.lines[:_TITLES]):
+        months = [n for n, one in enumerate(head.cells) if times.MONTH.fullmatch(one.text)]
+        if len(months) < _A_TERM:
+            continue
+        year = times.year_in(*(one.text for one in table.lines[: place + 1]), table.name, *titles)
+        for line in table.lines[place + 1 :]:
+            beside = [times.flat(one.text) for n, one in enumerate(line.cells) if n not in months]
+            starts_at, ends_at, words = times.hours("\t".join(beside))
+            for column in months:
+                for found in _IN_A_MONTH.finditer(times.flat(line.at(column).text)):
+                    day = f"{found['day']} {head.at(column).text}"
+                    entry = Entry(times.day(day, year), "", *times.hours(found["rest"])[:2])
+                    if not entry.starts_at:
+                        entry.starts_at, entry.ends_at = starts_at, ends_at
+                    entry.what, entry.loose = words.strip(_AROUND), True
+                    entry.read, entry.where = f"{day}: {line.text}", table.where(line)
+                    yield entry
+        return
 
 
 def usual(source: Source) -> Entry:
     """Return the hours and the place that a list says once, for all its meetings."""
     found = Entry("")
-    for line in times.flat(source.text).split("\n"):
+    for line in times.flat(_running(source).text).split("\n"):
         if not times.DAY.search(line) and not re.search(r"[\t;]", line):
             starts_at, ends_at, rest = times.hours(line)
             if isinstance(starts_at, time):
@@ -115,10 +149,12 @@ def _of_cells(when: str, cells: dict[str, str], year: int | None) -> Entry:
 def _beside(head: Head, line: Line, year: int | None) -> Iterator[Entry]:
     """Yield the other days of a table that has a column for each body or deadline."""
     for column, cell in enumerate(line.cells):
-        found = times.DAY.search(times.flat(cell.text))
+        month = head.text(line, "month") if cell.text.isdecimal() else ""
+        found = times.DAY.search(times.flat(f"{cell.text} {month}"))
         if found and column not in head.columns.values():
             what = head.line.at(column).text
-            yield Entry(times.day(found["day"], year), what, read=line.text)
+            if not re.match(r"(?i)vecka|v\.?$|nr", what):
+                yield Entry(times.day(found["day"], year), what, read=line.text)
 
 
 def _of_lines(source: Source) -> Iterator[Entry]:

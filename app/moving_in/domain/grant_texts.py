@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from app.moving_in.domain import grant_facts, times
+from app.moving_in.domain import flow, grant_facts, times
 from app.moving_in.domain.grant_facts import A_PARTY, Facts
 from app.moving_in.domain.grant_tables import COLUMNS
 from app.moving_in.domain.source import Paragraph, Source, key
@@ -49,16 +49,11 @@ def read(source: Source) -> Iterator[Facts]:
 
 def _lines(source: Source) -> Iterator[str]:
     """Yield the paragraphs whole; a table of labels and values reads as lines of both."""
-    begun = ""
-    for block in source.blocks:
+    for block in flow.flowed(flow.unwrapped(source), lambda line, _: re.search(r"\d\.$", line)).blocks:
         if not isinstance(block, Paragraph):
             yield from ("\t".join(line.filled) for line in block.lines)
-        elif block.wrapped and not re.search(r"\d\.$", block.text):
-            begun += f"{block.text} "
         else:
-            yield from _BULLET.sub("", _NEXT_LABEL.sub("\n", begun + block.text)).split("\n")
-            begun = ""
-    yield begun
+            yield from _BULLET.sub("", _NEXT_LABEL.sub("\n", block.text)).split("\n")
 
 
 def _label(line: str) -> tuple[str, str]:

@@ -34,6 +34,7 @@ _POINT = rf"{_DAY}|{_MONTH}(?:\.? {_YEAR})?|{_YEAR}-[01]\d|{_YEAR}"
 _CLOCK = r"\d\d?(?:[.:]\d\d){0,2}(?: ?[ap]m\b)?"
 
 YEAR = re.compile(rf"(?<![\d/-]){_YEAR}(?![\d/-])")
+MONTH = re.compile(rf"{_MONTH}\.?", re.IGNORECASE)
 DAY = re.compile(
     rf"(?<![\w/])(?P<weekday>{_WEEKDAY})?(?:den )?(?:(?P<first>\d\d?)-(?=\d\d?[ /]))?"
     rf"(?P<day>{_DAY})(?!\d)",

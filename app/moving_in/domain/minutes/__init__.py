@@ -150,6 +150,8 @@ def _meeting(
         doubts["body"] = "Det står inte vilket organ som sammanträdde."
     opened, closed = front.hours([*when, *said.get("", ())])
     place = front.place(said.get("where", ())[:2])
+    if not place and (place := front.place_after_hours([*when, *said.get("", ())])):
+        doubts["place"] = "Det står efter klockslaget. Är det platsen?"
     values = {"held_on": day, "opened_at": opened, "closed_at": closed, "place": place}
     return values | {"body": body or context.board}, doubts
 
@@ -204,6 +206,7 @@ def facts_of(row: Row) -> MinutesFacts:
     found = [_paragraph(one) for one in row.of("paragraph")]
     found += [one for line in row.values.get("typed", ()) for one in _typed(line)]
     told = {one.name: row[one.name] for one in _MEETING if one.name != "body"}
+    found.sort(key=lambda one: one.number)
     return MinutesFacts(**told, attendance=tuple(people), paragraphs=tuple(found))
 
 

@@ -12,15 +12,19 @@ from datetime import date
 from app.earlier.domain import Attendee, Capacity, ParagraphFacts
 from app.kernel import reading
 from app.kernel.texts import one_line
+from app.moving_in.domain.grant_facts import A_PARTY
 from app.moving_in.domain.minutes.layout import BULLET, Block
-from app.moving_in.domain.source import Paragraph, Table
+from app.moving_in.domain.source import Paragraph, Table, key
 
 Labelled = Mapping[str, Sequence[str]]
 """What stands after each label; "" has what stands before the first."""
 
 _LABELS = {
     "attested": r"justeringens.*?(?:tid|och|datum)|justering(?:sdatum)?|justerat|justeras",
-    "posted": r"(?:bevis om )?anslag(?:sbevis|sdatum|et)?|anslag ?/ ?bevis",
+    "posted": (
+        r"anslaget (?:har satts|sätts|satt|tas) \w+(?: efter)?|datum (?:för|då) anslag[a-zåäö ]+"
+        r"|(?:bevis om )?anslag(?:sbevis|sdatum|et)?|anslag ?/ ?bevis"
+    ),
     "where": r"plats och tid|tid och plats|(?:tid|plats) ?/ ?(?:plats|tid)|plats|lokal",
     "when": r"(?:sammanträdes|mötes)?(?:datum|dag|tid)(?: och tid)?|klockan",
     "body": r"organ|instans",
@@ -41,7 +45,7 @@ _LABEL = re.compile(
 SIGNATURES = re.compile(
     r"(?:vid protokollet|underskrifter|justeras|justerat|justerare|justerande|sekreterare"
     r"|ordförande|anslag(?:sbevis|et|sdatum)?|bevis om anslag|anslag ?/ ?bevis)"
-    r"(?:\s*[:\t_…]|$| \d)",
+    r"(?:\s*[:\t_…]|$| \d| den \d)|protokollet (?:är |har )?(?:\w+t )?(?:justera|ansl[ao]g)",
     re.IGNORECASE,
 )
 _MONTH = "jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec"
@@ -68,6 +72,10 @@ _NO_NAME = re.compile(
 )
 _REPLACES = re.compile(rf"(?:\b[Ff]ör|[Ee]rsätter|[Ee]rs\.) ({_NAME})")
 _UNENDED = re.compile(r"\([^()]*\)|\b(?:för|ersätter)\n|\n(?=(?:von|af|de|van) )")  # in a PDF
+_A_PARTY = re.compile(rf"(?:, | )(?=(?:{A_PARTY.pattern})(?!\w))")
+_IN_POLITICS = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
+_TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
+_TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
     (Capacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
     (Capacity.CHAIR, r"\bordf"),
@@ -89,6 +97,8 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
     for block in blocks:
         if isinstance(block, Paragraph):
             yield block.text
+        elif ticked := list(_ticked(block)):
+            yield from ("Närvarande:", *ticked)
         elif _labels_on_top(block):
             for column in range(len(block.lines[0].cells)):
                 for line in block.lines:
@@ -96,6 +106,22 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
         else:
             for line in block.lines:
                 yield from "\t".join(line.filled).splitlines()
+
+
+def _ticked(table: Table) -> Iterator[str]:
+    """Yield everybody in a table where a column of crosses says who was there."""
+    head, *lines = table.lines
+    for column, cell in enumerate(head.cells):
+        marks = [line.at(column).text for line in lines]
+        if key(cell.text) in _TICKS and any(map(_TICKED.match, marks)):
+            if any(re.match(_NAME, mark) for mark in marks):
+                continue
+            for line, mark in zip(lines, marks, strict=True):
+                there = bool(_TICKED.match(mark)) == _TICKS[key(cell.text)]
+                said = [one_line(text) for text in line.filled if text != mark]
+                alone = len(line.filled) == 1 and _LABEL.fullmatch(line.text)
+                yield ", ".join(said if there or alone else [*said, "frånvarande"])
+            return
 
 
 def _labels_on_top(table: Table) -> bool:
@@ -166,6 +192,12 @@ def place(texts: Iterable[str]) -> str:
     return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
 
 
+def place_after_hours(texts: Iterable[str]) -> str:
+    """Return what follows the hours on their line, in minutes that have no label for the place."""
+    found = (_HOURS.search(_DAY.sub("", text)) for text in texts)
+    return place(one.string[one.end() :] for one in found if one)
+
+
 def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]) -> list[Attendee]:
     """Return who took part, and who was replaced; ``around`` is all that is not a §."""
     found: dict[str, Attendee] = {}
@@ -181,6 +213,7 @@ def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]
     chosen = [c for one in paragraphs for c in one.clauses if re.search(r"\bjustera(?:re)?\b", c)]
     attesters = " ".join(said.get("attester") or chosen[:1])
     writers = re.findall(rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", around)[:1]
+    writers += re.findall(rf"({_NAME}), (?i:sekr|protokollförare)", around)
     writers = [name for name in writers if _is_official(found.get(name))]
     people = [
         replace(
@@ -204,12 +237,16 @@ def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     found: list[tuple[str, list[str]]] = []
     for cell in _UNENDED.sub(lambda one: one[0].replace("\n", " "), "\n".join(cells)).split("\n"):
         text = re.sub(r"^§ ?\d+ ", "", BULLET.sub("", cell, 1) if BULLET.match(cell) else cell)
+        text = _A_PARTY.sub(", ", _IN_POLITICS.sub("", text))
+        if "☐" in text:  # a box that is not ticked
+            text = f"{text}, frånvarande"
+        text = re.sub(r"[☐☒☑]\s*", "", text)
         for part in filter(None, re.split(r"\s*(\([^)]*\))\s*|[,;]\s*| och | [-–] (?!\d)", text)):
             name = re.match(_NAME, part)
             if name and not _NO_NAME.search(name[0]):
                 found.append((name[0], [part[name.end() :].strip()]))
             elif found:
-                found[-1][1].append(part.strip("() "))
+                found[-1][1].extend(part.strip("() ").split(", "))
     return found
 
 
@@ -220,7 +257,8 @@ def _attendee(name: str, notes: Sequence[str], listed_as: Capacity, *, present: 
     if listed_as is Capacity.OFFICIAL and capacity is not Capacity.SUBSTITUTE:
         capacity = listed_as  # a guest may be the chair of something else
     replaced = _REPLACES.search(text) if capacity is Capacity.SUBSTITUTE else None
-    titles = (one for one in notes if one[:1].islower() and not one.startswith(("sekr", "ej ")))
+    said = (one.lower() if re.fullmatch(r"\w+(?:chef|are|ör)", one) else one for one in notes)
+    titles = (one for one in said if one[:1].islower() and not one.startswith(("sekr", "ej ")))
     return Attendee(
         name,
         capacity,

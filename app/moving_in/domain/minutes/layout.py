@@ -9,7 +9,8 @@ from dataclasses import dataclass, replace
 from itertools import groupby
 from typing import NamedTuple
 
-from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table
+from app.moving_in.domain.flow import is_cut, together
+from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, key
 
 Block = Paragraph | Table
 
@@ -34,7 +35,6 @@ _MARGIN = re.compile(
     re.IGNORECASE,
 )
 _RUNNING_HEAD = re.compile(r"\d{1,3}$|.*(?:PROTOKOLL\b|[Pp]rotokoll\b.*\t|\t\w*[Pp]rotokoll\b)")
-_HYPHENED = re.compile(r"\w[-–]$")
 _A_DAY = re.compile(r"\d{4}-\d\d-\d\d")
 _FIRST, _LAST = 6, 4  # lines of a page among which its header and footer are written
 _FULL_LINE = 55  # letters, in text that was copied out of a PDF
@@ -64,7 +64,7 @@ def laid_out(source: Source) -> Laid:
     blocks, margins = _without_margins(list(_unboxed(source.blocks)))
     starts = _starts(blocks, _SIGNED) or _starts(blocks, _COUNTED, bold=True)
     ends = [*(start.place for start in starts), len(blocks)]
-    broken = source.form in (Form.PDF, Form.TEXT)  # which have lines and no tables
+    broken = source.form in (Form.PDF, Form.TEXT)  # which have lines for paragraphs
     front, sections = blocks[: ends[0]], []
     for start, end in zip(starts, ends[1:], strict=True):
         own = blocks[start.place : end]
@@ -96,11 +96,26 @@ def _unboxed(blocks: Sequence[Block]) -> Iterator[Block]:
         if isinstance(block, Paragraph):
             for text in filter(str.strip, block.whole.split("\n")):
                 yield replace(block, text=text.strip(), label="")
+        elif key(block.lines[0].filled[0]) in {"§", "paragraf", "§nr"} and block.lines[1:]:
+            yield from _unboxed(list(_under_their_heads(block)))
         elif any(_opens(line.cells) for line in block.lines):
             cells = (cell for line in block.lines for cell in line.cells if cell.text)
             yield from _unboxed([one for cell in cells for one in _inside(cell)])
         else:
             yield block
+
+
+def _under_their_heads(table: Table) -> Iterator[Paragraph]:
+    """Yield a table with a row for each §: "Beslut" above a column stands before its every cell."""
+    head, *lines = table.lines
+    for line in (one for one in lines if one.filled != head.filled):
+        for column, cell in enumerate(line.cells):
+            name = head.at(column).text
+            if not column and cell.text.rstrip(".").isdecimal():
+                yield Paragraph(f"§ {cell.text}")
+            elif cell.text:
+                yield from [Paragraph(name)] if decides(name) else ()
+                yield from _inside(cell)
 
 
 def _inside(cell: Cell) -> Sequence[Paragraph]:
@@ -144,27 +159,22 @@ def _joined(
     blocks: Sequence[Block], goes_on: Callable[[Sequence[Paragraph], Paragraph], bool]
 ) -> list[Block]:
     """Put together again what only the width of the page has parted."""
-    found: list[Paragraph] = []
-    for line in (one for one in blocks if isinstance(one, Paragraph)):
-        if found and goes_on(found[-2:], line):
-            found[-1] = replace(line, text=_together(found[-1].text, line.text))
+    found: list[Block] = []
+    run: list[Paragraph] = []
+    for line in blocks:
+        if isinstance(line, Table):
+            found, run = [*found, *run, line], []
+        elif run and goes_on(run[-2:], line):
+            run[-1] = replace(line, text=together(run[-1].text, line.text))
         else:
-            found.append(line)
-    return [*found]
-
-
-def _together(line: str, following: str) -> str:
-    """Tell "samord-ning" from "Lars-Erik" and from "hälso- och sjukvård"."""
-    if not _HYPHENED.search(line) or re.match(r"(?:och|eller|samt)\b", following):
-        return f"{line} {following}"
-    divided = line[-2].islower() and following[0].islower()
-    return (line[:-1] if divided else line) + following
+            run.append(line)
+    return [*found, *run]
 
 
 def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool:
     """Say it of the front page, where a full line is as often a whole name as half a sentence."""
     small = re.match(r"(?!kl)[a-zåäö\d]", following.text) and not COUNTED.match(following.text)
-    return "\t" not in following.text and bool(small or _HYPHENED.search(above[-1].text))
+    return "\t" not in following.text and bool(small or is_cut(above[-1].text))
 
 
 def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
@@ -175,7 +185,7 @@ def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
     if ATT.match(following.text) and (ended or re.search(r"(?:,|\bsamt|\boch)$", line.text)):
         return False
     if line.page and line.page == following.page:
-        return line.wrapped or bool(_HYPHENED.search(line.text))
+        return line.wrapped or is_cut(line.text)
     long = len(line.text) > _FULL_LINE and not ended
     number = signed(above[0].text)
     heading = signed(line.text) or (number and not number["rest"])

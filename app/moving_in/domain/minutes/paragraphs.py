@@ -36,6 +36,14 @@ _OTHER = re.compile(r"(?:besluts)?underlag:?$|reservation\w*:?$|bilag(?:a|or):?$
 _RULED = re.compile(r"[-_–—.…\s]+$")
 _JOINT = re.compile(r"(?:[,;]?\s+(?:samt|och)|[,;.])$")
 _INFINITIVE = re.compile(r"(?:\w+a|Utse|Ge|Avslå|Föreslå|Anse|Avge|Inte|Ej)\b(?! \w+[ae]r\b)")
+_DECIDING = re.compile(
+    r"(?:Godkänna|Bevilja|Avslå|Utse|Välja|Anta|Fastställa|Lägga|Notera|Uppdra|Ge|Överlämna|Avsätta"
+    r"|Förlänga|Bordlägga|Återremittera|Delegera|Föreslå|Tacka) "
+)
+_NO_NAME = re.compile(r"(?:Paragrafen|Beslutet|Ärendet|Protokollet|Ansökan|Förbundet|Medlen) ")
+# Not after an "att" of the clause's own: "uppdra åt chefen att utreda och att återkomma" is one.
+_NEXT_CLAUSE = re.compile(r"((?:(?! att ).)+?)(?:[,;]? (?:samt|och)|;) att (.+)")
+_RECEIVERS = re.compile(r"\s*[,;]\s*| (?:och|samt) (?=[A-ZÅÄÖ])(?!\w+ kommuner)")
 _SECRET = re.compile(
     r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd)"
     r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b"
@@ -118,7 +126,7 @@ class _Reader:
             return
         text = self._opened(text, bold=block.bold or block.heading)
         if self._part is _Part.SENT:
-            self.sent_to += filter(None, re.split(r"\s*[,;]\s*", _bare(text).rstrip(".")))
+            self.sent_to += filter(None, _RECEIVERS.split(_bare(text).rstrip(".")))
         elif text and not self._decided(text):
             self.text.append(one_line(BULLET.sub("- ", text, 1) if BULLET.match(text) else text))
 
@@ -168,14 +176,18 @@ class _Reader:
             return False
         self._marked = bool(att) or bare != one_line(text)
         clause = bare[att.end() :] if att else bare
-        if not att and (self._led and _INFINITIVE.match(clause)):
+        verb = (_INFINITIVE if self._led else _DECIDING).match(clause)
+        if not att and (verb or (self.clauses and _NO_NAME.match(clause))):
             clause = clause[0].lower() + clause[1:]
         if not self.clauses:
             self.plain = not att and clause[:1].isupper()
         if self.plain:
             self.clauses.append(bare)
-        else:
-            self.clauses.append(_JOINT.sub("", clause))
+            return True
+        while two := _NEXT_CLAUSE.fullmatch(clause):
+            self.clauses.append(two[1])
+            clause = two[2]
+        self.clauses.append(_JOINT.sub("", clause))
         return True
 
 
