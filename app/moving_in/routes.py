@@ -193,6 +193,7 @@ def _view(kind: Kind, row: Row, place: str, known: str) -> dict[str, Any]:
     shown = texts(group, row)
     return {
         "id": forms.field_id(place),
+        "place": place,
         "title": moves.title(group, row),
         "group": group,
         "row": row,
@@ -211,13 +212,18 @@ def _view(kind: Kind, row: Row, place: str, known: str) -> dict[str, Any]:
 @pages.post(_MOVE)
 @requires(MOVE_IN)
 def correct(move_id: int) -> Answer:
-    """Keep the corrections, and then save, turn the page, drop a file or add more."""
+    """Keep the corrections, and then save, turn the page, drop a file, or add a row or files."""
     act, _, said = request.form.get("do", "").partition(":")
+    new = None  # the row that is added
     number = int(said) if said.isascii() and said.isdecimal() else None
     try:
         with db.transaction() as session:
             given, without = forms.corrections(request.form), number if act == "without" else None
             drafting.correct(session, move_id=move_id, given=given, without=without)
+            if act == "add":
+                group, _, place = said.partition(":")
+                added = drafting.add_child(session, move_id=move_id, place=place, group=group)
+                new = forms.field_id(added)
     except DomainError as error:
         flash(sentence(error), "info")
         return see_other(".move", move_id=move_id)
@@ -226,7 +232,7 @@ def correct(move_id: int) -> Answer:
     if act == "more":
         return see_other(".more", move_id=move_id)
     page = number if act == "page" else request.args.get("sida", type=int)
-    return see_other(".move", move_id=move_id, sida=page)
+    return see_other(".move", move_id=move_id, sida=page, _anchor=new)
 
 
 def _save(move_id: int) -> None:

@@ -89,6 +89,7 @@ SENTENCES = {
 # Rule O9: a pattern is letters and signs around the year and the serial; no other fields.
 _PATTERN_TEXT = re.compile(r"[\w /.:-]*")
 _SERIAL_FORMAT = re.compile(r"(0?[1-9]d)?")
+_SHORT_YEAR = "02d"  # its last two digits
 
 
 def check_case_pattern(pattern: str) -> None:
@@ -104,7 +105,7 @@ def check_case_pattern(pattern: str) -> None:
     fields = sorted(name for _, name, _, _ in parts if name is not None)
     formats_known = all(
         conversion is None and (name != "serial" or _SERIAL_FORMAT.fullmatch(form or ""))
-        and (name != "year" or not form)
+        and (name != "year" or form in {"", _SHORT_YEAR})
         for _, name, form, conversion in parts
     )  # fmt: skip
     if fields != ["serial", "year"] or not formats_known:
@@ -115,18 +116,20 @@ def check_case_pattern(pattern: str) -> None:
 
 def case_number(pattern: str, *, year: int, serial: int) -> str:
     """Write a case number by the association's pattern: "2017/0003" (rule O9)."""
-    return pattern.format(year=year, serial=serial)
+    short = f"{{year:{_SHORT_YEAR}}}" in pattern
+    return pattern.format(year=year % 100 if short else year, serial=serial)
 
 
 def read_case_number(pattern: str, number: str) -> tuple[int, int] | None:
     """Return (year, serial) of a number written by the pattern, or None when it is another's."""
-    groups = {"year": r"(?P<year>\d{4})", "serial": r"(?P<serial>\d+)"}
+    short = f"{{year:{_SHORT_YEAR}}}" in pattern
+    groups = {"year": rf"(?P<year>\d{{{2 if short else 4}}})", "serial": r"(?P<serial>\d+)"}
     written = "".join(
         re.escape(text) + groups.get(name or "", "")
         for text, name, _, _ in string.Formatter().parse(pattern)
     )
     found = re.fullmatch(written, number)
-    return (int(found["year"]), int(found["serial"])) if found else None
+    return (int(found["year"]) + _CENTURY * short, int(found["serial"])) if found else None
 
 
 def series(year: int) -> str:
@@ -157,13 +160,14 @@ def read_others_number(number: str, near: int) -> OthersNumber | None:
     before, first, between, second, after = found.groups()
     ways = []
     for year, serial, order in (
-        (first, second, "{{year}}{}{{serial{}}}"),
-        (second, first, "{{serial{1}}}{0}{{year}}"),
+        (first, second, "{{year{2}}}{0}{{serial{1}}}"),
+        (second, first, "{{serial{1}}}{0}{{year{2}}}"),
     ):
         whole = int(year) + (_CENTURY if len(year) == len("25") else 0)
         if whole in _YEARS:
             digits = f":0{len(serial)}d" if serial.startswith("0") else ""
-            pattern = before + order.format(between, digits) + after
+            short = f":{_SHORT_YEAR}" if len(year) == len("25") else ""
+            pattern = before + order.format(between, digits, short) + after
             ways.append((len(year) != len("2025"), OthersNumber(whole, int(serial), pattern)))
     ways.sort(key=lambda way: (way[0], abs(way[1].year - near)))
     return ways[0][1] if ways else None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import replace
+from itertools import pairwise
 from typing import NamedTuple
 
 from app.moving_in.domain.flow import is_cut, together
@@ -14,6 +14,11 @@ _GAP = 0.75  # of a line's height: wider than any space
 _SPACE = 0.25  # of its height too
 _CLOSE = 0.6  # of its height too: more lies between paragraphs than between lines
 _DIGITS_APART = 0.1  # a tab that ended just before its stop; digits are never spaced so
+# What a narrow cell has broken where no space is: an address, a long word, a day.
+_ONE_WORD = re.compile(
+    r"\S*@\S*\n[a-z.-]+|[a-z]\S*\n\S*@\S*|\w{10,}\n(?!och|för|med|av|om|på|i\b)[a-z]{1,3}"
+    r"|[\d-]{6,}\n\d"
+)
 _A_BULLET = re.compile(r"^[\ue000-\uf8ff]\s*")  # of Word's symbol fonts
 
 
@@ -82,14 +87,13 @@ def _had_no_room(line: Letters, following: Letters, edge: float) -> bool:
 
 def cell_of(lines: Sequence[Letters], edge: float, page: int = 0) -> Cell:
     """Return lines as a cell has them in Word: whole, where only its width has parted them."""
-    found: list[Paragraph] = []
-    for one in paragraphs_of(lines, page, edge):
-        last = found[-1] if found else None
-        if last and last.wrapped and last.bold == one.bold and not one.text.startswith("• "):
-            cut = re.search(r"@[\w-]*\.?$", last.text) or re.fullmatch(r"[a-z]{1,3}|\d", one.text)
-            text = f"{last.text}{'' if cut and ' ' not in last.text else ' '}{one.text}"
-            found[-1] = replace(one, text=text)
-        else:
-            found.append(one)
-    bold = bool(lines) and all(map(is_bold, lines))
-    return Cell("\n".join(one.text for one in found), bold=bold, paragraphs=tuple(found))
+    found = tuple(paragraphs_of(lines, page, edge))
+    between = ["", *(_between(last, one) for last, one in pairwise(found))]
+    text = "".join(sign + one.text for sign, one in zip(between, found, strict=False))
+    return Cell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=found)
+
+
+def _between(line: Paragraph, following: Paragraph) -> str:
+    if not line.wrapped or line.bold != following.bold or following.text.startswith("• "):
+        return "\n"
+    return "" if _ONE_WORD.fullmatch(f"{line.text}\n{following.text}") else " "

@@ -10,10 +10,13 @@ from app.moving_in.domain.source import Paragraph, Source, Table
 
 _CUT = re.compile(r"(?:\w[-–]|\d/)$")
 _MARKED = re.compile(r"•|[-–*] |\d\d?[.)] ")
-_ENVELOPE = re.compile(r"(?i)(?:från|from|skickat|sent|date):\s|datum: .*\d:\d\d|.* skrev .*:$")
-_FAREWELL = re.compile(
-    r"(?i)(?:(?:(?:med|många|bästa|varma|vänliga?) )*(?:hälsning(?:ar)?|vänligen)|m\.?vh)\b|/+ ?\w"
+_ENVELOPE = re.compile(
+    r"(?i)(?:från|from):\s+\D|(?:skickat|sent):\s|datum: .*\d:\d\d|.* skrev .*:$"
 )
+_FAREWELL = re.compile(
+    r"(?i)(?:(?:(?:med|många|bästa|varma|vänliga?) )*(?:hälsning(?:ar)?|vänligen)|m\.?vh)\b"
+)
+_SIGNATURE = 10  # lines
 
 
 def is_cut(line: str) -> bool:
@@ -50,10 +53,11 @@ def unwrapped(source: Source) -> Source:
 
 
 def _letter(blocks: Iterable[Paragraph | Table]) -> Iterator[Paragraph | Table]:
-    signing = False
+    left = 0  # lines that may still be of a signature
     for one in blocks:
         text = one.text if isinstance(one, Paragraph) else ""
         envelope = _ENVELOPE.match(text)  # also of a mail that is quoted below the signature
-        signing = bool(text and not envelope and (signing or _FAREWELL.match(text)))
-        if not signing and not envelope:
+        left = max(left - 1, 0) if text and not envelope else 0
+        left = _SIGNATURE if _FAREWELL.match(text) else left
+        if not left and not envelope:
             yield one

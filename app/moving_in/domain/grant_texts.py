@@ -49,7 +49,9 @@ def read(source: Source) -> Iterator[Facts]:
 
 def _lines(source: Source) -> Iterator[str]:
     """Yield the paragraphs whole; a table of labels and values reads as lines of both."""
-    for block in flow.flowed(flow.unwrapped(source), lambda line, _: re.search(r"\d\.$", line)).blocks:
+    for block in flow.flowed(
+        flow.unwrapped(source), lambda line, _: re.search(r"\d\.$", line)
+    ).blocks:
         if not isinstance(block, Paragraph):
             yield from ("\t".join(line.filled) for line in block.lines)
         else:

@@ -36,6 +36,7 @@ INITIATIVE = Group(
         ),
     ),
     title=("name",),
+    holds={"amount": "ett år"},
     note=(
         "En insats utan angiven inriktning blir individinriktad. Inriktning och mål går att ange "
         "på insatsens sida efteråt."

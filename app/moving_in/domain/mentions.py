@@ -71,7 +71,7 @@ _BODIES = r"\w*styrelse[n]?|presidi(?:et|um)|\w*utskott(?:et)?|\w+grupp(?:en)?|L
 _MONTH = r"(?:jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec)[a-z]*\.?"
 _DAY = (
     rf"\d{{4}}[-./]\d\d?[-./]\d\d?|\d\d?[/.]\d\d?[ /.-]+(?:\d{{4}}|\d\d)|\d\d? {_MONTH} \d{{4}}"
-    r"|20\d\d[01]\d[0-3]\d"
+    r"|20\d\d[01]\d[0-3]\d|(?<!\d)[123]\d(?:0[1-9]|1[0-2])[0-3]\d"
 )
 _UNTIL = r"t\.? ?o\.? ?m\.?|till(?: och med)?"
 _PARTICLES = frozenset({"von", "af", "de", "van", "der", "den", "la", "le", "di", "da", "bin"})

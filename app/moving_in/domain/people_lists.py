@@ -4,13 +4,25 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from itertools import pairwise
 
 from app.kernel.actor import Role
+from app.moving_in.domain import flow
 from app.moving_in.domain import mentions as told
 from app.moving_in.domain.mentions import About, Mention, mentions
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import Form, Head, Line, Paragraph, Source, Table, find_head, key
+from app.moving_in.domain.source import (
+    Form,
+    Head,
+    Line,
+    Paragraph,
+    Source,
+    Table,
+    find_head,
+    key,
+    parted,
+)
 
 OUTSIDE = {Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR}
 _COLUMNS = {
@@ -21,27 +33,82 @@ _COLUMNS = {
         *("förtroendevald", "representant", "kontaktperson"),
     ),
     "email": ("e-post", "e-postadress", "e-mail", "mejl", "mejladress", "mail", "mailadress"),
-    "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile"),
-    "telephone": ("telefon", "tel", "tfn", "telefonnummer", "telefonnr", "telnr", "arbetstelefon"),
+    "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile", "mob"),
+    "telephone": (
+        "telefon",
+        "tel",
+        "tfn",
+        "telefonnummer",
+        "telefonnr",
+        "telnr",
+        "arbetstelefon",
+        "phone",
+    ),
     "role": (
         *("uppdrag", "roll", "funktion", "post", "ord/ers", "ordinarie/ersättare"),
         *("ledamot/ersättare", "uppdragstyp"),
     ),
-    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel"),
+    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel", "job title"),
     "note": ("anm", "anmärkning", "kommentar", "notering", "anteckningar", "övrigt"),
-    "order": ("ordning", "inkallelseordning", "inkallandeordning", "turordning", "inträdesordning"),
+    "order": (
+        "ordning",
+        "inkallelseordning",
+        "inkallandeordning",
+        "turordning",
+        "inträdesordning",
+        "rangordning",
+        "ersättarordning",
+        "ersättare nr",
+        "ers nr",
+        "plats nr",
+        "ordningsnummer",
+        "prio",
+        "kallas in",
+        "inkallas",
+    ),
+    "number": ("nr", "#", "plats", "löpnr"),
     "member": (
         *("medlem", "huvudman", "part", "medlemsorganisation", "organisation", "representerar"),
-        *("företräder", "utsedd av", "vald av", "myndighet", "kommun", "företag", "company"),
+        *(
+            "företräder",
+            "utsedd av",
+            "vald av",
+            "myndighet",
+            "kommun",
+            "företag",
+            "company",
+            "nominerad av",
+            "uppdragsgivare",
+            "arbetsgivare",
+            "förbundsmedlem",
+        ),
     ),
     "body": ("organ", "grupp", "nämnd"),
     "from": (
         *("fr.o.m.", "från och med", "från", "start", "startdatum", "tillträde", "vald från"),
-        *("gäller från", "mandat från", "mandat fr.o.m.", "uppdrag från", "mandatstart"),
+        *(
+            "gäller från",
+            "mandat från",
+            "mandat fr.o.m.",
+            "uppdrag från",
+            "mandatstart",
+            "vald",
+            "invald",
+            "tillträdde",
+            "från datum",
+        ),
     ),
     "to": (
         *("t.o.m.", "till och med", "till", "slut", "slutdatum", "vald till", "gäller till"),
-        *("mandat till", "mandat t.o.m.", "uppdrag till", "mandatslut"),
+        *(
+            "mandat till",
+            "mandat t.o.m.",
+            "uppdrag till",
+            "mandatslut",
+            "end",
+            "avgår",
+            "till datum",
+        ),
     ),
     "term": ("mandatperiod", "mandattid", "period", "mandat", "uppdragstid"),
     Role.REGULAR: ("ordinarie", "ledamot", "ordinarie ledamot", "ledamöter", "ordinarie ledamöter"),
@@ -51,9 +118,14 @@ _NAMING = ("name", "family", Role.REGULAR, Role.SUBSTITUTE)
 _FORMER = re.compile(
     r"(?i)avgång|avgått|tidigare|slutat|f\.? ?d\b|före detta|gamla|historik|avslut"
 )
-_IN_A_NOTE = re.compile(r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|(?:v\.|vice)? ?ordf")
+_IN_A_NOTE = re.compile(
+    r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|mandat|vald|tillträd|(?:v\.|vice)? ?ordf"
+)
 _OF_A_MAIL = re.compile(r"(?i)(?:från|from|skickat|sent|ämne|subject):")
 _SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
+_NOT_OF_THE_SEAT = re.compile(
+    r"(?i)fax|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
+)
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
 _LONGEST_HEADING = 60  # characters
@@ -112,6 +184,11 @@ class _Reader:
         self._heading(table.name)
         if aside or table.hidden:
             self.above["former"] = table.name
+        for part in parted(table, _COLUMNS):
+            self._list(part, loose=loose)
+        self.above = before
+
+    def _list(self, table: Table, *, loose: bool) -> None:
         if head := _head(table):
             for line in head.above:
                 self._heading(line.text)
@@ -123,7 +200,6 @@ class _Reader:
         else:
             rows = ("\t".join(line.filled).replace("\n", "\t") for line in table.lines)
             self.text([Paragraph(row) for row in rows], where=table.name)
-        self.above = before
 
     def _line(self, head: Head, line: Line) -> None:
         first = line.filled[0]
@@ -142,11 +218,24 @@ class _Reader:
                 self._side(head, line, role, own)
         for entry in self.entries[count:]:
             entry.where = where
+            self._number(head, line, entry)
             earlier = self.entries[count - 1].own.get(About.MEMBER) if count else None
             lacks = About.MEMBER not in entry.above | entry.own and "member" in head.columns
             if earlier and lacks and entry.own.get(About.ROLE) not in OUTSIDE:
                 entry.own[About.MEMBER] = earlier
                 entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
+
+    def _number(self, head: Head, line: Line, entry: Entry) -> None:
+        """Take the numbers of a list that has only substitutes for their order, and say so."""
+        unnamed = "" if head.line.at(0).text else line.at(0).text
+        number = re.fullmatch(r"(\d\d?)\.?", head.text(line, "number") or unnamed)
+        if (
+            number
+            and self.above.get(About.ROLE) == Role.SUBSTITUTE
+            and About.ORDER not in entry.own
+        ):
+            entry.own[About.ORDER] = number[1]
+            entry.doubts[About.ORDER] = "Det är radens nummer i listan. Är det också ordningen?"
 
     def _columns(self, head: Head, line: Line) -> Facts:
         """Return what the row's columns say, but for the name."""
@@ -173,7 +262,20 @@ class _Reader:
         found = mentions("\t".join(line.filled), self.context)
         if not head.columns.keys() & {Role.SUBSTITUTE}:
             said.learn(one for one in found if one.about is About.EMAIL)
+            said.learn(self._unnamed(head, line))
         return said.own
+
+    def _unnamed(self, head: Head, line: Line) -> Iterable[Mention]:
+        """Yield what columns of unknown names say unmistakably."""
+        for column, cell in enumerate(line.cells):
+            name = head.line.at(column).text
+            if column in head.columns.values() or _NOT_OF_THE_SEAT.search(name):
+                continue
+            found = mentions(cell.text.replace("\n", "\t"), self.context)
+            rest = key("".join(told.gaps(cell.text, found)))
+            for one in found:
+                if one.about is About.TELEPHONE or (one.about in _SHARED and not rest):
+                    yield one
 
     def _named(self, head: Head, line: Line, own: Facts) -> None:
         given, family = (head.text(line, column) for column in ("given", "family"))
@@ -200,7 +302,10 @@ class _Reader:
         end = min((one for one in ends if one > start), default=len(line.cells))
         beside = "\t".join(line.at(n).text for n in range(start + 1, end))
         inner = _Reader(self.context)
-        inner.text([Paragraph(line.at(start).text)], titled=False)
+        two = key(head.line.at(start + 1).text) in {"förnamn", "efternamn"}
+        name = [line.at(start).text, line.at(start + 1).text if two else ""]
+        between = ", " if key(head.line.at(start + 1).text) == "förnamn" else " "
+        inner.text([Paragraph(between.join(filter(None, name)))], titled=False)
         for entry in inner.entries:
             found = mentions(beside, self.context)
             entry.learn(one for one in found if one.about is not About.NAME)
@@ -286,8 +391,22 @@ def _head(table: Table) -> Head | None:
     head = find_head(table, _COLUMNS)
     if head is None or not head.columns.keys() & set(_NAMING):
         return None
+    head = _side_by_side(head)
     # A first person who is "Ordinarie" and has a "Tel. 070…" is no head.
-    return None if re.search(r"@|\d{3}[- ]\d\d", head.line.text) else head
+    return None if re.search(r"@|\d{3}[- ]\d\d|: \w+ [A-ZÅÄÖ]", head.line.text) else head
+
+
+def _side_by_side(head: Head) -> Head:
+    """Name two columns of names after "Ordinarie" and "Ersättare" in the row above, or beside."""
+    rows = [*head.above[-1:], head.line, *head.below[:1]]
+    for upper, lower in pairwise(rows):
+        names = [n for n, one in enumerate(lower.cells) if key(one.text) in {"namn", "förnamn"}]
+        over = find_head(Table((upper,)), _COLUMNS)
+        if len(names) > 1 and over and over.columns.keys() >= {Role.REGULAR, Role.SUBSTITUTE}:
+            below = tuple(one for one in head.below if one is not lower)
+            above = tuple(one for one in head.above if one is not upper)
+            return replace(head, line=lower, columns=over.columns, above=above, below=below)
+    return head
 
 
 def has_columns(source: Source) -> bool:
@@ -298,7 +417,7 @@ def has_columns(source: Source) -> bool:
 
 def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
     """Return everybody who is named, and what is said once for all of them."""
-    reader = _Reader(context)
+    reader, source = _Reader(context), flow.unwrapped(source)
     tables = [block for block in source.blocks if isinstance(block, Table)]
     listed = [table for table in source.tables if _head(table)]
     if listed and not tables:

@@ -6,12 +6,14 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from datetime import date
 from typing import Any
 
 from app.association.domain.charter import pattern_as_written
 from app.kernel import reading
 from app.kernel.texts import one_line
+from app.moving_in.domain import register_outline
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
 from app.moving_in.domain.source import Cell, Head, Line, Source, heads, key
 from app.registry.domain import OthersNumber, case_number, read_others_number
@@ -26,19 +28,23 @@ SENTENCES = {
 _NAMES = {
     "number": "Diarienummer, Diarienr, Dnr, Ärendenummer, Ärendenr, Ärende-id, Diarie",
     "year": "År, Diarieår, Årtal",
-    "record_number": "Handling nr, Handlingsnr, Handlingsnummer, Aktbilaga, Doknr",
+    "record_number": "Handling nr, Handlingsnr, Handlingsnummer, Aktbilaga, Doknr, Dokumentnummer",
     "serial": "Löpnr, Löpnummer, Nr, Nummer",
     "both": "Ärende/handling, Ärende och handling, Ärendemening/handling, Rubrik/innehåll",
-    "heading": "Ärendemening, Ärenderubrik, Ärende, Ärendenamn, Rubrik, Ämne, Titel",
-    "content": "Innehåll, Handling, Handlingsrubrik, Dokument, Beskrivning, Avser, Gäller",
+    "heading": "Ärendemening, Ärenderubrik, Ärende, Ärendenamn, Ärendetitel, Ärendebeskrivning, Rubrik, Ämne, Titel",
+    "content": (
+        "Innehåll, Handling, Handlingsrubrik, Handlingstitel, Handlingsnamn, Dokument, "
+        "Dokumenttitel, Dokumentnamn, Dokumentrubrik, Handlingsbeskrivning, Beskrivning, Avser, Gäller, Händelse"
+    ),
     "direction": "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp",
     "closed_on": (
-        "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, Stängt"
+        "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, Stängt, "
+        "Avsl, Avslutningsdatum, Ärendet avslutat, Ärende avslutat, A/a, Klart"
     ),
     "state": "Status, Läge",
     "opened_on": "Öppnat, Öppnad, Startdatum, Påbörjat",
     "in": "Inkom, Inkommen, Inkommet, Inkommande, Ankomstdatum, Ink, In",
-    "out": "Utgående, Skickat, Skickad, Expedierat, Utg, Ut",
+    "out": "Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, Expedierat, Utg, Ut",
     "made": "Upprättad, Upprättat, Uppr",
     "dated": "Datum, Handlingsdatum, Dat, Registrerad, Registreringsdatum, Regdatum, Dag",
     "party": (
@@ -62,6 +68,7 @@ _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
 _STILL_OPEN = {*_NO, "pågår", "pågående", "öppet", "öppen", "aktivt"}
 _OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
 _SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
+_DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
 _PLAIN_PATTERN = "{year}-{serial:02d}"  # of a year and a serial in two columns
 UNKNOWN_PARTY = "Framgår inte"
 UNKNOWN_PROVISION = "Bestämmelsen framgår inte av det tidigare diariet"
@@ -88,6 +95,7 @@ GROUPS = (
             Field("provision", "Bestämmelse om sekretess"),
         ),
         title=("number", "heading"),
+        holds={"record": "en handling"},
     ),
     Group(
         "record",
@@ -104,12 +112,26 @@ GROUPS = (
 
 
 def _heads(source: Source) -> list[Head]:
-    return [
-        head
+    found = [
+        _without_dittos(head)
         for head in heads(source, _COLUMNS, at_least=3)
         if {"number", "serial"} & {*head.columns}
         and {"both", "heading", "content"} & {*head.columns}
     ]
+    if any(head.columns.keys() & {"number", "year"} for head in found):
+        return found
+    outline = register_outline.head_of(source, _COLUMNS)  # where "Nr" is that of a record
+    return [outline] if outline else found
+
+
+def _without_dittos(head: Head) -> Head:
+    """Write out what a ditto mark repeats."""
+    lines: list[Line] = []
+    for line in head.below:
+        same = [bool(lines) and _DITTO.fullmatch(one.text) for one in line.cells]
+        cells = (lines[-1].at(n) if again else line.at(n) for n, again in enumerate(same))
+        lines.append(replace(line, cells=tuple(cells)))
+    return replace(head, below=tuple(lines))
 
 
 def recognise(source: Source) -> float:
@@ -227,6 +249,9 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
         )
     values = {"dated": _day(day), "direction": direction, "counterpart": party}
     values["content"] = content or heading
+    unread = (one for n, one in enumerate(line.cells) if n not in head.columns.values())
+    if content == heading and (other := next((c.text for c in unread if " " in c.text), "")):
+        doubts["content"] = f"Ärendemeningen har fått bli innehåll. Eller är det ”{other[:60]}”?"
     return Row("record", values, line.text, head.table.where(line), doubts)
 
 

@@ -57,6 +57,9 @@ class Group:
     title: tuple[str, ...] = ()
     saved: bool = True
     note: str = ""
+    holds: Mapping[str, str] = field(
+        default_factory=dict
+    )  # children that can be added: "en paragraf"
     counted: bool = True  # False for a setting that comes along
 
 

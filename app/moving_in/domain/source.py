@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, time
 from enum import StrEnum
+from itertools import pairwise
 
 from app.kernel.finding import MASKED, personal_number_spans
 from app.kernel.texts import clean, folded
@@ -218,6 +219,7 @@ Synonyms = Mapping[str, Sequence[str]]
 """For each column, what offices call it, the likeliest first."""
 
 _TITLES = 30  # rows that may stand above a head
+_WIDE = 3  # columns that make a row further down a head of its own
 _LONGEST_NAME = 50  # characters of a column's name
 
 
@@ -234,9 +236,24 @@ def find_head(table: Table, synonyms: Synonyms, *, at_least: int = 2) -> Head | 
 
 def heads(source: Source, synonyms: Synonyms, *, at_least: int = 2) -> Iterator[Head]:
     """Yield the head of each table that has one."""
-    for table in source.tables:
+    for table in (part for whole in source.tables for part in parted(whole, synonyms)):
         if head := find_head(table, synonyms, at_least=at_least):
             yield head
+
+
+def parted(table: Table, synonyms: Synonyms) -> list[Table]:
+    """Return the lists that stand below each other, each with its own head and titles."""
+    starts, last = [0], None
+    for place, line in enumerate(table.lines):
+        if len(line.filled) < _WIDE or re.search(r"@|\d[-/ ]\d", line.text):
+            continue
+        if len(_columns(line, synonyms)) >= max(_WIDE, len(line.filled) * 0.6):
+            if last is not None and place > last + 1 and line.filled != table.lines[last].filled:
+                own = (n for n in range(place, last + 1, -1) if table.lines[n - 1].filled[1:])
+                starts.append(next(own, place))
+            last = place
+    spans = pairwise([*starts, len(table.lines)])
+    return [replace(table, lines=table.lines[start:end]) for start, end in spans]
 
 
 def _columns(line: Line, synonyms: Synonyms) -> dict[str, int]:

@@ -129,6 +129,18 @@ def correct(
     move.parts = [part for part in move.parts if part.id != without]
 
 
+def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
+    """Give the row at a place an empty child, for what the reader has missed; return its place."""
+    for part, kind in in_order(draft(session, move_id)):
+        for n, row in enumerate(part.rows):
+            if f"{part.id}-{n}" == place and group in kind.by_name[row["group"]].holds:
+                child = moves.stored(kind.by_name, Row(group, {}, where="Ny rad"))
+                longer = {**row, "children": [*row["children"], child]}
+                part.rows = [*part.rows[:n], longer, *part.rows[n + 1 :]]
+                return f"{place}-{len(row['children'])}"
+    return place
+
+
 def discard(session: Session, *, move_id: int) -> None:
     """Throw a draft away."""
     session.delete(draft(session, move_id))

@@ -40,7 +40,13 @@ _MEETING = (
 )
 _TYPED = Field("typed", "Paragrafer, en på varje rad, eller till exempel 1–7", Type.LINES, True)
 GROUPS = (
-    Group("minutes", "Protokoll", _MEETING, title=("body", "held_on")),
+    Group(
+        "minutes",
+        "Protokoll",
+        _MEETING,
+        title=("body", "held_on"),
+        holds={"paragraph": "en paragraf", "attendee": "en deltagare"},
+    ),
     Group(
         "scan", "Protokoll som inte kan läsas av", (*_MEETING, _TYPED), title=("body", "held_on")
     ),

@@ -10,7 +10,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from app.moving_in.domain.flow import is_cut, together
-from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, key
+from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, key, table_of
 
 Block = Paragraph | Table
 
@@ -72,7 +72,7 @@ def laid_out(source: Source) -> Laid:
         rest = first.text[start.length :] if isinstance(first, Paragraph) else ""
         sections.append(Section(start.number, rest, tuple(below)))
     return Laid(
-        tuple(_joined(front, _goes_on_in_a_cell) if broken else front),
+        tuple(_joined(front, _goes_on_in_a_cell, by_lines=True) if broken else front),
         sections,
         [one.text for one in source.margins] + margins,
     )
@@ -156,19 +156,32 @@ def _begins_anew(text: str) -> bool:
 
 
 def _joined(
-    blocks: Sequence[Block], goes_on: Callable[[Sequence[Paragraph], Paragraph], bool]
+    blocks: Sequence[Block],
+    goes_on: Callable[[Sequence[Paragraph], Paragraph], bool],
+    *,
+    by_lines: bool = False,
 ) -> list[Block]:
     """Put together again what only the width of the page has parted."""
     found: list[Block] = []
     run: list[Paragraph] = []
     for line in blocks:
         if isinstance(line, Table):
-            found, run = [*found, *run, line], []
+            found, run = [*found, *run, _by_lines(line) if by_lines else line], []
         elif run and goes_on(run[-2:], line):
             run[-1] = replace(line, text=together(run[-1].text, line.text))
         else:
             run.append(line)
     return [*found, *run]
+
+
+def _by_lines(table: Table) -> Table:
+    """Return a table of a PDF's front page with a line for each name, however full it is."""
+
+    def parted(cell: Cell) -> str:
+        lines = _joined(_inside(cell), _goes_on_in_a_cell)
+        return "\n".join(one.text for one in lines if isinstance(one, Paragraph))
+
+    return table_of(map(parted, line.cells) for line in table.lines)
 
 
 def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool:

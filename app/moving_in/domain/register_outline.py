@@ -1,0 +1,120 @@
+"""A register that has a heading for each case, with its records in lines or a table below. Pure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from app.moving_in.domain import flow, times
+from app.moving_in.domain.source import (
+    Head,
+    Paragraph,
+    Source,
+    Synonyms,
+    Table,
+    find_head,
+    key,
+    table_of,
+)
+
+Told = dict[str, str]
+"""What is said of a case or a record, by the names of a register's columns."""
+
+_CASE = re.compile(
+    r"(?:(?i:dnr|diarien(?:umme)?r|ärende)[.:]?\s*)?"
+    r"(?P<number>(?:[A-ZÅÄÖ]{1,6} ?)?(?:20\d\d[-/:.]\d{1,4}|\d{1,4}/(?:20)?[12]\d))"
+    r"(?:[\s,:–-]*\s(?P<heading>\D.*))?",
+    re.DOTALL,
+)
+_SECRET = re.compile(r"[\s,–-]*[(\[](sekretess|[^()]*OSL[^()]*)[)\]]$", re.IGNORECASE)
+_CLOSED = re.compile(r"(?i)[\s,.(–-]*\b(?:avslutat|avslutad|ad acta):? (?:den )?(\d[^)]*?)[).]*$")
+_LABELLED = re.compile(r"([^:\t\d]{2,25})[:\t]\s*(.+)", re.DOTALL)
+_BEFORE = re.compile(r"(?:[•*-]|\d\d?[.)\t])?\s*")
+_WAY = re.compile(
+    r"(?P<way>in|ut|[iu](?=\t)|ink\w*|utg\w*|uppr\w*|skicka\w+|exp\w*|från|till)\b\.?[\s,]*"
+    r"(?:(?:från|till) )?(?:(?P<party>[^:\t]*?)(?::|\t| [-–] ))?\s*(?P<content>.+)",
+    re.IGNORECASE,
+)
+_WAY_LAST = re.compile(
+    r"(?P<content>.+?)[\s,]+\(?(?P<way>ink\w*|in|utg\w*|ut|uppr\w*|skicka\w+)"
+    r"(?:,? (?:från|till) (?P<party>[^)]+)|(?=\)?$))\)?",
+    re.IGNORECASE,
+)
+_WAYS = {"från": "in", "till": "ut"}
+_OF_A_CASE = {"number", "heading", "counterpart", "closed_on", "opened_on", "state", "secrecy"}
+
+
+def head_of(source: Source, columns: Synonyms) -> Head | None:
+    """Return the cases and records as the table that they would be, a row for each."""
+    labels = {key(word): name for name in _OF_A_CASE for word in columns[name]}
+    rows: list[Told] = []
+    case: Told = {}
+    for part in _parts(source, columns):
+        if isinstance(part, dict):
+            rows += [part] if case else []
+            continue
+        label = _LABELLED.fullmatch(part)
+        name = labels.get(key(label[1]), "") if label else ""
+        if found := _CASE.fullmatch(part):
+            case = {"number": found["number"]} | _heading(found["heading"] or "")
+            rows.append(case)
+        elif label and name:
+            case[name] = label[2]
+        elif closed := _CLOSED.match(part):
+            case["closed_on"] = closed[1]
+        elif case and (record := _record(part)):
+            rows.append(record)
+        elif not case.get("heading"):
+            case |= _heading(part) if case else {}
+    if all("number" in row for row in rows):
+        return None
+    names = list(dict.fromkeys(["number", "heading", "content", *(n for r in rows for n in r)]))
+    table = table_of([row.get(name, "") for name in names] for row in [{}, *rows])
+    return Head(table, table.lines[0], {name: n for n, name in enumerate(names)}, (), table.lines)
+
+
+def _parts(source: Source, columns: Synonyms) -> Iterator[str | Told]:
+    """Yield lines of text, and the rows of tables that name their columns."""
+    whole = flow.flowed(source, lambda _, text: text[0].isdigit() or text[0].isupper())
+    named = source.separated and find_head(source.separated, columns, at_least=3)
+    for block in [named.table] if named else whole.blocks:
+        if isinstance(block, Paragraph):
+            yield from block.text.split("\n")
+        else:
+            yield from _of_table(block, find_head(block, columns, at_least=3))
+
+
+def _of_table(table: Table, head: Head | None) -> Iterator[str | Told]:
+    for line in table.lines:
+        if head and line.filled == head.line.filled:
+            continue
+        said = {name: head.text(line, name) for name in head.columns} if head else {}
+        if len(line.filled) > 1 and said and not _CASE.fullmatch(line.filled[0]):
+            said.setdefault("content", said.pop("heading", "") or said.pop("both", ""))
+            said.setdefault("party", said.pop("counterpart", ""))
+            yield {name: text for name, text in said.items() if name not in {"serial", "number"}}
+        else:
+            yield "\t".join(line.filled)
+
+
+def _heading(text: str) -> Told:
+    told = {}
+    for name, mark in (("closed_on", _CLOSED), ("secrecy", _SECRET)):
+        if found := mark.search(text):
+            told[name], text = found[1], text[: found.start()]
+    return told | {"heading": text}
+
+
+def _record(line: str) -> Told | None:
+    """Return a line that begins with a day; what it does not say is left to be filled in."""
+    text = _BEFORE.sub("", line, 1)
+    day = times.DAY.match(times.flat(text))
+    if day is None:
+        return None
+    rest = text[day.end() :].strip(" \t,:–-.")
+    found = _WAY.fullmatch(rest) or _WAY_LAST.fullmatch(rest)
+    if found is None:
+        return {"dated": day["day"], "content": rest}
+    way = _WAYS.get(found["way"].lower(), found["way"])
+    said = {"party": found["party"] or "", "content": found["content"]}
+    return {"dated": day["day"], "direction": way} | said
