@@ -530,7 +530,7 @@ class SettingsForm(Form):
         CALLED["case_pattern"],
         "Skriv ett mönster.",
         limit=60,
-        description="{nummer} blir löpnumret och {år} året. {nummer:4} ger fyra siffror, {år:2} två.",
+        description="{nummer} är löpnumret, {år} året. {nummer:4} ger fyra siffror och {år:2} två.",
     )
     term_years = Whole(CALLED["term_years"], [InputRequired("Skriv ett antal år.")])
     term_starts = Text(

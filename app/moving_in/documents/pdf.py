@@ -52,7 +52,13 @@ def read(name: str, content: bytes) -> Source:
             if len(document) > _MOST_PAGES:
                 raise DomainError("moving_in.too_long", name=name, most=_MOST_PAGES, unit="sidor")
             pages = [
-                _Page(n, *page.get_size(), list(_letters(page.get_textpage())), _grids(page))
+                _Page(
+                    n,
+                    page.get_width(),
+                    page.get_height(),
+                    list(_letters(page.get_textpage())),
+                    _grids(page),
+                )
                 for n, page in enumerate(document, start=1)
             ]
     return _source(name, pages)
@@ -88,7 +94,7 @@ def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]
     """Yield tables and runs of lines; a table that goes on overleaf gets those rows too."""
     last: _Ruled | None = None
     for page in pages:
-        # One row is only a box, and what lies in the margin a header, unless it goes on from before.
+        # One row is only a box, and what is in the margin a header, unless a table goes on there.
         grids = [
             one
             for one in page.grids

@@ -14,11 +14,8 @@ _GAP = 0.75  # of a line's height: wider than any space
 _SPACE = 0.25  # of its height too
 _CLOSE = 0.6  # of its height too: more lies between paragraphs than between lines
 _DIGITS_APART = 0.1  # a tab that ended just before its stop; digits are never spaced so
-# What a narrow cell has broken where no space is: an address, a long word, a day.
-_ONE_WORD = re.compile(
-    r"\S*@\S*\n[a-z.-]+|[a-z]\S*\n\S*@\S*|\w{10,}\n(?!och|för|med|av|om|på|i\b)[a-z]{1,3}"
-    r"|[\d-]{6,}\n\d"
-)
+_AN_ADDRESS = re.compile(r"\S*@\S*\n[a-z.-]+|[a-z]\S*\n\S*@\S*")  # that a narrow cell has broken
+_A_REST = re.compile(r"(?!(?:och|för|med|av|om|på|i|till|från|kommun)\b)(?:[a-zåäö]|\d\d?$)")
 _A_BULLET = re.compile(r"^[\ue000-\uf8ff]\s*")  # of Word's symbol fonts
 
 
@@ -88,12 +85,20 @@ def _had_no_room(line: Letters, following: Letters, edge: float) -> bool:
 def cell_of(lines: Sequence[Letters], edge: float, page: int = 0) -> Cell:
     """Return lines as a cell has them in Word: whole, where only its width has parted them."""
     found = tuple(paragraphs_of(lines, page, edge))
-    between = ["", *(_between(last, one) for last, one in pairwise(found))]
+    full = {text_of(line) for line, below in pairwise(lines) if _is_full(line, below[0], edge)}
+    between = ["", *(_between(last, one, full) for last, one in pairwise(found))]
     text = "".join(sign + one.text for sign, one in zip(between, found, strict=False))
     return Cell(text, bold=bool(lines) and all(map(is_bold, lines)), paragraphs=found)
 
 
-def _between(line: Paragraph, following: Paragraph) -> str:
+def _is_full(line: Letters, following: Letter, edge: float) -> bool:
+    """Say whether one word fills a line, so that not even one more letter had room."""
+    room = edge - line[-1].right
+    return " " not in text_of(line) and -1 < room < following.right - following.left
+
+
+def _between(line: Paragraph, following: Paragraph, full: set[str]) -> str:
     if not line.wrapped or line.bold != following.bold or following.text.startswith("• "):
         return "\n"
-    return "" if _ONE_WORD.fullmatch(f"{line.text}\n{following.text}") else " "
+    broken = line.text in full and line.text[-1].isalnum() and _A_REST.match(following.text)
+    return "" if broken or _AN_ADDRESS.fullmatch(f"{line.text}\n{following.text}") else " "

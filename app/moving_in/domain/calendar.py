@@ -75,6 +75,7 @@ def _split(entry: Entry) -> None:
 
 def _place(words: str) -> str:
     plain = re.sub(r"(?i)^(?:i|på|hos|via|plats:|lokal:) ", "", words.strip(" \t,:-"))
+    plain = re.sub(r"^\(([^()]*)\)$", r"\1", plain)
     return re.sub(r"[\s,]*\t[\s,]*", ", ", plain)
 
 

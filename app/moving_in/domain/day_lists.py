@@ -4,23 +4,36 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date, time
+from itertools import pairwise
 
 from app.moving_in.domain import flow, times
 from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.source import Head, Line, Source, Table, heads
+from app.moving_in.domain.source import Form, Head, Line, Source, Table, find_head, parted, upright
 
 _COLUMNS = {
     "day": ("startdatum", "start date", "datum", "mötesdatum", "sammanträdesdag", "start", "dag"),
-    "starts_at": ("starttid", "start time", "tid", "klockan", "klockslag", "kl", "från", "start"),
+    "starts_at": (
+        "starttid",
+        "start time",
+        "tid",
+        "klockan",
+        "klockslag",
+        "kl",
+        "från",
+        "start",
+        "börjar",
+    ),
     "ends_on": ("slutdatum", "end date"),
     "ends_at": ("sluttid", "end time", "slut", "slutar", "till", "end"),
     "what": (
         *("ämne", "subject", "vad", "möte", "aktivitet", "händelse", "typ", "organ", "rubrik"),
-        *("sammanträde", "mötestyp", "forum"),
+        *("sammanträde", "mötestyp", "forum", "instans"),
     ),
-    "place": ("plats", "location", "lokal", "var"),
+    "place": ("plats", "location", "lokal", "var", "adress", "ort"),
     "month": ("månad",),
+    "year": ("år",),
     "remark": ("anmärkning", "kommentar", "anm", "notering", "övrigt"),
     "board": ("styrelsemöte", "styrelse", "styrelsen", "styrelsesammanträde"),
 }
@@ -36,6 +49,11 @@ _LINE_OR_SENTENCE = re.compile(r"\n|(?<=\d\.) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+
 _IN_A_MONTH = re.compile(
     r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
 )
+_A_MONTH_S_HEADING = re.compile(rf"{times.MONTH.pattern}(?: 20\d\d)?:?", re.IGNORECASE)
+_WITHOUT_ITS_MONTH = re.compile(r"(?i)^\W*(?:\w+dag(?:en)? (?:den )?)?\d\d?(?![\d/-]|[.:]\d)")
+_AFTER_A_TITLE = re.compile(r"(?i)(?:datum|dag|när):")
+_LABEL = re.compile(r"(?i)^(?:[-•]\s+)?(?:datum|dag|när|tid|plats|lokal|var):\s*")
+_CARD = 5  # lines
 _TITLES = 10  # rows above a head
 _A_TERM = 4  # months
 _ABOUT_THE_LIST = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§")
@@ -46,7 +64,9 @@ def read(source: Source) -> list[Entry]:
     titles = [one.text for one in source.paragraphs if not times.DAY.search(times.flat(one.text))]
     found = [
         entry
-        for head in heads(source, _COLUMNS)
+        for table in source.tables
+        for part in parted(upright(table, _COLUMNS), _COLUMNS)
+        if (head := find_head(part, _COLUMNS))
         if not head.table.hidden and head.columns.keys() & {"day", "board"}
         if not times.DAY.search(times.flat(head.line.text))
         for entry in _of_table(head, [*titles, source.name])
@@ -54,11 +74,44 @@ def read(source: Source) -> list[Entry]:
     found = found or [
         entry for table in source.tables for entry in _of_months(table, [*titles, source.name])
     ]
-    return found or list(_of_lines(_running(source)))
+    if found and source.form is not Form.TEXT:  # "Presidiet: 29 maj" below the table
+        lines = _of_lines(replace(source, blocks=tuple(source.paragraphs)))
+        known = {one.day for one in found}
+        found += [one for one in lines if one.day not in known and not source.separated]
+    return found or list(_of_lines(source))
 
 
-def _running(source: Source) -> Source:
-    return flow.flowed(flow.unwrapped(source), lambda _, text: times.DAY.search(times.flat(text)))
+def _has_a_day(line: str) -> bool:
+    return times.DAY.search(times.flat(line)) is not None
+
+
+def _lines(source: Source) -> list[str]:
+    """Return the text with all that is said of a day on one line."""
+    text = flow.flowed(flow.unwrapped(source), lambda _, line: _has_a_day(line)).text
+    text = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", text))
+    lines, month = [], ""
+    for line in _LINE_OR_SENTENCE.split(text):
+        month = line.split()[0] if _A_MONTH_S_HEADING.fullmatch(line) else month
+        lacks = month and not _has_a_day(line)
+        lines.append(_WITHOUT_ITS_MONTH.sub(rf"\g<0> {month}", line) if lacks else line)
+    return _cards(lines)
+
+
+def _cards(lines: list[str]) -> list[str]:
+    """Join each day with the lines below it, where those are what tells the hours."""
+    days = [n for n, line in enumerate(lines) if _has_a_day(line)]
+    starts = [n - 1 if n and _AFTER_A_TITLE.match(lines[n]) else n for n in days]
+    cards = [lines[start:end][:_CARD] for start, end in pairwise([*starts, len(lines)])]
+    below = [card for card in cards if any(_only_hours(line) for line in card)]
+    if len(below) < max(2, len(cards) / 3):
+        return lines
+    own = ([one for one in card if not _A_MONTH_S_HEADING.fullmatch(one)] for card in cards)
+    joined = ("\t".join(_LABEL.sub("", line) for line in card) for card in own)
+    return [*lines[: starts[0]], *joined]
+
+
+def _only_hours(line: str) -> bool:
+    return not _has_a_day(line) and isinstance(times.hours(times.flat(line))[0], time)
 
 
 def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
@@ -86,13 +139,17 @@ def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
 def usual(source: Source) -> Entry:
     """Return the hours and the place that a list says once, for all its meetings."""
     found = Entry("")
-    for line in times.flat(_running(source).text).split("\n"):
+    hours, places = set(), set()
+    for line in map(times.flat, _lines(source)):
         if not times.DAY.search(line) and not re.search(r"[\t;]", line):
             starts_at, ends_at, rest = times.hours(line)
             if isinstance(starts_at, time):
-                found.starts_at, found.ends_at = starts_at, ends_at
+                hours.add((starts_at, ends_at))
             if place := _PLACE_OF_ALL.search(rest):
-                found.place = place[1].strip(_AROUND)
+                places.add(place[1].strip(_AROUND))
+    if len(hours) == 1:
+        found.starts_at, found.ends_at = hours.pop()
+    found.place = places.pop() if len(places) == 1 else ""
     return found
 
 
@@ -106,7 +163,8 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
     for line in head.below:
         cells = {name: times.flat(head.text(line, name)) for name in _COLUMNS}
         if re.fullmatch(r"(?:\w+ )?\d\d?", cells[own]):
-            cells[own] = f"{cells[own]} {cells['month']}".strip()
+            between = "/" if cells["month"].isdecimal() else " "
+            cells[own] = f"{cells[own]}{between}{cells['month']} {cells['year']}".strip()
         if in_english:
             cells |= {name: _month_first(cells[name]) for name in ("day", "ends_on")}
         if len(set(line.filled)) == 1 and not times.DAY.search(cells[own]):
@@ -158,10 +216,8 @@ def _beside(head: Head, line: Line, year: int | None) -> Iterator[Entry]:
 
 
 def _of_lines(source: Source) -> Iterator[Entry]:
-    whole = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", source.text))
-    lines = _LINE_OR_SENTENCE.split(whole)
     year, under = times.year_in(source.name), ""
-    for line in lines:
+    for line in _lines(source):
         text = times.flat(line)
         days = list(times.DAY.finditer(text))
         if not days:

@@ -6,10 +6,21 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date
+from itertools import pairwise
 
 from app.moving_in.domain import grant_facts, times
 from app.moving_in.domain.grant_facts import Amount, Facts
-from app.moving_in.domain.source import Head, Line, Source, Table, find_head, key, table_of
+from app.moving_in.domain.source import (
+    Head,
+    Line,
+    Paragraph,
+    Source,
+    Table,
+    find_head,
+    key,
+    parted,
+    upright,
+)
 
 
 def _words(text: str) -> list[str]:
@@ -33,7 +44,7 @@ COLUMNS = {
         "beslutsdatum, beslutsdag, datum för beslut, beslut, beslutad, beslutat, styrelsebeslut, "
         "beviljad den, sammanträde, protokoll, datum"
     ),
-    "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, par"),
+    "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, beslut paragraf, par"),
     "amount": _words(
         "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, "
         "finansiering, kronor, kr, tkr, summa, totalt"
@@ -47,8 +58,7 @@ _OTHER_MONEY = re.compile(
     r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag", re.IGNORECASE
 )
 _REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|ej bevilj|inte bevilj", re.IGNORECASE)
-_NAMES = {key(word) for words in COLUMNS.values() for word in words}
-_LABELS = 3  # in the first column of a table that lies on its side
+_OURS = re.compile(r"bevilj|budget|belopp|medel|beslutat|\bt?kr\b", re.IGNORECASE)
 _NTH_YEAR = re.compile(r"\bår (\d)\b", re.IGNORECASE)
 _WITH_OWNER = re.compile(rf"(.+?)(?:, | [-–/] | \()({grant_facts.A_PARTY.pattern})\)?")
 _NOTHING = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
@@ -57,14 +67,37 @@ _NOTHING = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
 def read(source: Source) -> Iterator[list[Facts]]:
     """Yield the rows of each table that names initiatives and money."""
     notes = [one.text for one in source.paragraphs if not grant_facts.has_money(one.text)]
-    for head in filter(None, (find_head(_upright(one), COLUMNS) for one in source.tables)):
+    tables = (part for one in _by_year(source) for part in parted(upright(one, COLUMNS), COLUMNS))
+    for head in filter(None, map(_head, tables)):
         if "name" not in head.columns and "/" in head.text(head.line, "owner"):  # "Insats/ägare"
             named = {"name" if name == "owner" else name: n for name, n in head.columns.items()}
             head = replace(head, columns=named)  # noqa: PLW2901
         if "name" in head.columns and not (
             head.table.hidden or _OTHER_MONEY.search(head.table.name)
         ):
-            yield list(_Sheet(head, [] if head.table is source.separated else notes).rows())
+            yield list(_Sheet(head, [] if source.separated else notes).rows())
+
+
+def _by_year(source: Source) -> list[Table]:
+    """Return the tables; when each stands under its own year, they are named as sheets would be."""
+    years = {
+        table: times.year_in(above.text)
+        for above, table in pairwise(source.blocks)
+        if isinstance(above, Paragraph) and isinstance(table, Table)
+    }
+    if len(set(years.values()) - {None}) <= 1:
+        return source.tables
+    return [replace(one, name=str(years.get(one) or "")) for one in source.tables]
+
+
+def _head(table: Table) -> Head | None:
+    """Return the head, which in a budget may name nothing but the initiative and the years."""
+    head = find_head(table, COLUMNS) or find_head(table, COLUMNS, at_least=1)
+    return (
+        head
+        if head and (len(head.columns) > 1 or any(map(times.year_in, head.line.filled[1:])))
+        else None
+    )
 
 
 class _Sheet:
@@ -82,7 +115,10 @@ class _Sheet:
     def _names_years(self, line: Line) -> bool:
         """Say whether a row is the lower half of the head."""
         own = [one for one in line.filled if one not in self.head.line.filled]
-        return bool(own) and all(times.year_in(one) or _SUM.match(one) for one in own)
+        words = (_SUM.match(one) or _OURS.match(one) or _OTHER_MONEY.search(one) for one in own)
+        return bool(own) and all(
+            word or times.year_in(one) for word, one in zip(words, own, strict=True)
+        )
 
     def _year_columns(self, upper: Line, lower: Line) -> Iterator[tuple[int, tuple[int, str]]]:
         """Yield each column that holds a year's grant, with the year and the unit."""
@@ -96,6 +132,8 @@ class _Sheet:
             )
             nth = _NTH_YEAR.search(cell.text)
             year = int(nth[1]) if nth else times.year_in(times.flat(cell.text))
+            if not year and _OURS.match(cell.text) and len(upper.filled) > 1:
+                year = times.year_in(over)  # "Beviljat" and "Utfall" under each year
             if year and year not in seen and not _OTHER_MONEY.search(named):
                 seen.add(year)
                 yield column, (year, grant_facts.unit_in(cell.text, over, *self.titles))
@@ -174,12 +212,3 @@ class _Sheet:
         else:
             sheet = self.head.table.name if key(self.head.table.name).isdecimal() else ""
             yield times.year_in(self.text(line, "year"), sheet), amount
-
-
-def _upright(table: Table) -> Table:
-    """Return a table with a column for each initiative as one with a row for each."""
-    names = [key(line.cells[0].text) for line in table.lines]
-    if len(set(names) & _NAMES) < _LABELS or len(set(names)) < len(names):
-        return table
-    columns = range(max(len(line.cells) for line in table.lines))
-    return table_of(([line.at(n) for line in table.lines] for n in columns), table.name)

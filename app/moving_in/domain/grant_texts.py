@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from app.moving_in.domain import flow, grant_facts, times
 from app.moving_in.domain.grant_facts import A_PARTY, Facts
 from app.moving_in.domain.grant_tables import COLUMNS
-from app.moving_in.domain.source import Paragraph, Source, key
+from app.moving_in.domain.source import Paragraph, Source, Table, key
 
 _LABELS = {key(word): name for name, words in COLUMNS.items() for word in words}
 _LABELLED = re.compile(r"([^:\t]{1,30})[:\t]\s*(.*)", re.DOTALL)
@@ -53,9 +53,24 @@ def _lines(source: Source) -> Iterator[str]:
         flow.unwrapped(source), lambda line, _: re.search(r"\d\.$", line)
     ).blocks:
         if not isinstance(block, Paragraph):
-            yield from ("\t".join(line.filled) for line in block.lines)
+            yield from _of_table(block)
         else:
             yield from _BULLET.sub("", _NEXT_LABEL.sub("\n", block.text)).split("\n")
+
+
+def _of_table(table: Table) -> Iterator[str]:
+    """Yield each row as a line, or each amount with the year that stands above it."""
+    head, *below = table.lines
+    years = [n for n, cell in enumerate(head.cells) if times.YEAR.fullmatch(cell.text)]
+    if not years or not below or len(head.filled) > len(years) + 2:
+        yield from ("\t".join(line.filled) for line in table.lines)
+        return
+    for line in below:
+        label = "" if 0 in years else line.at(0).text
+        unit = grant_facts.unit_in(label, head.text) or "kr"
+        for year, text in ((head.at(n).text, line.at(n).text) for n in years):
+            if text[:1].isdigit():
+                yield f"{year}: {label} {text} {unit if text[-1].isdigit() else ''}"
 
 
 def _label(line: str) -> tuple[str, str]:

@@ -69,7 +69,7 @@ _MINUTES = re.compile(r"justera|närvarande|tjänstgörande", re.IGNORECASE)
 
 def read(source: Source, _context: Context) -> list[Row]:
     """Return each initiative once, however many rows and sheets it stands in."""
-    tables = [one for one in grant_tables.read(source) if any(row.amounts for row in one)]
+    tables = _with_money(list(grant_tables.read(source)))
     same: dict[tuple[str, str, bool], list[Facts]] = {}
     for table in tables or [list(grant_texts.read(source))]:
         earlier = {
@@ -81,6 +81,20 @@ def read(source: Source, _context: Context) -> list[Row]:
             facts.amounts = [one for one in facts.amounts if one[0] not in earlier.get(name, ())]
             same.setdefault(name, []).append(facts)
     return [_row(rows) for rows in same.values()]
+
+
+def _with_money(tables: Sequence[list[Facts]]) -> list[list[Facts]]:
+    """Return the tables that have amounts, and what other sheets say of the same initiatives."""
+    paid = {key(row.name) for one in tables for row in one if row.amounts}
+    owners = {(key(row.name), row.owner) for one in tables for row in one if row.owner}
+    for row in (row for one in tables for row in one if not row.owner):
+        said = [owner for name, owner in owners if name == key(row.name)]
+        row.owner = said[0] if len(said) == 1 else ""
+    kept = (
+        one if any(row.amounts for row in one) else [r for r in one if key(r.name) in paid]
+        for one in tables
+    )
+    return list(filter(None, kept))
 
 
 def recognise(source: Source) -> float:
@@ -151,6 +165,8 @@ def _amounts(facts: Facts) -> Iterator[Row]:
         doubts = {}
         if isinstance(ore, int) and ore < _FEW_ORE:
             doubts["ore"] = "Beloppet är litet. Menas tusental kronor?"
+        if year and [one for one, _ in amounts].count(year) > 1:
+            doubts["ore"] = "Året har flera belopp, som läggs ihop."
         if year and years and year not in years:
             doubts["year"] = "Året ligger utanför insatsens period."
         yield Row(AMOUNT.name, {"year": year or next(iter(years), None), "ore": ore}, doubts=doubts)

@@ -10,6 +10,7 @@ from itertools import pairwise
 from app.kernel.actor import Role
 from app.moving_in.domain import flow
 from app.moving_in.domain import mentions as told
+from app.moving_in.domain.grant_facts import A_PARTY
 from app.moving_in.domain.mentions import About, Mention, mentions
 from app.moving_in.domain.rows import Context
 from app.moving_in.domain.source import (
@@ -22,6 +23,7 @@ from app.moving_in.domain.source import (
     find_head,
     key,
     parted,
+    upright,
 )
 
 OUTSIDE = {Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR}
@@ -32,8 +34,17 @@ _COLUMNS = {
         *("namn", "för- och efternamn", "fullständigt namn", "name", "visningsnamn", "person"),
         *("förtroendevald", "representant", "kontaktperson"),
     ),
-    "email": ("e-post", "e-postadress", "e-mail", "mejl", "mejladress", "mail", "mailadress"),
-    "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile", "mob"),
+    "email": (
+        "e-post",
+        "e-postadress",
+        "e-mail",
+        "mejl",
+        "mejladress",
+        "mail",
+        "mailadress",
+        "epost*",
+    ),
+    "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile", "mobil*"),
     "telephone": (
         "telefon",
         "tel",
@@ -43,6 +54,7 @@ _COLUMNS = {
         "telnr",
         "arbetstelefon",
         "phone",
+        "telefon*",
     ),
     "role": (
         *("uppdrag", "roll", "funktion", "post", "ord/ers", "ordinarie/ersättare"),
@@ -65,6 +77,7 @@ _COLUMNS = {
         "prio",
         "kallas in",
         "inkallas",
+        "ordning*",
     ),
     "number": ("nr", "#", "plats", "löpnr"),
     "member": (
@@ -96,6 +109,8 @@ _COLUMNS = {
             "invald",
             "tillträdde",
             "från datum",
+            "giltig från",
+            "giltig fr.o.m.",
         ),
     ),
     "to": (
@@ -108,6 +123,8 @@ _COLUMNS = {
             "end",
             "avgår",
             "till datum",
+            "giltig till",
+            "giltig t.o.m.",
         ),
     ),
     "term": ("mandatperiod", "mandattid", "period", "mandat", "uppdragstid"),
@@ -126,6 +143,7 @@ _SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
 _NOT_OF_THE_SEAT = re.compile(
     r"(?i)fax|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
 )
+_TICKS = {"x", "ja"}
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
 _LONGEST_HEADING = 60  # characters
@@ -184,7 +202,7 @@ class _Reader:
         self._heading(table.name)
         if aside or table.hidden:
             self.above["former"] = table.name
-        for part in parted(table, _COLUMNS):
+        for part in parted(_upright(table), _COLUMNS):
             self._list(part, loose=loose)
         self.above = before
 
@@ -262,17 +280,20 @@ class _Reader:
         found = mentions("\t".join(line.filled), self.context)
         if not head.columns.keys() & {Role.SUBSTITUTE}:
             said.learn(one for one in found if one.about is About.EMAIL)
-            said.learn(self._unnamed(head, line))
+        said.learn(self._unnamed(head, line))
         return said.own
 
     def _unnamed(self, head: Head, line: Line) -> Iterable[Mention]:
         """Yield what columns of unknown names say unmistakably."""
-        for column, cell in enumerate(line.cells):
+        sides = Role.SUBSTITUTE in head.columns and not head.columns.keys() & {"name", "family"}
+        shared = line.cells[: head.columns.get(Role.REGULAR)] if sides else line.cells
+        for column, cell in enumerate(shared):
             name = head.line.at(column).text
             if column in head.columns.values() or _NOT_OF_THE_SEAT.search(name):
                 continue
-            found = mentions(cell.text.replace("\n", "\t"), self.context)
-            rest = key("".join(told.gaps(cell.text, found)))
+            text = name if key(cell.text) in _TICKS else cell.text.replace("\n", "\t")
+            found = mentions(text, self.context)
+            rest = key("".join(told.gaps(text, found)))
             for one in found:
                 if one.about is About.TELEPHONE or (one.about in _SHARED and not rest):
                     yield one
@@ -287,8 +308,9 @@ class _Reader:
             own[About.NAME] = f"{family}, {given}"
         entry.learn(found)
         for role in (Role.REGULAR, Role.SUBSTITUTE):  # a column that is ticked
-            if key(head.text(line, role)) in {"x", "ja"}:
+            if (mark := key(head.text(line, role))) in _TICKS or mark.isdecimal():
                 own.setdefault(About.ROLE, role)
+                own.setdefault(About.ORDER, mark.strip("xja"))
         if key(cell) or About.ROLE in own or About.EMAIL in own:
             own.setdefault(About.NAME, cell if key(cell) or About.EMAIL in own else told.VACANT)
             self.entries.append(entry)
@@ -387,6 +409,17 @@ def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
     return ":" in between or not re.search(r"[,;)\t]| och | med | samt ", between)
 
 
+def _upright(table: Table) -> Table:
+    """Turn a table that has a column for each person, or for each member."""
+    members = any(sum(map(bool, map(A_PARTY.fullmatch, line.filled))) > 1 for line in table.lines)
+    if members:
+        return upright(table, _COLUMNS, at_least=2)
+    return upright(
+        table,
+        {name: words for name, words in _COLUMNS.items() if name not in Role.__members__.values()},
+    )
+
+
 def _head(table: Table) -> Head | None:
     head = find_head(table, _COLUMNS)
     if head is None or not head.columns.keys() & set(_NAMING):
@@ -412,14 +445,16 @@ def _side_by_side(head: Head) -> Head:
 def has_columns(source: Source) -> bool:
     """Say whether a source has a table with the columns that only lists of people have."""
     telling = {"role", "email", "given", Role.SUBSTITUTE}
-    return any(head and head.columns.keys() & telling for head in map(_head, source.tables))
+    return any(
+        head and head.columns.keys() & telling for head in map(_head, map(_upright, source.tables))
+    )
 
 
 def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
     """Return everybody who is named, and what is said once for all of them."""
-    reader, source = _Reader(context), flow.unwrapped(source)
+    reader, source = _Reader(context), flow.flowed(flow.unwrapped(source), _another)
     tables = [block for block in source.blocks if isinstance(block, Table)]
-    listed = [table for table in source.tables if _head(table)]
+    listed = [table for table in source.tables if _head(_upright(table))]
     if listed and not tables:
         reader.table(listed[0], loose=source.form is not Form.TEXT)
     else:
@@ -435,6 +470,11 @@ def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
             )
         reader.text(run)
     return _joined(reader.entries), reader.once
+
+
+def _another(line: str, following: str) -> bool:
+    """Say whether a line of a PDF is about somebody else, however full the one above is."""
+    return following[0].isupper() and re.search(r"(?:@\S*|[\d.)])$", line) is not None
 
 
 def _joined(entries: Sequence[Entry]) -> list[Entry]:

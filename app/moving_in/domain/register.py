@@ -31,15 +31,19 @@ _NAMES = {
     "record_number": "Handling nr, Handlingsnr, Handlingsnummer, Aktbilaga, Doknr, Dokumentnummer",
     "serial": "Löpnr, Löpnummer, Nr, Nummer",
     "both": "Ärende/handling, Ärende och handling, Ärendemening/handling, Rubrik/innehåll",
-    "heading": "Ärendemening, Ärenderubrik, Ärende, Ärendenamn, Ärendetitel, Ärendebeskrivning, Rubrik, Ämne, Titel",
+    "heading": (
+        "Ärendemening, Ärenderubrik, Ärende, Ärendenamn, Ärendetitel, Ärendets rubrik, "
+        "Ärendebeskrivning, Rubrik, Ämne, Titel"
+    ),
     "content": (
         "Innehåll, Handling, Handlingsrubrik, Handlingstitel, Handlingsnamn, Dokument, "
-        "Dokumenttitel, Dokumentnamn, Dokumentrubrik, Handlingsbeskrivning, Beskrivning, Avser, Gäller, Händelse"
+        "Dokumenttitel, Dokumentnamn, Dokumentrubrik, Handlingsbeskrivning, Handlingens rubrik, "
+        "Handlingar, Beskrivning, Avser, Gäller, Händelse"
     ),
     "direction": "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp",
     "closed_on": (
-        "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, Stängt, "
-        "Avsl, Avslutningsdatum, Ärendet avslutat, Ärende avslutat, A/a, Klart"
+        "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, "
+        "Stängt, Avsl, Avslutningsdatum, Ärendet avslutat, Ärende avslutat, A/a, Klart, Avslut*"
     ),
     "state": "Status, Läge",
     "opened_on": "Öppnat, Öppnad, Startdatum, Påbörjat",
@@ -49,12 +53,14 @@ _NAMES = {
     "dated": "Datum, Handlingsdatum, Dat, Registrerad, Registreringsdatum, Regdatum, Dag",
     "party": (
         "Från/Till, Till/Från, Avs/mott, Avsändare/mottagare, Avsändare eller mottagare, "
-        "Korrespondent"
+        "Avs/mottagare, Avsändare/mott, Mottagare/avsändare, Korrespondent"
     ),
     "sender": "Avsändare, Från, Avs",
     "receiver": "Mottagare, Till, Mott",
     "counterpart": "Motpart, Part, Sökande",
-    "secrecy": "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig",
+    "secrecy": (
+        "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig, Konfidentiell, Sekretess*"
+    ),
 }
 _COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
 _DIRECTIONS = {"in": "Inkommen", "out": "Utgående", "made": "Upprättad"}
@@ -201,16 +207,20 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
     shared = not (said("heading") and said("content"))  # the two have one column
     if shared and ": " in heading and "both" in head.columns:
         heading = heading.rpartition(": ")[0]
-    records = [one for head, line in lines if (one := _record(head, line, heading))]
+    records = [one for head, line in lines for one in _records(head, line, heading)]
+    if all(isinstance(one["dated"], date) for one in records):
+        records.sort(key=lambda one: one["dated"])
+    heading, marked = register_outline.without_secrecy(heading)
     counterpart = said("counterpart")
     if not ("counterpart" in head.columns and _has_parties(head)):
         came = records[0] if records and records[0]["direction"] == "in" else None
         counterpart = came["counterpart"] if came else counterpart if not records else ""
-    others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", heading}
+    others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", said("heading")}
     if others and not shared:
         doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
     closed = said("closed_on") or said("state")
     secrecy = next((t for h, line in lines if key(t := h.text(line, "secrecy")) not in _NO), "")
+    secrecy = secrecy or marked
     if key(secrecy) in _YES:
         doubts["provision"] = "Det står inte vilken bestämmelse sekretessen stöder sig på."
     values = {
@@ -228,6 +238,17 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
 
 def _has_parties(head: Head) -> bool:
     return bool({"party", "sender", "receiver"} & {*head.columns})
+
+
+def _records(head: Head, line: Line, heading: str) -> list[Row]:
+    """Return a line's record, or each one of a cell that lists them with their days."""
+    listed = (
+        None if _dated(head, line).text else register_outline.listed(head.text(line, "content"))
+    )
+    if listed is None:
+        return list(filter(None, [_record(head, line, heading)]))
+    found = filter(None, (_record(listed, one, heading) for one in listed.below))
+    return [replace(one, where=head.table.where(line)) for one in found]
 
 
 def _record(head: Head, line: Line, heading: str) -> Row | None:
@@ -258,13 +279,18 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
 def _direction(head: Head, line: Line) -> str:
     """Return what a column says, or which of several columns is filled."""
     text = head.text(line, "direction")
+    said = {key(text), key(head.text(line, "in"))}  # "In/Ut/Intern" begins like a column of days
     for direction, words in _SAID:
-        if words.fullmatch(key(text)):
+        if any(map(words.fullmatch, said)):
             return direction
     filled = [name for name in _DIRECTIONS if head.text(line, name)]
     if not filled and {"sender", "receiver"} <= {*head.columns}:
         sides = (("in", "sender"), ("out", "receiver"))
         filled = [way for way, name in sides if key(head.text(line, name))] or ["made"]
+    if not filled and not text:  # a sheet for each direction
+        filled = [
+            way for way, words in _SAID if words.fullmatch(key(head.table.name.partition(" ")[0]))
+        ]
     return filled[0] if len(filled) == 1 else text
 
 

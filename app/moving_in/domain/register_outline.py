@@ -64,10 +64,19 @@ def head_of(source: Source, columns: Synonyms) -> Head | None:
             case["closed_on"] = closed[1]
         elif case and (record := _record(part)):
             rows.append(record)
-        elif not case.get("heading"):
+        elif not case.get("heading") and "\t" not in part:
             case |= _heading(part) if case else {}
-    if all("number" in row for row in rows):
-        return None
+    return None if all("number" in row for row in rows) else _as_a_table(rows)
+
+
+def listed(cell: str) -> Head | None:
+    """Return the records of a cell whose lines each begin with a day."""
+    lines = re.split(r"\n(?=\W*\d)|(?<=\)) (?=\d{4}-)", cell)
+    rows = [_record(line.replace("\n", " ")) for line in lines]
+    return _as_a_table(list(filter(None, rows))) if all(rows) else None
+
+
+def _as_a_table(rows: list[Told]) -> Head:
     names = list(dict.fromkeys(["number", "heading", "content", *(n for r in rows for n in r)]))
     table = table_of([row.get(name, "") for name in names] for row in [{}, *rows])
     return Head(table, table.lines[0], {name: n for n, name in enumerate(names)}, (), table.lines)
@@ -93,16 +102,24 @@ def _of_table(table: Table, head: Head | None) -> Iterator[str | Told]:
             said.setdefault("content", said.pop("heading", "") or said.pop("both", ""))
             said.setdefault("party", said.pop("counterpart", ""))
             yield {name: text for name, text in said.items() if name not in {"serial", "number"}}
+        elif len(line.cells) % 2 == 0 and line.cells[2:] and line.at(0).text[:1].isalpha():
+            texts = [one.text for one in line.cells]  # labels and values, two and two
+            yield from map("\t".join, zip(texts[::2], texts[1::2], strict=True))
         else:
             yield "\t".join(line.filled)
 
 
 def _heading(text: str) -> Told:
-    told = {}
-    for name, mark in (("closed_on", _CLOSED), ("secrecy", _SECRET)):
-        if found := mark.search(text):
-            told[name], text = found[1], text[: found.start()]
-    return told | {"heading": text}
+    closed = _CLOSED.search(text)
+    return (
+        {"heading": text[: closed.start()], "closed_on": closed[1]} if closed else {"heading": text}
+    )
+
+
+def without_secrecy(heading: str) -> tuple[str, str]:
+    """Part "Klagomål (sekretess)" into the heading and the mark."""
+    found = _SECRET.search(heading)
+    return (heading[: found.start()], found[1]) if found else (heading, "")
 
 
 def _record(line: str) -> Told | None:

@@ -7,7 +7,9 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, time
 from enum import StrEnum
+from functools import lru_cache
 from itertools import pairwise
+from operator import contains, eq
 
 from app.kernel.finding import MASKED, personal_number_spans
 from app.kernel.texts import clean, folded
@@ -216,10 +218,12 @@ class Head:
 
 
 Synonyms = Mapping[str, Sequence[str]]
-"""For each column, what offices call it, the likeliest first."""
+"""For each column, what offices call it, the likeliest first; "sekretess*" is in any such name."""
 
 _TITLES = 30  # rows that may stand above a head
 _WIDE = 3  # columns that make a row further down a head of its own
+_NO_NAME = re.compile(r"(?i)[ _-]id$|@")
+_DOTLESS = str.maketrans("åäö", "aao")
 _LONGEST_NAME = 50  # characters of a column's name
 
 
@@ -257,15 +261,39 @@ def parted(table: Table, synonyms: Synonyms) -> list[Table]:
 
 
 def _columns(line: Line, synonyms: Synonyms) -> dict[str, int]:
-    """Give each column one name: whole names first, then those that begin with one."""
+    """Give each column one name: whole names first, then first words, then parts of words."""
     texts = {n: one.text for n, one in enumerate(line.cells) if 0 < len(one.text) <= _LONGEST_NAME}
-    whole = {n: key(text) for n, text in texts.items()}
-    first = {n: key(re.split(r"[\s(/,:]", text)[0]) for n, text in texts.items()}
+    whole = {n: _bare(text) for n, text in texts.items()}
+    short = {n: text for n, text in texts.items() if not _NO_NAME.search(text)}
+    first = {n: _bare(re.split(r"[\s(/,:_]", text)[0]) for n, text in short.items()}
+    parts = {n: whole[n] for n in short}
     found: dict[str, int] = {}
-    for keys in (whole, first):
+    for keys, fits in ((whole, eq), (first, eq), (parts, contains)):
         for name, words in synonyms.items():
-            free = [n for word in map(key, words) for n in keys if word and keys[n] == word]
+            sought = (_bare(one) for one in words if fits is eq or one.endswith("*"))
+            free = [n for word in sought for n in keys if word and fits(keys[n], word)]
             free = [n for n in free if n not in found.values()]
             if free and name not in found:
                 found[name] = free[0]
     return found
+
+
+@lru_cache(maxsize=4096)
+def _bare(name: str) -> str:
+    """Return a column's name as a database would have it too: "fornamn"."""
+    return key(name).translate(_DOTLESS)
+
+
+def upright(table: Table, synonyms: Synonyms, *, at_least: int = _WIDE) -> Table:
+    """Return a table that has its head in the first column as one that has it in the first row."""
+    lines = [line for line in table.lines[:_TITLES] if line.filled[1:]]
+    side = Line(0, tuple(line.cells[0] for line in lines))
+    named = len(_columns(side, synonyms))
+    across = max((len(_columns(line, synonyms)) for line in lines), default=0)
+    if named < max(at_least, across + 1) or len(set(side.filled)) < len(side.filled):
+        return table
+    lines = [line for line in table.lines if line.filled[1:]]
+    titles = [line.cells for line in table.lines if not line.filled[1:]]
+    columns = range(max(len(line.cells) for line in lines))
+    turned = table_of([*titles, *([line.at(n) for line in lines] for n in columns)], table.name)
+    return replace(turned, hidden=table.hidden)

@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from app.accounts import queries as accounts
 from app.association import queries as association
+from app.earlier.models import EarlierMinutes
 from app.kernel.actor import Role
 from app.kernel.db import Base
 from app.kernel.errors import DomainError
@@ -292,3 +293,21 @@ def test_the_command_takes_a_folder_and_names_the_file_that_stops_it(
 
     assert (stopped.exit_code, "Filen b.txt är tom" in stopped.stderr) == (1, True)
     assert app.test_cli_runner().invoke(args=args).stdout == "a.txt: 1 ny.\nb.txt: 1 ny.\n"
+
+
+def test_a_paragraph_that_was_missed_is_added_in_the_review(db_session, office):
+    text = "Protokoll styrelsen 2016-11-18\n§ 1 Öppnande\nMötet öppnas.\n§ 3 Avslutning\nSlut."
+    review = bring(office, text=text)
+    place = next(name for name in review.form() if name.endswith(".shown"))[1:-6]
+
+    assert press(office, review, f"add:minutes:{place}").form().keys() == review.form().keys()
+    longer = press(office, review, f"add:paragraph:{place}")
+    done = press(office, longer, **{"0-2.number": "2", "0-2.heading": "Val av justerare"})
+
+    assert done.heading == "Inflyttningen är sparad"
+    saved = db_session.scalars(select(EarlierMinutes)).one()
+    assert [one.heading for one in saved.paragraphs] == [
+        "Öppnande",
+        "Val av justerare",
+        "Avslutning",
+    ]

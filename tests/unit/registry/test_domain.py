@@ -229,3 +229,12 @@ def test_a_case_is_found_however_its_number_is_written(text):
 @pytest.mark.parametrize("text", ["2017-03", "Budget 2017", "2017"])
 def test_what_is_no_case_number_is_looked_for_as_it_stands(text):
     assert domain.sought("{year}/{serial:04d}", text) == text
+
+
+def test_a_year_may_be_written_with_two_digits():
+    pattern = "{serial}/{year:02d}"
+
+    domain.check_case_pattern(pattern)
+    assert domain.case_number(pattern, year=2025, serial=14) == "14/25"
+    assert domain.read_case_number(pattern, "14/25") == (2025, 14)
+    assert domain.read_case_number(pattern, "14/2025") is None

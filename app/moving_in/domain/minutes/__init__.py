@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace
+from itertools import chain
 from typing import Any
 
 from app.earlier.domain import CAPACITY_WORDS, Attendee, Capacity, MinutesFacts, ParagraphFacts
@@ -121,7 +122,8 @@ def read(source: Source, context: Context) -> Iterator[Row]:
     values |= {"attested_on": front.attested_on(around), "posted_on": front.posted_on(around)}
     found = [paragraphs.read(section) for section in sections]
     people = front.attendance(said, around, found)
-    children = [*(_attendee_row(one, above) for one in people), *_paragraph_rows(sections, found)]
+    attendees = (_attendee_row(one, above, mixed=front.run_together(said)) for one in people)
+    children = [*attendees, *_paragraph_rows(sections, found)]
     if not found:
         why = "Inga paragrafer hittades" if source.blocks else "Filen är en bild utan text"
         doubts[""] = f"{why}. Filen sparas som den är, med de uppgifter som du fyller i."
@@ -154,10 +156,12 @@ def _meeting(
     body = _body([*said.get("body", ()), *title, filename], context)
     if not body:
         doubts["body"] = "Det står inte vilket organ som sammanträdde."
-    opened, closed = front.hours([*when, *said.get("", ())])
+    timed = [*when, *said.get("", ())]
+    timed = timed if front.hours(timed)[0] else front.astray(chain(*said.values()))
+    opened, closed = front.hours(timed)
     place = front.place(said.get("where", ())[:2])
-    if not place and (place := front.place_after_hours([*when, *said.get("", ())])):
-        doubts["place"] = "Det står efter klockslaget. Är det platsen?"
+    if not place and (place := front.place_by_hours(timed)):
+        doubts["place"] = "Det står bredvid klockslaget. Är det platsen?"
     values = {"held_on": day, "opened_at": opened, "closed_at": closed, "place": place}
     return values | {"body": body or context.board}, doubts
 
@@ -175,12 +179,16 @@ def _body(texts: Sequence[str], context: Context) -> str:
     return ""
 
 
-def _attendee_row(one: Attendee, lines: Sequence[str]) -> Row:
+def _attendee_row(one: Attendee, lines: Sequence[str], *, mixed: bool) -> Row:
     text = next((line for line in lines if one.name in line), one.name)
+    unsure = mixed and one.capacity is Capacity.REGULAR and f"{one.name}, led" not in text
     return Row(
         "attendee",
         asdict(one) | {"absent": not one.present},
         text,
+        doubts={"capacity": "Det syns inte om personen var beslutande eller övrig."}
+        if unsure
+        else {},
         extra={"recused_from": one.recused_from},
     )
 

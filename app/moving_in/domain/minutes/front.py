@@ -30,12 +30,18 @@ _LABELS = {
     "body": r"organ|instans",
     "absent": r"frånvarande(?: ledamöter)?|ej närvarande|(?:anmält )?förhinder",
     "substitutes": r"(?:(?:ej|icke|närvarande) )?(?:(?:tjg|tjänstgörande)\.? )?ers(?:ättare)?\.?",
-    "others": r"övriga(?: (?:närvarande|deltaga\w+))?|tjänste(?:män|personer)|adjungerade|kansli",
-    "members": r"närvaro|(?:närvarande|beslutande|ordinarie)(?: ledamöter)?|ledamöter|deltagare",
+    "others": (
+        r"övriga(?: (?:närvarande|deltaga\w+))?|tjänste(?:män|personer)|adjungerade|kansli"
+        r"|förbundschef(?=:)"
+    ),
+    "members": (
+        r"närvaro|närv\.?|(?:närvarande|beslutande|ordinarie)(?: ledamöter)?|ledamöter|deltagare"
+    ),
     "attester": r"(?:protokolls?)?justerare|justerande|utses att justera|justeringsperson",
     "secretary": r"sekreterare|vid protokollet|protokollförare",
     "chair": r"ordförande",
-    "other": r"underskrifter|paragrafer|innehåll\w*|ärendelista|förvaringsplats[^:\t]*",
+    "vice": r"vice ordförande(?=:)",
+    "other": r"underskrifter|paragrafer|innehåll\w*|ärendelista|dagordning|förvaringsplats[^:\t]*",
 }
 _LABEL = re.compile(
     "(?:" + "|".join(f"(?P<{name}>{words})" for name, words in _LABELS.items()) + ")"
@@ -45,7 +51,9 @@ _LABEL = re.compile(
 SIGNATURES = re.compile(
     r"(?:vid protokollet|underskrifter|justeras|justerat|justerare|justerande|sekreterare"
     r"|ordförande|anslag(?:sbevis|et|sdatum)?|bevis om anslag|anslag ?/ ?bevis)"
-    r"(?:\s*[:\t_…]|$| \d| den \d)|protokollet (?:är |har )?(?:\w+t )?(?:justera|ansl[ao]g)",
+    r"(?:\s*[:\t_…]|$| \d| den \d)|"
+    r"(?:protokollet|dokumentet) (?:är |har )?(?:\w+t )?(?:justera|ansl[ao]g|signera)"
+    r"|signaturer$|[_.…]{8,}\s+[_.…]{8,}|\w+,? (?:den \d\d? \w+ \d{4}|som ovan)$",
     re.IGNORECASE,
 )
 _MONTH = "jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec"
@@ -61,7 +69,9 @@ _HOURS = re.compile(
     re.IGNORECASE,
 )
 _ATTESTED = re.compile(r"\bjuster(?:ing\w*|as|at|ades)\b(?!\s*senast)", re.IGNORECASE)
-_POSTED = re.compile(r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs", re.IGNORECASE)
+_POSTED = re.compile(
+    r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs|\btillkännag\w+", re.IGNORECASE
+)
 _NEAR = 60  # letters from a word to its day
 
 _WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
@@ -71,8 +81,14 @@ _NO_NAME = re.compile(
     re.IGNORECASE,
 )
 _REPLACES = re.compile(rf"(?:\b[Ff]ör|[Ee]rsätter|[Ee]rs\.) ({_NAME})")
-_UNENDED = re.compile(r"\([^()]*\)|\b(?:för|ersätter)\n|\n(?=(?:von|af|de|van) )")  # in a PDF
+_UNENDED = re.compile(
+    rf"\([^()]*\)|\b(?:(?:för|ersätter)(?: {_WORD})?|von|af|van)\n|\n(?=(?:von|af|de|van) )"
+)  # in a PDF
 _A_PARTY = re.compile(rf"(?:, | )(?=(?:{A_PARTY.pattern})(?!\w))")
+# Two columns that have been copied out of a PDF stand on one line.
+_NEXT_NAME = re.compile(
+    rf"(, (?:vice )?(?:ordf\w*\.?|ledamot|ersättare)|§ ?\d[\d ,–-]*) +(?={_NAME})"
+)
 _IN_POLITICS = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
 _TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
@@ -88,6 +104,7 @@ _LISTS = {
     "others": Capacity.OFFICIAL,
     "absent": Capacity.REGULAR,
     "chair": Capacity.CHAIR,
+    "vice": Capacity.VICE_CHAIR,
     "secretary": Capacity.OFFICIAL,
 }
 
@@ -167,7 +184,7 @@ def first_day(texts: Iterable[str]) -> date | None:
 
 def attested_on(text: str) -> date | None:
     """Return the day that the minutes say they were attested."""
-    return _day_after(_ATTESTED, text, until="anslag|sammanträdes")
+    return _day_after(_ATTESTED, text, until="anslag|tillkännag|sammanträdes")
 
 
 def posted_on(text: str) -> date | None:
@@ -192,10 +209,17 @@ def place(texts: Iterable[str]) -> str:
     return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
 
 
-def place_after_hours(texts: Iterable[str]) -> str:
-    """Return what follows the hours on their line, in minutes that have no label for the place."""
+def place_by_hours(texts: Iterable[str]) -> str:
+    """Return what stands beside the hours, in minutes that have no label for the place."""
     found = (_HOURS.search(_DAY.sub("", text)) for text in texts)
-    return place(one.string[one.end() :] for one in found if one)
+    beside = (one.string[one.end() :] or one.string[: one.start()] for one in found if one)
+    return place(one for one in beside if not re.search(r"(?i)möte\b|sammanträde\b", one))
+
+
+def astray(lines: Iterable[str]) -> list[str]:
+    """Return the first line that says from when to when, under whichever label it has landed."""
+    found = (_HOURS.search(line) for line in lines)
+    return [one.string for one in found if one and one[2] and one[0][0] in "Kk"][:1]
 
 
 def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]) -> list[Attendee]:
@@ -214,6 +238,7 @@ def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]
     attesters = " ".join(said.get("attester") or chosen[:1])
     writers = re.findall(rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", around)[:1]
     writers += re.findall(rf"({_NAME}), (?i:sekr|protokollförare)", around)
+    writers += re.findall(rf"(?m)^({_NAME})(?:\t.*)?\n(?i:sekreterare)", around)
     writers = [name for name in writers if _is_official(found.get(name))]
     people = [
         replace(
@@ -228,6 +253,12 @@ def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]
     return sorted(people, key=lambda one: list(Capacity).index(one.capacity))
 
 
+def run_together(said: Labelled) -> bool:
+    """Say whether two lists stood side by side, and nothing tells which name was in which."""
+    labels = (_LABEL.fullmatch(one) for one in said.get("members", ())[:1])
+    return any(one and one.lastgroup == "others" for one in labels)
+
+
 def _is_official(one: Attendee | None) -> bool:
     return one is not None and one.capacity is Capacity.OFFICIAL
 
@@ -237,7 +268,7 @@ def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     found: list[tuple[str, list[str]]] = []
     for cell in _UNENDED.sub(lambda one: one[0].replace("\n", " "), "\n".join(cells)).split("\n"):
         text = re.sub(r"^§ ?\d+ ", "", BULLET.sub("", cell, 1) if BULLET.match(cell) else cell)
-        text = _A_PARTY.sub(", ", _IN_POLITICS.sub("", text))
+        text = _A_PARTY.sub(", ", _NEXT_NAME.sub(r"\1, ", _IN_POLITICS.sub("", text)))
         if "☐" in text:  # a box that is not ticked
             text = f"{text}, frånvarande"
         text = re.sub(r"[☐☒☑]\s*", "", text)
@@ -246,19 +277,23 @@ def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
             if name and not _NO_NAME.search(name[0]):
                 found.append((name[0], [part[name.end() :].strip()]))
             elif found:
-                found[-1][1].extend(part.strip("() ").split(", "))
+                found[-1][1].extend(re.split(", |/", part.strip("() ")))
     return found
 
 
 def _attendee(name: str, notes: Sequence[str], listed_as: Capacity, *, present: bool) -> Attendee:
-    text = " ".join(notes)
+    text = ", ".join(notes)
     roles = (role for role, words in _ROLES if re.search(words, text, re.IGNORECASE))
     capacity = next(roles, listed_as)
     if listed_as is Capacity.OFFICIAL and capacity is not Capacity.SUBSTITUTE:
         capacity = listed_as  # a guest may be the chair of something else
     replaced = _REPLACES.search(text) if capacity is Capacity.SUBSTITUTE else None
     said = (one.lower() if re.fullmatch(r"\w+(?:chef|are|ör)", one) else one for one in notes)
-    titles = (one for one in said if one[:1].islower() and not one.startswith(("sekr", "ej ")))
+    titles = (
+        one
+        for one in said
+        if one[:1].islower() and not one.startswith(("sekr", "ej ", "protokoll"))
+    )
     return Attendee(
         name,
         capacity,
@@ -266,7 +301,7 @@ def _attendee(name: str, notes: Sequence[str], listed_as: Capacity, *, present: 
         title=next(titles, "") if capacity is Capacity.OFFICIAL else "",
         replaces=replaced[1] if replaced else "",
         attests="juster" in text.lower(),
-        takes_minutes="sekr" in text.lower(),
+        takes_minutes=re.search(r"(?i)sekr|protokoll(?:för|\b)", text) is not None,
     )
 
 

@@ -10,19 +10,20 @@ from itertools import groupby
 from typing import NamedTuple
 
 from app.moving_in.domain.flow import is_cut, together
-from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, key, table_of
+from app.moving_in.domain.source import Cell, Form, Line, Paragraph, Source, Table, key, table_of
 
 Block = Paragraph | Table
 
 _SIGNED = re.compile(
-    r"(?:[A-ZÅÄÖ]\w{0,4}\s+)?(?:(?:§|Paragraf)\s*(\d{1,4})|(\d{1,4})\s*§)(?:[/:]\d{2,4})?"
+    r"(?:(?:[A-ZÅÄÖ]\w{0,4}|\w*[Ss]tyrelsen|\w+utskottet)\s+)?(?:(?:§|Paragraf|Punkt)\s*(\d{1,4})|(\d{1,4})\s*§)(?:[/:]\d{2,4})?"
     r"(?!\d|\s*[-–,]\s*\d)[.:]?\s*(?:[-–]\s+)?(?P<rest>.*)",
     re.DOTALL,
 )
 _COUNTED = re.compile(r"(\d{1,3})()[.)]?\s+(?P<rest>[A-ZÅÄÖ].*)", re.DOTALL)
 DECIDES = re.compile(
     r"(?:(?:\w+s )?beslut(?:\s*[:\t]\s*|\.?$))?"
-    r"(?P<verb>(?:[\w-]+ ){0,2}(?:beslutar|beslutade|beslöt|beslutas|beslutades|beslöts)\b"
+    r"(?P<verb>(?:styrelsen (?:för|i) (?:[\w–-]+ ){1,3})?(?:[\w-]+ ){0,2}"
+    r"(?:beslutar|beslutade|beslöt|beslutas|beslutades|beslöts)\b"
     r"(?: enhälligt| därför| följande)*\s*:?\s*)?",
     re.IGNORECASE,
 )
@@ -63,6 +64,8 @@ def laid_out(source: Source) -> Laid:
     """Part minutes into what stands before the §§, the §§, and their headers and footers."""
     blocks, margins = _without_margins(list(_unboxed(source.blocks)))
     starts = _starts(blocks, _SIGNED) or _starts(blocks, _COUNTED, bold=True)
+    if not starts and "protokoll" in source.text[:_FULL_LINE].lower():
+        starts = _starts(blocks, _COUNTED)
     ends = [*(start.place for start in starts), len(blocks)]
     broken = source.form in (Form.PDF, Form.TEXT)  # which have lines for paragraphs
     front, sections = blocks[: ends[0]], []
@@ -99,8 +102,7 @@ def _unboxed(blocks: Sequence[Block]) -> Iterator[Block]:
         elif key(block.lines[0].filled[0]) in {"§", "paragraf", "§nr"} and block.lines[1:]:
             yield from _unboxed(list(_under_their_heads(block)))
         elif any(_opens(line.cells) for line in block.lines):
-            cells = (cell for line in block.lines for cell in line.cells if cell.text)
-            yield from _unboxed([one for cell in cells for one in _inside(cell)])
+            yield from _unboxed([one for line in block.lines for one in _of_a_row(line)])
         else:
             yield block
 
@@ -116,6 +118,12 @@ def _under_their_heads(table: Table) -> Iterator[Paragraph]:
             elif cell.text:
                 yield from [Paragraph(name)] if decides(name) else ()
                 yield from _inside(cell)
+
+
+def _of_a_row(line: Line) -> Sequence[Paragraph]:
+    if re.fullmatch(r"(?i)d\.?nr\.?|(?:diarie|ärende)n(?:umme)?r", line.filled[0].rstrip(":")):
+        return [Paragraph(" ".join(line.filled))]
+    return [one for cell in line.cells if cell.text for one in _inside(cell)]
 
 
 def _inside(cell: Cell) -> Sequence[Paragraph]:
@@ -151,7 +159,11 @@ def _shape(line: Paragraph) -> str:
 
 
 def _begins_anew(text: str) -> bool:
-    marked = BULLET.match(text) or COUNTED.match(text) or re.match(r"att(?:\t|  )", text)
+    marked = (
+        BULLET.match(text)
+        or COUNTED.match(text)
+        or re.match(r"att(?:\t|  )|Exp\b|\w+( till)?: ", text)
+    )
     return bool(marked or signed(text) or decides(text))
 
 

@@ -16,11 +16,12 @@ _NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1
 _DNR = re.compile(
     rf"[(,]?\s*\b(?i:d\.?nr|diarienr|diarienummer|ärendenr|ärendenummer)[.:\s]*{_NUMBER}\.?\)?"
 )
-_BARE_NUMBER = re.compile(rf"(?:^|\t){_NUMBER}$")
+_BARE_NUMBER = re.compile(rf"(?:^|\t|[(\[](?!20\d\d[-–/]20\d\d)(?=\S*[)\]]$)){_NUMBER}[)\]]?$")
 _SENT = re.compile(
     r"(?:(?:beslut(?:et)?|protokollsutdrag|utdrag|kopia)(?: ska)?(?: skickas| sänds| expedieras)?"
     r" till(?=\s*[:\t]|$)|(?:beslut(?:et)? )?(?:skickas|expedieras|expedierat) till\b"
-    r"|(?:exp|expedieras|expediering|sändlista|delges|protokollsutdrag)\.?(?=\s*[:\t]|$))[\s:]*",
+    r"|(?:exp|expedieras|\w*expediering|sändlista|delges|delgivning|protokollsutdrag)"
+    r"\.?(?=\s*[:\t]|$)|exp\. )[\s:]*",
     re.IGNORECASE,
 )
 _PROPOSED = re.compile(
@@ -42,7 +43,9 @@ _DECIDING = re.compile(
 )
 _NO_NAME = re.compile(r"(?:Paragrafen|Beslutet|Ärendet|Protokollet|Ansökan|Förbundet|Medlen) ")
 # Not after an "att" of the clause's own: "uppdra åt chefen att utreda och att återkomma" is one.
-_NEXT_CLAUSE = re.compile(r"((?:(?! att ).)+?)(?:[,;]? (?:samt|och)|;) att (.+)")
+_NEXT_CLAUSE = re.compile(
+    r"((?:(?! att ).)+?(?=(?:[,;]? (?:samt|och)|;) att )|.+?(?=\. Att )).*? [Aa]tt (.+)"
+)
 _RECEIVERS = re.compile(r"\s*[,;]\s*| (?:och|samt) (?=[A-ZÅÄÖ])(?!\w+ kommuner)")
 _SECRET = re.compile(
     r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd)"

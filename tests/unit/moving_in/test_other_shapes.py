@@ -1,0 +1,94 @@
+"""The same facts, laid out as other offices have them, are recognised and read the same."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from app.moving_in import documents
+from app.moving_in.domain.rows import Context
+from app.moving_in.services import KINDS, drafting
+
+DATA = Path(__file__).parents[2] / "data" / "moving_in"
+FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
+FILES = sorted(DATA.glob("other-shapes/*/*"))
+
+
+def alike(data):
+    """Return data without what may differ: capitals, and the order of initiatives."""
+    data = json.loads(json.dumps(data, ensure_ascii=False).lower())
+    data.get("initiatives", []).sort(key=lambda one: one["name"])
+    return data
+
+
+def told(kind: str, text: str):
+    return KINDS[kind].rows(documents.pasted(text), Context())
+
+
+@pytest.mark.parametrize("path", FILES, ids=lambda path: f"{path.parent.name}/{path.name}")
+def test_a_file_of_another_shape_says_the_same(path):
+    (expected,) = DATA.glob(f"{FOLDERS[path.parent.name]}-*/forvantat.json")
+
+    found = drafting.read(path.name, path.read_bytes(), Context())
+
+    assert found.kind is KINDS[path.parent.name], found.refusal
+    assert alike(found.kind.as_json(found.rows)) == alike(json.loads(expected.read_text()))
+
+
+def test_a_column_for_each_month_gives_days_with_their_own_hours_or_those_of_the_row():
+    rows = told(
+        "calendar",
+        "Plan 2026\nOrgan;Tid;Jan;Feb;Mar;Apr\nStyrelsen;9-12;;13;;24 (kl 13-15)\nPresidiet;;16;;;",
+    )
+
+    assert [(row.group, *map(str, list(row.values.values())[:2])) for row in rows] == [
+        ("other", "2026-01-16", "Presidiet"),
+        ("meeting", "2026-02-13", "09:00:00"),
+        ("meeting", "2026-04-24", "13:00:00"),
+    ]
+
+
+def test_hours_that_are_said_in_two_ways_are_not_given_to_a_day_without_any():
+    (row,) = told("calendar", "Våren kl 9-12\nHösten kl 13-15\nStyrelsemöte 2026-02-13")
+
+    assert set(row.faults) == {"starts_at", "ends_at", "place"}
+
+
+def test_a_ditto_mark_repeats_and_a_column_that_was_not_read_is_asked_about():
+    _, case = told(
+        "register",
+        "Dnr;Ärende;Datum;I/U;Vad\n2025-1;Plan;2025-01-02;Uppr;Ett utkast\n”;”;2025-01-03;”;",
+    )
+
+    assert [(one["direction"], list(one.doubts)) for one in case.children] == [
+        ("made", ["content"]),
+        ("made", []),
+    ]
+
+
+def test_crosses_say_who_was_there_and_a_column_what_was_decided():
+    path = DATA / "minutes-in-one-table.docx"
+
+    (row,) = KINDS["minutes"].rows(documents.read(path.name, path.read_bytes()), Context())
+
+    assert [one["name"] for one in row.of("attendee") if one["absent"]] == ["Lars-Erik von Heland"]
+    assert [len(one["clauses"]) for one in row.of("paragraph")] == [0, 1, 1, 2, 2, 0, 0]
+    assert (row["place"], list(row.doubts)) == ("Kansliet, Storgatan 4, Björkå", ["place"])
+
+
+def test_two_lists_that_were_copied_into_one_leave_those_without_a_role_in_doubt():
+    (row,) = told(
+        "minutes",
+        "Protokoll 2025-02-14\nUnderskrifter\nBiblioteket kl. 09.00 – 14.00\n"
+        "Beslutande Övriga deltagande\nEva Ek, ledamot Tuva Lind, förbundschef\nBo Alm, Rektor\n"
+        "§ 1\nÖppnande\nMötet öppnas.\n§ 2\nAvslutning\nMötet avslutas.",
+    )
+
+    assert [(one["name"], one["capacity"], bool(one.doubts)) for one in row.of("attendee")] == [
+        ("Eva Ek", "regular", False),
+        ("Bo Alm", "regular", True),
+        ("Tuva Lind", "official", False),
+    ]
+    assert (row["place"], str(row["closed_at"])) == ("Biblioteket", "14:00:00")
