@@ -26,6 +26,7 @@ from app.kernel.outbox import OutboxMessage
 from app.meetings.domain import NOT_OVER, UNSENT, MeetingEvent, MeetingState
 from app.meetings.models import Meeting
 from app.overview.domain import Happening
+from app.registry.models import Case
 from app.reports.models import ProgressReport
 
 _COMING = 3
@@ -152,6 +153,7 @@ def _logged() -> Select[*tuple[Any, ...]]:
             .join(PaymentRequest, PaymentRequest.initiative_id == Initiative.id)
             .where(_about(PaymentRequest))
             .scalar_subquery(),
+            select(Case.number).where(_about(Case)).scalar_subquery(),
             "",
         ).label("about"),
     ).outerjoin(Meeting, _about(Meeting))

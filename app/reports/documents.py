@@ -25,6 +25,7 @@ from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.notation import keys_for
 from app.kernel.spreadsheets import Ore, Row
+from app.kernel.words import listed
 from app.reports.domain.checking import remarks
 from app.reports.domain.results import COLUMNS, Line
 from app.reports.domain.sheet import Sheet
@@ -191,6 +192,8 @@ def _sums(found: Situation) -> tuple[int, int | None, int | None]:
 
 def _deviations(found: Situation) -> Iterator[str]:
     """Yield what the board may want to ask about."""
+    if found.outside:
+        yield f"Inte med i tabellerna, eftersom rapporterna kom tidigare: {listed(found.outside)}."
     for one in found.standings:
         name = one.initiative.name
         for goal in one.goals:

@@ -13,6 +13,7 @@ from __future__ import annotations
 import base64
 import secrets
 from collections.abc import Iterator, Mapping
+from datetime import date
 from hmac import compare_digest
 
 from argon2 import PasswordHasher
@@ -284,9 +285,17 @@ def confirm_strongly(
     if could_be_recovery(clean_code(code)) and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
     how = second_factor(session, user, code, assertion, bound_to=bound_to)
+    return assurance(f"password_{how}", _help(session, user))
+
+
+def with_help_told(session: Session, actor: Actor, sentence: str) -> str:
+    """Return a sentence of the log with what others have lately done to the actor's login."""
+    return assurance(sentence, _help(session, queries.user(session, actor.user_id)))
+
+
+def _help(session: Session, user: User) -> list[tuple[str, date, str]]:
     helped = queries.help_given(session, user, since=clock.now() - HELP_TOLD)
-    days = [(one.action, clock.day_of(one.at), one.actor_name) for one in helped]
-    return assurance(f"password_{how}", days)
+    return [(one.action, clock.day_of(one.at), one.actor_name) for one in helped]
 
 
 def second_factor(

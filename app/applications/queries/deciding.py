@@ -746,3 +746,8 @@ def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
     by_bytes = {one.file_version.sha256: one for one in rows}
     wanted = {one["sha256"] for one in sent.content["files"]}
     return [one for sha256, one in by_bytes.items() if sha256 in wanted]
+
+
+def any_moved_in(session: Session) -> bool:
+    """Say whether there are grants from before the move, which lists of applications lack."""
+    return session.scalar(select(Application.id).where(Application.moved_in).limit(1)) is not None

@@ -320,7 +320,8 @@ def _page(form: FrameForm) -> Answer:
     session = db.session()
     frames = deciding.frames(session)
     looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
-    years = deciding.room(session, also=[one.year for one in frames if one.year in looked_at])
+    known = {*(one.year for one in frames), *deciding.frame_facts(session).decided}
+    years = deciding.room(session, also=known & looked_at)
     decided = deciding.decided_for(session, [one.year for one in years])
     return form.rendered(
         "applications/frame.html",

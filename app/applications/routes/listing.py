@@ -173,6 +173,7 @@ def statistics() -> str:
     sums = applications.by_kind(session, first)
     return render_template(
         "applications/statistics.html",
+        earlier=queries.any_moved_in(session),
         spans=[
             {"label": word, "href": url_for(".statistics", tid=one), "current": one is span}
             for one, word in SPAN_WORDS.items()
@@ -237,6 +238,7 @@ def granted() -> str:
     }
     return render_template(
         "applications/granted.html",
+        earlier=queries.any_moved_in(session),
         rows=rows,
         year=year,
         years=years,

@@ -221,5 +221,6 @@ SENTENCES = {
     "payment.under_way": (
         "En attesterad rekvisition är inte betald. Anteckna den som betald eller stoppa den först."
     ),
+    "payment.unknown": "Registrera först vad insatsen har fått. Sedan går den att slutreglera.",
     "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
 }

@@ -195,6 +195,9 @@ def settle(initiative_id: int) -> Answer:
     if found not in queries.unsettled(db.session()):
         flash(sentence(DomainError("payment.not_final")), "info")
         return see_other(".show", initiative_id=found.id)
+    if money.unknown:
+        flash(sentence(DomainError("payment.unknown")), "info")
+        return see_other(".earlier", initiative_id=found.id)
     claims = queries.claims(db.session(), found)
     form, offset = forms.StepForm(), min(money.owed, money.left)
     money = money.paying(rules.set_off(money))

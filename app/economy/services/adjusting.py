@@ -218,6 +218,8 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
     report = queries.unsettled(session).get(entry.found)
     if report is None:
         raise DomainError("payment.not_final")
+    if money.unknown:
+        raise DomainError("payment.unknown")
     if any(one.approved for one in money.lines):
         raise DomainError("payment.under_way")
     session.add(Settlement(report_version_id=report, made_on=clock.today()))

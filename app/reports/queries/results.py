@@ -45,6 +45,7 @@ class Situation:
     standings: Sequence[Standing]
     results: Results
     summary: str
+    outside: Sequence[str]  # initiatives of the year that have reported it outside Klubba
 
 
 def years_of(own: Schedule) -> range:
@@ -99,7 +100,15 @@ def situation(
     # A part of a year is not compared with a whole one.
     whole = all(_closes_year(one.latest) for one in standings if one.latest)
     before = of_year(year - 1).whole["participants"] if whole else None
-    return Situation(year, standings, found, found.summary(before))
+    outside = [
+        own.initiative.name
+        for own in every
+        for one in own.periods
+        if one.state is ReportState.BEFORE
+        and one.starts_on.year <= year <= one.ends_on.year
+        and year not in years_of(own)
+    ]
+    return Situation(year, standings, found, found.summary(before), list(dict.fromkeys(outside)))
 
 
 def _closes_year(period: Period) -> bool:

@@ -171,3 +171,21 @@ def test_what_was_paid_before_the_upgrade_is_unknown_until_the_office_has_said(d
 
     assert not any("Okänt" in desk.chair.get(one).words for one in pages)
     assert "Rekvirera upp till" in desk.owner.get(desk.home).words
+
+
+def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
+    desk.found.payments_missing = True
+    finished(desk, 60_000, 10_000)
+    assert desk.clerk.get(f"{desk.home}/pengar/slutreglera").location.endswith("/tidigare")
+    entry = adjusting.Entry(desk.actors[desk.clerk], desk.found, 0, "")
+    with pytest.raises(DomainError, match="unknown"):
+        adjusting.settle(desk.session, entry, claim=None)
+
+
+def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk):
+    person = f"/forbundet/personer/{desk.actors[desk.director].person_id}"
+    form = desk.clerk.get(f"{person}/bjud-in").form()
+    desk.clerk.post(f"{person}/bjud-in", data=form)
+    desk.approved()
+    told = f"en länk till ett nytt lösenord skickades {TODAY} av {desk.actors[desk.clerk].name}"
+    assert told in desk.clerk.get(f"{desk.home}/rekvisitioner/1").words
