@@ -9,6 +9,7 @@ from app.applications.queries.applications import cases_to_register
 from app.applications.routes.tasks import (
     applicant_tasks,
     board_tasks,
+    deadlines,
     handling_tasks,
     preparation_tasks,
 )
@@ -26,6 +27,7 @@ from app.kernel import errors, menu, worker
 from app.kernel.authz import PUBLIC
 from app.kernel.hooks import tasks
 from app.registry.services import (
+    case_deadlines,
     case_panels,
     decision_recorded,
     matter_called,
@@ -82,6 +84,7 @@ def init_app(app: Flask) -> None:
     recusal_hints.subscribe(preparing.board_hints)
     tasks.subscribe(preparation_tasks)
     case_panels.subscribe(application_panel)
+    case_deadlines.subscribe(deadlines)
     unregistered_cases.subscribe(cases_to_register)
     tasks.subscribe(handling_tasks)
     tasks.subscribe(board_tasks)

@@ -10,7 +10,7 @@ from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.meetings.services import workspace_panels
 from app.minutes.services import attested, attested_immediately
-from app.registry.services import case_panels
+from app.registry.services import case_deadlines, case_panels
 
 
 def init_app(app: Flask) -> None:
@@ -23,6 +23,7 @@ def init_app(app: Flask) -> None:
     number_series.subscribe(services.decision_series)
     tasks.subscribe(routes.notification_tasks)
     workspace_panels.subscribe(routes.notification_panel)
+    case_deadlines.subscribe(routes.deadlines)
     case_panels.subscribe(routes.decisions_panel)
     menu.add_place(
         app,

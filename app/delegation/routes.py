@@ -27,7 +27,7 @@ from app.kernel.web import Answer, download_stored, see_done
 from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Panel, PanelLack, WaitingReason
-from app.registry.domain import CasePanel
+from app.registry.domain import CasePanel, Deadline
 
 if TYPE_CHECKING:
     from app.delegation.models import DelegatedDecision
@@ -107,6 +107,11 @@ def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task
     # The next meeting of each body: the first of them stays.
     days = {one.body_id: one.held_on for one in reversed(ahead)}
     return [_task(one, days.get(one.body_id)) for one in found]
+
+
+def deadlines(session: Session) -> dict[int, Deadline]:
+    """Return the cases whose decisions no § has notified, for the register's list."""
+    return {one.case_id: Deadline("Ska anmälas") for one in queries.unreported(session)}
 
 
 def _task(made: DelegatedDecision, day: date | None) -> Task:

@@ -279,6 +279,20 @@ class CasePanel:
     links: tuple[PanelLink, ...] = ()
 
 
+class Deadline(NamedTuple):
+    """What a case waits for, in a word or two; ``ours`` when the office is to do it."""
+
+    text: str
+    due: date | None = None
+    ours: bool = True
+
+    def mark(self, today: date) -> str:
+        """Return the kind of tag that shows it: colour only where somebody has to act."""
+        if self.due is not None and self.due < today:
+            return "late"
+        return "warning" if self.ours else "coming"
+
+
 @dataclass(frozen=True, slots=True)
 class MeetingAhead:
     """A meeting whose agenda can still be written."""

@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Date, Select, false, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.accounts.models import Person
 from app.association import queries as association
 from app.documents.domain import size_words
 from app.documents.models import FileVersion
@@ -57,7 +56,6 @@ class CaseRow(NamedTuple):
     state: CaseState
     opened_on: date
     provision: str
-    responsible: str
     records: int
     late: int  # records that were registered too late (rule O1)
     latest: Latest | None
@@ -172,6 +170,12 @@ def _newest(*, case_ids: Sequence[int]) -> Statement:
     )
 
 
+def counted(session: Session, *groups: ColumnElement[bool]) -> tuple[int, ...]:
+    """Return how many cases each condition holds for."""
+    counts = (func.count(Case.id).filter(one) for one in groups)
+    return tuple(session.execute(select(*counts).where(_CASE_STANDS)).one())
+
+
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:
     """Return the condition that a case is among those that other capabilities ask for."""
     return or_(false(), *map(Case.id.in_, asked))
@@ -188,13 +192,11 @@ def _listed(year: int | None, state: CaseState | None, start: int, number: int) 
             Case.state,
             Case.opened_on,
             Case.confidentiality_provision.label("provision"),
-            func.coalesce(Person.name, "").label("responsible"),
             select(func.count(Record.id))
             .where(Record.case_id == Case.id, _RECORD_STANDS)
             .scalar_subquery()
             .label("records"),
         )
-        .outerjoin(Person, Person.id == Case.responsible_id)
         .where(_CASE_STANDS)
         .order_by(Case.opened_on.desc(), Case.id.desc())
         .offset(start)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import lru_cache
+from datetime import date
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request
@@ -28,6 +29,7 @@ from app.registry.domain import (
     READ_REGISTER,
     STATE_WORDS,
     CaseState,
+    Deadline,
     Direction,
 )
 from app.registry.forms import CaseForm, FilterForm, MarkForm, RecordForm
@@ -59,50 +61,61 @@ def index() -> Answer:
 @requires(READ_REGISTER)
 def ongoing() -> Answer:
     """List the open cases, without those of the meetings themselves."""
-    return _list_page(
-        CaseFilter(state=CaseState.OPEN),
-        ~queries.one_of(services.meeting_cases()),
-        empty="Inga ärenden pågår",
-    )
+    waits = {k: v for found in services.case_deadlines(db.session()) for k, v in found.items()}
+    return _list_page(CaseFilter(), "Pågår", waits, empty="Inga ärenden pågår")
 
 
 @pages.get("/avslutade")
 @requires(READ_REGISTER)
 def closed() -> Answer:
     """List the closed cases, without those of the meetings themselves."""
-    return _list_page(
-        CaseFilter(state=CaseState.CLOSED),
-        ~queries.one_of(services.meeting_cases()),
-        empty="Inga ärenden är avslutade",
-    )
+    return _list_page(CaseFilter(), "Avslutade", empty="Inga ärenden är avslutade")
 
 
 @pages.get("/sammantraden")
 @requires(READ_REGISTER)
 def of_meetings() -> Answer:
     """List the cases that keep summonses and minutes."""
-    among = queries.one_of(services.meeting_cases())
-    return _list_page(CaseFilter(), among, empty="Inga sammanträden är planerade")
+    return _list_page(CaseFilter(), "Sammanträden", empty="Inga sammanträden är planerade")
 
 
 @pages.get("/oregistrerat")
 @requires(READ_REGISTER)
 def unregistered() -> Answer:
     """List the cases in which something waits to be registered."""
-    among = queries.one_of(services.unregistered_cases())
-    return _list_page(CaseFilter(), among, empty="Ingen ansökan väntar på att registreras")
+    return _list_page(CaseFilter(), "Oregistrerat", empty="Ingen ansökan väntar på att registreras")
 
 
-def _list_page(wanted: CaseFilter, *among: ColumnElement[bool], **values: str) -> Answer:
+@cache
+def _tabs() -> dict[str, ColumnElement[bool]]:
+    """Return which cases each tab has, by its label."""
+    meetings = queries.one_of(services.meeting_cases())
+    return {
+        "Pågår": (Case.state == CaseState.OPEN) & ~meetings,
+        "Avslutade": (Case.state == CaseState.CLOSED) & ~meetings,
+        "Sammanträden": meetings,
+        "Oregistrerat": queries.one_of(services.unregistered_cases()),
+    }
+
+
+def _list_page(
+    wanted: CaseFilter, tab: str = "", waits: dict[int, Deadline] | None = None, **values: str
+) -> Answer:
+    session, tabs, today = db.session(), _tabs(), clock.today()
+    among = [tabs[tab]] if tab else []
     page = max(1, request.args.get("sida", 1, type=int))
-    found = queries.cases(db.session(), wanted, *among, page=min(page, 10_000))
+    found = queries.cases(session, wanted, *among, page=min(page, 10_000))
     return render_template(
         "registry/index.html",
         wanted=wanted,
-        cases=[_case_part(row) for row in found[: queries.PAGE]],
+        cases=[
+            _case_part(row, (waits or {}).get(row.id), today, state=waits is None)
+            for row in found[: queries.PAGE]
+        ],
+        place_counts=tuple(zip(tabs, queries.counted(session, *tabs.values()), strict=True)),
         more=len(found) > queries.PAGE,
         page=page,
-        this_year=clock.today().year,
+        this_year=today.year,
         may_keep=acting().may(KEEP_REGISTER),
         **values,
     )
@@ -110,8 +123,9 @@ def _list_page(wanted: CaseFilter, *among: ColumnElement[bool], **values: str) -
 
 # The same facts and the same choices always look the same: each is rendered once (ADR 13).
 @lru_cache(maxsize=4096)
-def _case_part(row: CaseRow) -> Markup:
-    return ui.part("registry/_case_row.html", case=row, directions=DIRECTION_WORDS)
+def _case_part(row: CaseRow, waits: Deadline | None, today: date, *, state: bool) -> Markup:
+    facts = {"case": row, "waits": waits, "today": today, "state": state}
+    return ui.part("registry/_case_row.html", directions=DIRECTION_WORDS, **facts)
 
 
 @lru_cache(maxsize=256)

@@ -32,6 +32,7 @@ from app.registry.domain import (
     CasePanel,
     CaseState,
     Confidentiality,
+    Deadline,
     DecisionCited,
     DecisionRecorded,
     Direction,
@@ -58,6 +59,9 @@ case_panels: Hook[[Session, Case, Actor], CasePanel] = Hook("registry.case_panel
 meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
 unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
 """Answers with what other capabilities show a person on the case's page."""
+
+case_deadlines: Hook[[Session], dict[int, Deadline]] = Hook("registry.case_deadlines")
+"""Answers with what open cases wait for, by their ids."""
 
 matter_panels: Hook[[Session, int, Actor], CasePanel] = Hook("registry.matter_panels")
 """Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""

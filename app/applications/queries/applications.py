@@ -62,6 +62,12 @@ def application(session: Session, application_id: int) -> Application:
     return found
 
 
+def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
+    """Return some applications' ids, each with its case's."""
+    asked = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
+    return [(one, case_id) for one, case_id in session.execute(asked.order_by(Application.id))]
+
+
 def cases_to_register() -> Select[int | None]:
     """Ask for the cases of applications that have come in and are not registered yet."""
     return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)

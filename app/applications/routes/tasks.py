@@ -14,6 +14,7 @@ from app.applications.policies import HANDLE_APPLICATION, group_seat
 from app.applications.queries import deciding as queries
 from app.applications.queries import preparing
 from app.applications.queries.applicant import drafts_of, offered_to
+from app.applications.queries.applications import cases_of
 from app.applications.queries.preparing import AskedRow, Standing
 from app.applications.queries.talking import unanswered
 from app.applications.queries.whole import WaitingRow, waiting, waiting_of
@@ -21,7 +22,7 @@ from app.kernel import clock
 from app.kernel.actor import Actor, applicant, office
 from app.kernel.hooks import Task
 from app.kernel.occasion import next_working_day
-from app.registry.domain import should_be_registered_by
+from app.registry.domain import Deadline, should_be_registered_by
 
 _AT_ONCE = "registreras utan dröjsmål, senast nästa arbetsdag"
 
@@ -209,3 +210,20 @@ def _position(one: Standing, name: str) -> Task:
         due=one.meets_on or one.due_on,
         rule=f"{one.group}: {one.tally.summary}" if divided else f"{one.group}",
     )
+
+
+def deadlines(session: Session) -> dict[int, Deadline]:
+    """Return what the applications' cases wait for, for the register's list."""
+    found = {one.application_id: Deadline("Avtal saknas") for one in queries.to_agree(session)}
+    for one in queries.to_tell(session):
+        found[one.application_id] = Deadline("Ge besked", next_working_day(one.recorded_on))
+    for round_, _ in preparing.waiting_rounds(session):
+        found[round_.application_id] = Deadline("Bereds", round_.by_when, ours=False)
+    for row in waiting(session):
+        if row.number is None:
+            found[row.application_id] = Deadline("Registrera", _to_register(row).due)
+        elif row.answered_at is None:
+            found[row.application_id] = Deadline("Svar", row.due_on, ours=False)
+        else:
+            found[row.application_id] = Deadline("Granska svaret")
+    return {case_id: found[one] for one, case_id in cases_of(session, found) if case_id}

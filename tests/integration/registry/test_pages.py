@@ -120,6 +120,10 @@ def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
         words = office.get(f"/diarium{tab}").words
         assert [one for one in every if one.number in words] == listed, tab
 
+    page = office.get("/diarium/pagar")
+    assert {"Pågår 3", "Avslutade 1", "Oregistrerat 1"} <= {a.text for a in page.tree.iter("a")}
+    assert "Registrera senast" in page.words
+
 
 def test_a_long_list_has_pages(office, db_session, case, monkeypatch):
     monkeypatch.setattr(queries, "PAGE", 1)
