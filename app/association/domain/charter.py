@@ -177,9 +177,9 @@ def _pattern(patterns: Sequence[BodyPattern], body_id: int, year: int) -> str | 
 APPEAL_TEXT = (
     "Beslutet kan prövas genom laglighetsprövning enligt 13 kap. kommunallagen. Den som är medlem "
     "(invånare) i en kommun eller region som ingår i förbundet har rätt att överklaga. "
-    "Förbundets medlemmar har inte den rätten. Överklagandet ska vara skriftligt och ha kommit in "
-    "till förvaltningsrätten inom tre veckor från den dag då det tillkännagavs på anslagstavlan "
-    "att protokollet justerats."
+    "Kommunerna, regionen och myndigheterna själva har inte den rätten. "
+    "Överklagandet ska vara skriftligt och ha kommit in till förvaltningsrätten inom tre veckor "
+    "från den dag då det tillkännagavs på anslagstavlan att protokollet justerats."
 )
 
 _DECIDES = re.compile(r"\b(?:(?:Förbundss|S)tyrelsen|(?:Samordningsf|F)örbundet)\b")
