@@ -33,7 +33,8 @@ _CASE = re.compile(
     re.IGNORECASE,
 )
 _PARAGRAPH = re.compile(
-    r"(?:§|\bparagraf)[:\s]*(\d+)(?:[/:]\d+)?|(?<![-/.:\d])(\d{1,3})\s?§(?![:\s]*\d)",
+    r"(?:§|\bparagraf)[:\s]*(?:20\d\d[/:])?(\d+)(?:[/:]\d+)?"
+    r"|(?<![-/.:\d])(\d{1,3})\s?§(?![:\s]*\d)",
     re.IGNORECASE,
 )
 _DELEGATED = re.compile(r"deleg|\bdel\b\.|ordförande|\bordf\b|förbundschef", re.IGNORECASE)

@@ -15,7 +15,7 @@ from app.kernel import reading
 from app.kernel.texts import one_line
 from app.moving_in.domain import register_outline
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
-from app.moving_in.domain.source import Cell, Head, Line, Source, heads, key
+from app.moving_in.domain.source import SECRECY, Cell, Head, Line, Source, heads, key
 from app.registry.domain import OthersNumber, case_number, read_others_number
 
 SENTENCES = {
@@ -50,7 +50,10 @@ _NAMES = {
     "in": "Inkom, Inkommen, Inkommet, Inkommande, Ankomstdatum, Ink, In",
     "out": "Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, Expedierat, Utg, Ut",
     "made": "Upprättad, Upprättat, Uppr",
-    "dated": "Datum, Handlingsdatum, Dat, Registrerad, Registreringsdatum, Regdatum, Dag",
+    "dated": (
+        "Datum, Handlingsdatum, Dat, Registrerad, Registreringsdatum, Regdatum, Dag, "
+        "Inkom/upprättad, Inkommen/upprättad, Ink/uppr"
+    ),
     "party": (
         "Från/Till, Till/Från, Avs/mott, Avsändare/mottagare, Avsändare eller mottagare, "
         "Avs/mottagare, Avsändare/mott, Mottagare/avsändare, Korrespondent"
@@ -221,7 +224,10 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
     closed = said("closed_on") or said("state")
     secrecy = next((t for h, line in lines if key(t := h.text(line, "secrecy")) not in _NO), "")
     secrecy = secrecy or marked
-    if key(secrecy) in _YES:
+    if not secrecy and (noted := _speaks_of_secrecy(lines)):
+        secrecy = noted if re.search(r"\d ?(?:kap|:\d)", noted) else "ja"
+        doubts["confidential"] = "Filen nämner sekretess. Ta bort krysset om det är offentligt."
+    elif key(secrecy) in _YES:
         doubts["provision"] = "Det står inte vilken bestämmelse sekretessen stöder sig på."
     values = {
         "number": number,
@@ -234,6 +240,17 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
         "provision": "" if key(secrecy) in _YES else secrecy,
     }
     return Row("case", values, first.text, head.table.where(first), doubts, tuple(records))
+
+
+def _speaks_of_secrecy(lines: Sequence[tuple[Head, Line]]) -> str:
+    """Return a remark or a title that does, where no column is meant for it (rule O3)."""
+    cells = (
+        one_line(cell.text)
+        for head, line in lines
+        for column, cell in enumerate(line.cells)
+        if column != head.columns.get("secrecy")
+    )
+    return next(filter(SECRECY.search, cells), "")
 
 
 def _has_parties(head: Head) -> bool:

@@ -15,6 +15,15 @@ from app.kernel.finding import MASKED, personal_number_spans
 from app.kernel.texts import clean, folded
 
 Stored = str | int | float | bool | date | datetime | time | None
+SECRECY = re.compile(
+    r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd|pröv)"
+    r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b"
+    r"|sekretesslag|2009:400|\bhemlig(?:t|a|stämpl\w*)?\b|konfidentiell"
+    r"|(?:ej|inte|icke) offentlig\b|[-–\[] ?sekretess\]?$"
+    r"|(?:lyckta|stängda) dörrar|skyddade? (?:identitet|personuppgift)|får (?:inte|ej) lämnas ut",
+    re.IGNORECASE | re.MULTILINE,
+)
+"""The ways in which offices say that something is secret (rule O3)."""
 _TELLING = 80  # rows; a document may have several pages before its first §
 
 

@@ -71,7 +71,7 @@ Dnr\t2024-31\t2025-02""",
     "numbered names": """1. Vägval Björkå
 Björkå kommun ansvarar för insatsen, som pågår 1 mars 2025 till 31 december 2026.
 720 tkr 2025 och 500 tkr 2026
-Styrelsens beslut 2025-02-14, § 5 (dnr 2024-31)
+Styrelsens beslut 2025-02-14, § 2025:5 (dnr 2024-31)
 2. Steg för steg (dnr 2025-02)
 Ägare: Arbetsförmedlingen. Period: 1/8–31/12 2025. Beviljat: 385 500 kr. Beslut: ordf. 250516""",
     "lines with labels": """Pågående insatser

@@ -207,6 +207,7 @@ def test_rule_o3_a_secret_paragraph_is_marked_and_only_its_numbers_are_kept():
         "Paragrafen är hemlig.",
         "Se 19 kap. 3 § offentlighets- och sekretesslagen.",
         "KONFIDENTIELLT",
+        "Uppgifterna får inte lämnas ut.",
         "Bilagan är ej offentlig.",
         "Hon har skyddade personuppgifter.",
         "Personalärende – sekretess",
@@ -282,3 +283,9 @@ def test_att_first_on_a_line_begins_a_clause_only_where_the_one_before_has_ended
     (one,) = facts(*wrapped, form=Form.PDF).paragraphs
 
     assert one.clauses == ("utse Siv Alm att justera", "tacka henne")
+
+
+def test_a_year_before_the_number_is_not_the_number():
+    found = facts(FRONT, "§ 2025:14 Dagordning\n§ 2025:15 Budget").paragraphs
+
+    assert [(one.number, one.heading) for one in found] == [(14, "Dagordning"), (15, "Budget")]

@@ -101,3 +101,19 @@ def test_what_cannot_be_read_is_marked_and_its_text_kept():
 
 def test_a_list_without_numbers_of_cases_is_no_register():
     assert KIND.recognise(documents.pasted("Namn;Datum;Typ;Ärende\nEva;2025-01-01;x;y")) == 0
+
+
+def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
+    found = taken(
+        rows(
+            "Dnr;Inkom/upprättad;Från;Till;Ärende;Anmärkning\n"
+            "2025-1;2025-01-02;Eva;;Begäran;Sekretess 26 kap 1 § OSL\n"
+            "2025-2;2025-01-03;;Eva;Svar;Hemligt\n"
+            "2025-3;2025-01-04;Eva;;Utbildning om sekretess;Klart"
+        ),
+        "case",
+    )
+
+    assert [one["confidential"] for one in found] == [True, True, False]
+    assert found[0]["provision"] == "Sekretess 26 kap 1 § OSL"
+    assert found[1].of("record")[0]["direction"] == "out"

@@ -15,7 +15,8 @@ from app.moving_in.domain.source import Cell, Form, Line, Paragraph, Source, Tab
 Block = Paragraph | Table
 
 _SIGNED = re.compile(
-    r"(?:(?:[A-ZÅÄÖ]\w{0,4}|\w*[Ss]tyrelsen|\w+utskottet)\s+)?(?:(?:§|Paragraf|Punkt)\s*(\d{1,4})|(\d{1,4})\s*§)(?:[/:]\d{2,4})?"
+    r"(?:(?:[A-ZÅÄÖ]\w{0,4}|\w*[Ss]tyrelsen|\w+utskottet)\s+)?"
+    r"(?:(?:§|Paragraf|Punkt)\s*(?:20\d\d[/:])?(\d{1,4})|(\d{1,4})\s*§)(?:[/:]\d{2,4})?"
     r"(?!\d|\s*[-–,]\s*\d)[.:]?\s*(?:[-–]\s+)?(?P<rest>.*)",
     re.DOTALL,
 )

@@ -10,7 +10,7 @@ from itertools import groupby
 from app.earlier.domain import ParagraphFacts
 from app.kernel.texts import one_line
 from app.moving_in.domain.minutes.layout import ATT, BULLET, COUNTED, Block, Section, decides
-from app.moving_in.domain.source import Paragraph, Table, table_of
+from app.moving_in.domain.source import SECRECY, Paragraph, Table, table_of
 
 _NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1,2})"
 _DNR = re.compile(
@@ -47,14 +47,6 @@ _NEXT_CLAUSE = re.compile(
     r"((?:(?! att ).)+?(?=(?:[,;]? (?:samt|och)|;) att )|.+?(?=\. Att )).*? [Aa]tt (.+)"
 )
 _RECEIVERS = re.compile(r"\s*[,;]\s*| (?:och|samt) (?=[A-ZÅÄÖ])(?!\w+ kommuner)")
-_SECRET = re.compile(
-    r"\(sekretess|^sekretess(?:ärende)?(?:$|[:,.]| [-–])|sekretess(?:belag|marker|skydd)"
-    r"|(?:omfattas av|under|med) sekretess|sekretess (?:enligt|gäller|råder)|\bOSL\b"
-    r"|sekretesslag|2009:400|\bhemlig(?:t|a|stämpl\w*)?\b|konfidentiell"
-    r"|(?:ej|inte|icke) offentlig\b|[-–\[] ?sekretess\]?$"
-    r"|(?:lyckta|stängda) dörrar|skyddade? (?:identitet|personuppgift)",
-    re.IGNORECASE | re.MULTILINE,
-)
 
 
 class _Part(Enum):
@@ -79,7 +71,7 @@ def read(section: Section) -> ParagraphFacts:
         plain=reader.plain,
         dispatch_to=tuple(reader.sent_to),
         tables=tuple(reader.tables),
-        withheld=bool(_SECRET.search("\n".join([reader.heading, text, *reader.clauses]))),
+        withheld=bool(SECRECY.search("\n".join([reader.heading, text, *reader.clauses]))),
     )
 
 
