@@ -5,6 +5,7 @@ import pytest
 from tests.browser.acts import Looks
 
 STYLE = """body { margin: 0; color: #000; background: #fff } a { display: block; padding: 1rem }
+.night { background: #111 }
 .pale { color: #ccc } @media (min-width: 40rem) { .fades { color: #ccc } }"""
 PAGE = """<!doctype html><html lang="sv"><title>Ärenden</title><meta name="viewport"
 content="width=device-width"><style>{}</style><main><h1>Ärenden</h1><p>Ett ärende.</p>{}</main>"""
@@ -30,6 +31,10 @@ def look(chromium, tmp_path):
     [
         ('<p class="pale">Vilande</p>', "color-contrast"),
         ('<p class="fades">Vilande</p>', "color-contrast"),
+        (
+            "<div>" + "<p>Ett</p>" * 3 + '<p class="night"><b>Två</b><span>Tre</span></p></div>',
+            "Tre",
+        ),
         ('<a href="/1"></a>', "link-name"),
         ('<div role="knapp">Vilande</div>', "aria-roles"),
         ('<input type="text">', "label"),

@@ -125,6 +125,23 @@ KINDS = """() => {
   return [...document.body.querySelectorAll('*')].map(
     e => [e, kind(e.parentElement) + ' > ' + kind(e)])
 }"""
+# Contrast takes most of axe's time. Of texts with the same letters on the same ground it gets two.
+_TWO_OF_EACH_PAINT = """() => {
+  const ground = e => {
+    if (!e) return ''
+    const {backgroundColor, backgroundImage, opacity} = getComputedStyle(e)
+    const own = [backgroundColor, backgroundImage, opacity].join()
+    return (own === 'rgba(0, 0, 0, 0),none,1' ? '' : own) + ground(e.parentElement)
+  }
+  const rule = axe._audit.rules.find(one => one.id === 'color-contrast'), met = {}
+  rule.everything ??= rule.matches
+  rule.matches = (e, ...rest) => {
+    const {color, fontSize, fontWeight} = getComputedStyle(e)
+    const paint = [color, fontSize, fontWeight, ground(e)].join()
+    met[paint] ??= 0
+    return met[paint] < 2 && rule.everything(e, ...rest) && ++met[paint] > 0
+  }
+}"""
 _RUN = f"""async ([options, kinds]) => {{
   const found = ({KINDS})().filter(([, kind]) => kinds.includes(kind)).map(([element]) => element)
   if (kinds.length && !found.length) return {{violations: []}}  // the page has gone on
@@ -133,6 +150,7 @@ _RUN = f"""async ([options, kinds]) => {{
     e => getComputedStyle(e).position === 'sticky')
   stuck.forEach(e => Object.assign(e.style, {{position: 'relative', inset: 'auto'}}))
   try {{
+    ({_TWO_OF_EACH_PAINT})()
     const {{violations}} = await axe.run(kinds.length ? {{include: found}} : document, options)
     return {{violations}}
   }} finally {{
