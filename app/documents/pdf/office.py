@@ -29,6 +29,7 @@ from typing import TYPE_CHECKING, Any
 from lxml import etree
 
 from app.config import ROOT
+from app.documents.pdf import tagging
 from app.kernel import health, storage
 from app.kernel.errors import DomainError
 from app.kernel.health import Condition, State
@@ -265,6 +266,7 @@ _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _CREATED = "{http://purl.org/dc/terms/}created"
 _TITLE = "{http://purl.org/dc/elements/1.1/}title"
 _CORE = "docProps/core.xml"
+_HEADER = re.compile(r"word/header\w*\.xml")
 _UA = "http://www.aiim.org/pdfua/ns/id/"
 _EXTENSIONS = "http://www.aiim.org/pdfa/ns/extension/"
 _MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
@@ -299,6 +301,7 @@ class _Source:
     title: str
     created: str  # "2016-11-18T09:00:00Z"
     beginning: str  # the first words, without spaces
+    headers: tuple[etree._Element, ...]
 
 
 def to_archival_pdf(
@@ -349,6 +352,7 @@ def _read(content: bytes) -> _Source:
             names = archive.namelist()
             core = archive.read(_CORE) if _CORE in names else b"<no/>"
             body = archive.read(_main_part(archive))
+            headers = [archive.read(name) for name in names if _HEADER.fullmatch(name)]
     except (zipfile.BadZipFile, KeyError, RuntimeError, OSError, EOFError) as error:
         raise PdfUnavailable("documents.pdf_failed") from error
     properties, document = _parsed(core), _parsed(body)
@@ -357,6 +361,7 @@ def _read(content: bytes) -> _Source:
         title=" ".join((properties.findtext(_TITLE) or "").split()),
         created=created if _MOMENT.fullmatch(created) else "",
         beginning=_beginning(document),
+        headers=tuple(map(_parsed, headers)),
     )
 
 
@@ -401,6 +406,7 @@ def finish(made: bytes, content: bytes) -> bytes:
     source, identity = _read(content), hashlib.sha256(content).digest()[:16]
     with pikepdf.open(BytesIO(made)) as pdf:
         _set_metadata(pdf, source)
+        tagging.name_logotype(pdf, source.headers)
         if source.created:
             _set_dates(pdf, source.created)
         if "/DocChecksum" in pdf.trailer:  # the program's own, of the bytes before these changes

@@ -6,11 +6,14 @@ import shutil
 import zipfile
 from io import BytesIO
 
+import pikepdf
 import pytest
 from PIL import Image
 
+from app.association.queries import get_association
 from app.documents import services as documents
 from app.documents.kinds import PROTOKOLL
+from app.documents.pdf import office
 from app.meetings.services import render_summons
 from app.minutes.services import render_minutes
 from tests.factories import cycle
@@ -157,3 +160,20 @@ def test_the_logotype_is_seen_in_the_preview(world, client, sign_in):
     top = Image.open(BytesIO(client.get(first.get("src")).data)).crop((0, 0, 620, 250))
     assert any(red > 200 and blue < 90 for _, (red, _, blue) in top.getcolors(1 << 20))
     assert client.get(f"{MINUTES}/sida/99.webp").status_code == 404
+
+
+@pytest.mark.libreoffice
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
+@pytest.mark.parametrize("worn", [{"logotype": LOGOTYPE}, {"letterhead": LETTERHEAD}])
+def test_the_logotype_is_read_as_the_name_in_the_pdf(world, client, sign_in, db_session, worn):
+    sign_in(client, world.director)
+    upload(client, **worn)
+
+    archival = office.to_archival_pdf(client.get(f"{PAGE}/kallelse/exempel.docx").data)
+
+    with pikepdf.open(BytesIO(archival)) as pdf:
+        first = pdf.Root.StructTreeRoot.K[0].K[0]
+        assert (first.S, first.Alt) == ("/Figure", get_association(db_session).name)
+        _, marked = pdf.pages[0].Contents.read_bytes().split(b"/Figure << /MCID %d >>" % first.K)
+        assert b" Do" in marked.partition(b"EMC")[0]
