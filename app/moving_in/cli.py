@@ -7,6 +7,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 import click
 from flask.cli import AppGroup
@@ -23,14 +24,26 @@ from app.moving_in.services import KINDS, drafting, saving
 from app.moving_in.services.drafting import Reading
 from app.moving_in.services.kind import Kind
 
-commands = AppGroup("import", help="Move in an office's own lists and papers; all or nothing.")
 
-_NOTHING = "Ingenting har sparats. Rätta i filen, eller rätta på sidan Flytta in."
+class _Kinds(AppGroup):
+    def resolve_command(self, ctx: click.Context, args: list[str]) -> Any:
+        """Tell whoever begins with the file what goes before it."""
+        if args[0] not in self.commands and Path(args[0]).exists():
+            ctx.fail(
+                f"Say first what it holds: {', '.join(KINDS)}. Klubba's own JSON is read by "
+                "'meeting import' and 'application import'."
+            )
+        return super().resolve_command(ctx, args)
+
+
+commands = _Kinds("import", help="Move in an office's own lists and papers; all or nothing.")
+
+_NOTHING = "Ingenting har sparats. Rätta eller utelämna filen, eller använd sidan Flytta in."
 
 
 def _add_command(kind: Kind) -> None:
     @commands.command(
-        kind.name, help=f"Read {kind.name} from each FILE or folder; - is standard input."
+        kind.name, help=f"Read the {kind.name} in each FILE or folder. - is standard input."
     )
     @click.argument(
         "files",
@@ -68,8 +81,15 @@ def _files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
         if str(path) == "-":
             yield documents.PASTED, sys.stdin.buffer.read(MAX_UPLOAD + 1)
         elif path.is_dir():
-            inside = (one for one in sorted(path.rglob("*")) if one.is_file())
-            yield from _files([one for one in inside if not documents.is_left_over(one.name)])
+            inside = [
+                one
+                for one in sorted(path.rglob("*"))
+                if one.is_file()
+                and not any(map(documents.is_left_over, one.relative_to(path).parts))
+            ]
+            if not inside:
+                raise click.ClickException(f"Det finns inga filer i {click.format_filename(path)}.")
+            yield from _files(inside)
         else:
             with path.open("rb") as file:
                 yield path.name, file.read(MAX_UPLOAD + 1)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
@@ -168,6 +168,7 @@ def _review(session: Session, move: Move, page: int) -> Answer:
         move=move,
         kinds=KINDS,
         shown=shown,
+        counts=_counts(placed),
         rows=len(placed),
         faults={"summary_errors": faults[:_MOST_FAULTS]},
         unsure=unsure,
@@ -176,6 +177,17 @@ def _review(session: Session, move: Move, page: int) -> Answer:
         last=last,
         context=queries.context(session),
     )
+
+
+def _counts(placed: list[_Placed]) -> dict[MovePart, Counter[str]]:
+    """Count each file's rows by their sort, so that a long list can be held against the file."""
+    counts: dict[MovePart, Counter[str]] = defaultdict(Counter)
+    for one in placed:
+        groups = one.kind.by_name
+        for row in one.row.family() if moves.to_save(groups, one.row) else ():
+            if moves.to_save(groups, row) and groups[row.group].counted:
+                counts[one.part][groups[row.group].label] += 1
+    return counts
 
 
 def _known(session: Session, one: _Placed) -> str:

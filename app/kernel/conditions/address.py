@@ -37,7 +37,7 @@ def public_address() -> Iterator[Condition]:
     address = settings().base_url.rstrip("/")
     if address == f"http://127.0.0.1:{os.environ.get('PORT', '8000')}":  # what it is when not set
         if not settings().production:  # where ``kernel.starting`` tells that it is missing
-            sentence = "Ingen adress är inställd: Klubba används på den här datorn."
+            sentence = "Ingen publik adress är inställd: Klubba används på den här datorn."
             yield Condition(PART, State.RIGHT, sentence)
         return
     opener = build_opener(ProxyHandler({}), _Staying)

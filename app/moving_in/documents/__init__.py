@@ -41,6 +41,8 @@ def read(filename: str, content: bytes) -> Source:
     except Exception as error:  # a broken file breaks its readers in any way
         raise DomainError("moving_in.not_a_document", name=name) from error
     if source is None:
+        if extension_of(name) in {"zip", "7z", "rar"}:
+            raise DomainError("moving_in.packed", name=name)
         if instead := _INSTEAD.get(extension_of(name)):
             raise DomainError("moving_in.other_format", name=name, instead=instead)
         raise DomainError("moving_in.not_a_document", name=name)

@@ -13,7 +13,8 @@ from app.moving_in.domain.source import Form, Paragraph, Source, Table, kept, ta
 
 MOST_ROWS = 20_000
 _SEPARATORS = "\t;,|"
-_NOT_TEXT = re.compile("[\x00-\x08\x0e-\x19\x1b-\x1f]")
+_FILLING = re.compile("[\ufeff\x00]")  # of joined files, and of fields with a fixed width
+_NOT_TEXT = re.compile("[\x01-\x08\x0e-\x19\x1b-\x1f]")
 _MARKUP = re.compile(
     r"\s*(?:\{\\rtf|[\[{\s]*\{\s*\x22|<\?xml|<!doctype|<html|<table)", re.IGNORECASE
 )
@@ -24,7 +25,7 @@ _TRIED = 200  # rows
 
 def read(name: str, content: bytes) -> Source | None:
     """Return the text line by line and as a table; None for what is no plain text."""
-    text = re.sub(r"\r+\n?", "\n", _decoded(content)).replace("\ufeff", "").rstrip("\x1a\x00")
+    text = re.sub(r"\r+\n?", "\n", _FILLING.sub("", _decoded(content))).rstrip("\x1a")
     if _NOT_TEXT.search(text) or _MARKUP.match(text):
         return None
     if text.count("\n") > MOST_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):

@@ -21,6 +21,8 @@ SENTENCES = {
         "Klubba känner inte igen vad {name} innehåller. Välj det under Vad det är och försök igen."
     ),
     "moving_in.no_rows": "{name} går inte att läsa som {what}. Det här väntas: {hint}",
+    "moving_in.other_kind": "{name} går inte att läsa som {what}. Filen ser ut att vara {other}.",
+    "moving_in.packed": "{name} är en packad mapp. Packa upp den och välj mappen eller filerna.",
     "moving_in.too_many": "Flytta in högst {most} filer åt gången.",
     "moving_in.no_draft": "Inflyttningen är redan sparad och kan inte ändras.",
     "moving_in.rows_refused": (

@@ -10,6 +10,7 @@ from itertools import pairwise
 
 from app.moving_in.domain import grant_facts, times
 from app.moving_in.domain.grant_facts import Amount, Facts
+from app.moving_in.domain.rows import day_of
 from app.moving_in.domain.source import (
     Head,
     Line,
@@ -187,7 +188,8 @@ class _Sheet:
         return facts
 
     def _decision(self, facts: Facts, line: Line) -> None:
-        number, decided = self.text(line, "paragraph"), self.text(line, "decided_on")
+        number = self.text(line, "paragraph")
+        decided = str(times.or_text(day_of, self.text(line, "decided_on")))
         decided = re.sub(r", (\d{1,3})$", r" § \1", decided)
         number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
         grant_facts.take_day(facts, grant_facts.take_decision(facts, f"{decided} ; {number}"))

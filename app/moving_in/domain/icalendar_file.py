@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
@@ -42,8 +43,9 @@ def is_one(text: str) -> bool:
 
 def read(name: str, text: str) -> list[Entry]:
     """Return every event; raises DomainError when the file is damaged."""
+    trimmed = re.sub(r"(?<! ) +\n(?![ \t])", "\n", text)  # but not where a line goes on below
     try:
-        calendars = Calendar.from_ical(text.strip().encode(), multiple=True)
+        calendars = Calendar.from_ical(trimmed.strip().encode(), multiple=True)
         events: list[Any] = [
             event for one in calendars for event in one.walk("VEVENT") if "DTSTART" in event
         ]

@@ -75,6 +75,7 @@ _SAID = (
 _NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen"}
 _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
 _STILL_OPEN = {*_NO, "pågår", "pågående", "öppet", "öppen", "aktivt"}
+_AS_A_MONTH = re.compile(r"(?:0?1[ -])?([A-Za-z]{3}[ -](?:20)?\d\d)|01[./]\d\d[./]20\d\d")  # feb-25
 _OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
 _SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
 _DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
@@ -185,6 +186,9 @@ def _number(head: Head, line: Line) -> str:
         return case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
     if month := re.fullmatch(r"(20\d\d-(?:0\d|1[0-2]))-01", text):
         return month[1]
+    if month := _AS_A_MONTH.fullmatch(text):
+        with suppress(reading.UnreadableError):
+            return f"{reading.day(f'1 {month[1]}' if month[1] else text):%Y-%m}"
     of_a_record = _OF_A_RECORD.fullmatch(text)
     return of_a_record[1] if of_a_record else text
 

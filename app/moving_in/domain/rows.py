@@ -139,7 +139,7 @@ def texts(group: Group, row: Row) -> dict[str, str]:
     }
 
 
-def _day(text: str) -> date:
+def day_of(text: str) -> date:
     """Read a day, also the number that Excel shows for one when it has lost its format."""
     if re.fullmatch(r"[3-5]\d{4}", text):
         return date(1899, 12, 30) + timedelta(days=int(text))
@@ -158,7 +158,7 @@ _READERS: Mapping[Type, Callable[[str], Any]] = {
     Type.TEXT: one_line,
     Type.LONG: clean,
     Type.LINES: lambda text: tuple(filter(None, map(one_line, text.split("\n")))),
-    Type.DAY: _day,
+    Type.DAY: day_of,
     Type.CLOCK: reading.clock,
     Type.WHOLE: reading.whole,
     Type.MONEY: reading.ore,

@@ -162,6 +162,10 @@ class Source:
 _A_NUMBER_S_NAME = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b")
 _AS_A_TELEPHONE = re.compile(r"0\d{9}")
 _NEAR = 20  # characters in which a word names the number after it
+_SLASHED = re.compile(r"^(\d\d?)/(\d\d?)/(\d{4})\b")
+_MONTHS = 12
+_WHOLE = re.compile(r"^(\d+)\.0$")  # as programs write a whole number
+_HARD_SPACES = str.maketrans("\u00a0\u2007\u202f", "   ")
 
 
 def kept(text: str) -> str:
@@ -189,7 +193,21 @@ def table_of(
         masked |= {n for n, one in enumerate(cells) if _A_NUMBER_S_NAME.match(one.text.lower())}
         if any(one.text for one in cells):
             lines.append(Line(number, tuple(cells)))
-    return Table(tuple(lines), kept(name), hidden)
+    return Table(_days_in_order(lines), kept(name), hidden)
+
+
+def _days_in_order(lines: Sequence[Line]) -> tuple[Line, ...]:
+    """Put the year first where some days can only be month first, and none only day first."""
+    days = [found for line in lines for one in line.cells if (found := _SLASHED.match(one.text))]
+    first, second = (max((int(one[n]) for one in days), default=0) for n in (1, 2))
+    if not first <= _MONTHS < second:
+        return tuple(lines)
+
+    def turned(cell: Cell) -> Cell:
+        text = _SLASHED.sub(lambda day: f"{day[3]}-{day[1]:0>2}-{day[2]:0>2}", cell.text)
+        return cell if text == cell.text else replace(cell, text=text, value=text)
+
+    return tuple(replace(line, cells=tuple(map(turned, line.cells))) for line in lines)
 
 
 def _kept_cell(given: Cell | str, *, masked: bool) -> Cell:
@@ -197,7 +215,7 @@ def _kept_cell(given: Cell | str, *, masked: bool) -> Cell:
     digits = sum(map(str.isdecimal, cell.text))
     if masked and digits >= len("800101"):
         return Cell(MASKED)
-    text = kept(cell.text)
+    text = kept(_WHOLE.sub(r"\1", cell.text)).translate(_HARD_SPACES)
     same = MASKED not in text and not isinstance(cell.value, str | None)
     return replace(cell, text=text, value=cell.value if same else text or None)
 

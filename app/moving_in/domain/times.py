@@ -19,8 +19,8 @@ T = TypeVar("T")
 
 _YEAR = r"20\d\d"
 _MONTH = (
-    r"(?:jan(?:uari)?|feb(?:r|ruari)?|mars?|apr(?:il)?|maj|juni?|juli?|aug(?:usti)?"
-    r"|sep(?:t|tember)?|okt(?:ober)?|nov(?:ember)?|dec(?:ember)?)\b"
+    r"(?:jan(?:uari)?|feb(?:r|ruari)?|mars?|apr(?:il)?|ma[jy]|juni?|juli?|aug(?:usti)?"
+    r"|sep(?:t|tember)?|o[kc]t(?:ober)?|nov(?:ember)?|dec(?:ember)?)\b"
 )
 _DAY = (
     rf"{_YEAR}[-./]\d\d?[-./]\d\d?|\d\d?[./]\d\d?[./]{_YEAR}"

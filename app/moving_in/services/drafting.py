@@ -43,20 +43,18 @@ def read(filename: str, content: bytes, context: Context, kind: Kind | None = No
     try:
         source = documents.read(name, content)
         kind = kind or _recognised(source)
-        rows = kind.rows(source, context)
-        if not rows:
+        rows = kind.rows(source, context) if kind else ()
+        if not kind or not rows:
             raise _nothing_in(source, kind)
     except DomainError as error:
         return Reading(name, refusal=sentence(error))
     return Reading(name, kind, rows, content if kind.keeps_file else b"")
 
 
-def _recognised(source: Source) -> Kind:
+def _recognised(source: Source) -> Kind | None:
     beginning = source.beginning()
     sure, _, kind = max((one.recognise(beginning), one.name, one) for one in KINDS.values())
-    if sure < _SURE_ENOUGH:
-        raise _nothing_in(source, None)
-    return kind
+    return kind if sure >= _SURE_ENOUGH else None
 
 
 def _nothing_in(source: Source, kind: Kind | None) -> DomainError:
@@ -64,9 +62,10 @@ def _nothing_in(source: Source, kind: Kind | None) -> DomainError:
         return DomainError("moving_in.scanned", name=source.name)
     if kind is None:
         return DomainError("moving_in.not_recognised", name=source.name)
-    return DomainError(
-        "moving_in.no_rows", name=source.name, what=kind.label.lower(), hint=kind.hint
-    )
+    name, what = source.name, kind.label.lower()
+    if (other := _recognised(source)) and other is not kind:
+        return DomainError("moving_in.other_kind", name=name, what=what, other=other.label.lower())
+    return DomainError("moving_in.no_rows", name=name, what=what, hint=kind.hint)
 
 
 def draft(session: Session, move_id: int) -> Move:

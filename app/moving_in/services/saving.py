@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.accounts.services.login import actor_of
-from app.kernel import causes, db, history
+from app.kernel import causes, db, history, storage
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence, sentences
 from app.kernel.settings import settings
@@ -186,6 +186,7 @@ def _save_waiting(move_id: int) -> None:
     def tell(done: int) -> None:
         if done % _TOLD_EVERY == 0:
             with suppress(OSError):
+                storage.make_directory(settings().storage_dir)  # a new installation has none
                 _progress_file(move_id).write_text(str(done))
 
     with db.new_session() as session, db.committing(session):

@@ -7,7 +7,8 @@ from io import BytesIO
 
 import pytest
 from reportlab.pdfgen.canvas import Canvas
-from sqlalchemy import select
+from sqlalchemy import event, select
+from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.association import queries as association
@@ -15,6 +16,7 @@ from app.earlier.models import EarlierMinutes
 from app.kernel.actor import Role
 from app.kernel.db import Base
 from app.kernel.errors import DomainError
+from app.kernel.settings import settings
 from app.moving_in.domain import moves
 from app.moving_in.models import Move
 from app.moving_in.services import drafting, saving, taking_back
@@ -138,6 +140,7 @@ def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office):
     many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(moves.AT_ONCE))
     review = bring(office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n")
     assert "Sida 1 av 3" in review.words
+    assert "Personer: 401." in review.words
 
     waiting = press(office, review)
     assert "Sparar: 0 av 401 rader" in waiting.words
@@ -311,3 +314,32 @@ def test_a_paragraph_that_was_missed_is_added_in_the_review(db_session, office):
         "Val av justerare",
         "Avslutning",
     ]
+
+
+def test_the_command_says_what_a_file_or_a_folder_is_instead(app, tmp_path):
+    def told(*args):
+        return app.test_cli_runner().invoke(args=["import", *map(str, args)]).stderr
+
+    (tmp_path / ".hidden").mkdir()
+    (listed := tmp_path / ".hidden" / "a.txt").write_text(HEAD + ASA + BO)
+
+    assert "Det finns inga filer i" in told("people", tmp_path, "--json")
+    assert "ser ut att vara personer och platser" in told("register", listed, "--check")
+    assert "Say first what it holds" in told(listed)
+
+
+def test_progress_is_told_before_any_file_has_been_stored(db_session, office):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(moves.AT_ONCE + 1))
+    press(office, bring(office, text=f"Förnamn;Efternamn;E-post\n{many}"))
+    move_id, seen = db_session.scalars(select(Move.id)).one(), set()
+    db_session.commit()
+    settings().storage_dir.rmdir()
+
+    def look(*_given):
+        seen.add(saving.progress(move_id))
+
+    event.listen(Session, "before_commit", look)
+    saving.save_next()
+    event.remove(Session, "before_commit", look)
+
+    assert moves.AT_ONCE in seen

@@ -188,3 +188,10 @@ def test_the_column_s_own_unit_goes_before_the_title_and_a_month_needs_its_year(
     (row,) = rows("Budget i tkr\nInsats;Ägare;Start;År;Belopp (kr)\nA;B;mars;2025;90000")
     assert row.children[0]["ore"] == 9_000_000
     assert row.unread == {"starts_on": "mars"}
+
+
+@pytest.mark.parametrize("day", ["16 May 2025", "45793"])
+def test_the_day_of_a_decision_is_read_as_spreadsheets_write_it(day):
+    text = f"Insats;Huvudman;Beslutsdatum;2025\nVägval;Björkå kommun;{day};720 000"
+
+    assert KIND.rows(documents.pasted(text), Context())[0]["decided_on"] == date(2025, 5, 16)

@@ -117,3 +117,10 @@ def test_rule_o3_secrecy_that_a_remark_speaks_of_marks_the_case():
     assert [one["confidential"] for one in found] == [True, True, False]
     assert found[0]["provision"] == "Sekretess 26 kap 1 § OSL"
     assert found[1].of("record")[0]["direction"] == "out"
+
+
+@pytest.mark.parametrize("shown", ["feb-25", "Feb-25", "1 Feb 2025", "01.02.2025", "2025-02-01"])
+def test_a_number_that_excel_has_saved_as_a_month_is_the_number_again(shown):
+    found = told(f"Dnr;Datum;I/U;Ärende\n{shown};2025-01-15;Uppr;Plan\nKSF 25;2025-01-16;Uppr;Mål")
+
+    assert {one["number"] for one in found["cases"]} == {"2025-02", "KSF 25"}

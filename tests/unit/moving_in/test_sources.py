@@ -201,3 +201,24 @@ def test_a_telephone_number_is_written_one_way(typed, meant):
 def test_what_is_no_telephone_number_is_not_made_one(typed):
     with pytest.raises(reading.UnreadableError):
         reading.telephone(typed)
+
+
+@pytest.mark.parametrize(
+    ("written", "read"),
+    [
+        (["10/1/2024", "12/31/2026 9:00"], ["2024-10-01", "2026-12-31 9:00"]),
+        (["10/1/2024", "12/31/2026", "31/1/2025"], None),
+        (["10/1/2024", "2/3/2026"], None),
+        (
+            ["Ärende:\xa0beslut", "Ek\0\0", "2025.0", "9.00"],
+            ["Ärende: beslut", "Ek", "2025", "9.00"],
+        ),
+    ],
+)
+def test_a_cell_is_read_as_its_program_meant_it(written, read):
+    assert cells(";".join(written).encode()) == [read or written]
+
+
+def test_a_packed_folder_is_to_be_unpacked():
+    with pytest.raises(DomainError, match="packed"):
+        documents.read("Protokoll.zip", packed("a.docx", b"x"))
