@@ -62,7 +62,7 @@ def index() -> Answer:
     """Show what has been decided in the newest year that has anything to show."""
     session, today = db.session(), clock.today()
     years = _years(session, today)
-    return _year(session, today, years[0], years)
+    return _year(session, today, years, years)
 
 
 @pages.get(f"/<{_YEAR}:year>")
@@ -73,7 +73,7 @@ def of_year(year: int) -> Answer:
     years = _years(session, today)
     if year not in years:
         raise NotFound
-    return _year(session, today, year, years)
+    return _year(session, today, [year], years)
 
 
 def _years(session: Session, today: date) -> list[int]:
@@ -81,10 +81,13 @@ def _years(session: Session, today: date) -> list[int]:
     return sorted({today.year, *disclosure.years(session, today)}, reverse=True)
 
 
-def _year(session: Session, today: date, year: int, years: Sequence[int]) -> Answer:
-    minutes = disclosure.newest(session, today, year=year)
-    first, last = date(year, 1, 1), date(year, 12, 31)
-    awards = queries.awards(session, since=first, until=last)
+def _year(session: Session, today: date, among: Sequence[int], years: Sequence[int]) -> Answer:
+    """Show the first of some years that has anything: in January, December can be appealed."""
+    for year in among:
+        minutes = disclosure.newest(session, today, year=year)
+        awards = queries.awards(session, since=date(year, 1, 1), until=date(year, 12, 31))
+        if minutes or awards:
+            break
     return render_template(
         "decisions/index.html",
         year=year,

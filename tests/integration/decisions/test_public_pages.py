@@ -42,6 +42,15 @@ def test_the_start_page_leads_to_a_published_decision_in_one_click(client, grant
         assert links[decision_address(granted)] == GOT, address
 
 
+def test_in_a_new_year_the_list_is_last_years_until_something_is_decided(
+    client, granted, publish, clock
+):
+    publish()
+    clock.stop(f"{granted.decided_on.year + 1}-01-05T12:00")
+
+    assert decision_address(granted) in main_links(client.get("/beslut"))
+
+
 def test_a_notice_leads_to_its_published_decision_in_one_click(
     client, db_session, granted, meeting, publish
 ):
