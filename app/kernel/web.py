@@ -196,6 +196,21 @@ def download(content: bytes, *, filename: str, media_type: str) -> Response:
     return response
 
 
+# The browser's own viewers lay out their page with styles of their own; nothing else is let in.
+_VIEWER = (
+    "default-src 'none'; img-src 'self'; media-src 'self'; object-src 'self'; "
+    "style-src 'unsafe-inline'; frame-ancestors 'none'"
+)
+
+
+def in_place(answer: Response) -> Response:
+    """Let the browser show a file itself, without running anything of it."""
+    as_file = answer.headers["Content-Disposition"]
+    answer.headers["Content-Disposition"] = as_file.replace("attachment", "inline", 1)
+    answer.headers["Content-Security-Policy"] = _VIEWER
+    return answer
+
+
 def _headers(response: Response) -> Response:
     wanted = _HEADERS if request.endpoint == "static" else _PAGE_HEADERS
     if request.is_secure:

@@ -31,7 +31,16 @@ from app.kernel.authz import PUBLIC, acting, authorize, csrf_token, current_acto
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form, LongText, Version
 from app.kernel.storage import storage
-from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
+from app.kernel.web import (
+    Answer,
+    download,
+    in_place,
+    saved,
+    see_done,
+    see_other,
+    unsaved,
+    wants_json,
+)
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import KIND_WORDS, MeetingState
@@ -98,11 +107,6 @@ _REMEMBERED = 512  # items, some 2 to 10 kB each
 _DRAWN = 256  # pages, some 50 to 100 kB each
 _IMAGES = frozenset({PNG, JPEG})
 _SHOWN = frozenset({PDF, TXT, CSV}) | _IMAGES  # by the browser itself, without running anything
-# The browser's own viewers lay out their page with styles of their own; nothing else is let in.
-_VIEWER = (
-    "default-src 'none'; img-src 'self'; media-src 'self'; object-src 'self'; "
-    "style-src 'unsafe-inline'; frame-ancestors 'none'"
-)
 
 
 def _meeting(day: date) -> Meeting:
@@ -358,7 +362,7 @@ def paper(day: date, number: int) -> Answer:
     found = _annex(meeting, number)
     content = documents.content(found)
     answer = download(content, filename=found.filename, media_type=_media_type(found, content))
-    return _in_place(answer) if found.media_type in _SHOWN else answer
+    return in_place(answer) if found.media_type in _SHOWN else answer
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")
@@ -369,7 +373,7 @@ def paper_as_pdf(day: date, number: int) -> Answer:
     found = _annex(meeting, number)
     copy = meetings.there(packets.copy_of(session, found.sha256))
     name = f"{found.filename.rpartition('.')[0]}.pdf"
-    return _in_place(download(storage().get(copy), filename=name, media_type=PDF))
+    return in_place(download(storage().get(copy), filename=name, media_type=PDF))
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")
@@ -381,14 +385,6 @@ def paper_page(day: date, number: int, page: int) -> Answer:
     drawn = meetings.there(_picture(pdf, page) if pdf and _sizes(pdf) else None)
     answer = Response(drawn, content_type="image/webp")
     answer.headers["Cache-Control"] = f"private, max-age={_YEAR}, immutable"
-    return answer
-
-
-def _in_place(answer: Response) -> Response:
-    """Let the browser show a file itself, without running anything of it."""
-    as_file = answer.headers["Content-Disposition"]
-    answer.headers["Content-Disposition"] = as_file.replace("attachment", "inline", 1)
-    answer.headers["Content-Security-Policy"] = _VIEWER
     return answer
 
 

@@ -46,6 +46,11 @@ def time_and_place(meeting: Meeting) -> dict[str, str]:
     }
 
 
+def is_moved(meeting: Meeting, sent: Summons) -> bool:
+    """Say whether the meeting has got another day than the summons names."""
+    return bool(sent.data["tid"]["dag"] != day_in_words(meeting.held_on))
+
+
 def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:
     """Return the papers as they are being ``written``, for the office, or else as they were sent.
 

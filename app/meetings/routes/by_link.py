@@ -6,17 +6,18 @@ from typing import Any
 
 from flask import Blueprint, Response, render_template, url_for
 
+from app.documents.domain import JPEG, PDF, PNG
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download_stored
+from app.kernel.web import Answer, download_stored, in_place
 from app.meetings import queries, services
 from app.meetings.domain import MeetingState
 from app.meetings.domain.by_link import LASTS, without
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import AnnexRow
 from app.meetings.queries.by_link import last_day, withheld
-from app.meetings.queries.sent import time_and_place
+from app.meetings.queries.sent import is_moved
 from app.meetings.routes.replying import way_to_answer
 from app.meetings.services import by_link
 
@@ -74,7 +75,7 @@ def papers(meeting_id: int, token: str) -> Answer:
         "meetings/by_link.html",
         meeting=meeting,
         cancelled=meeting.state is MeetingState.CANCELLED,
-        moved=sent.data["tid"]["dag"] != time_and_place(meeting)["dag"],
+        moved=is_moved(meeting, sent),
         d=without(sent.data, closed),
         closed=closed,
         files=annexes,
@@ -96,4 +97,5 @@ def annex(meeting_id: int, token: str, number: int) -> Answer:
         raise NotFound
     # Not at the page itself, which mail scanners open.
     services.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
-    return download_stored(found)
+    answer = download_stored(found)
+    return in_place(answer) if found.media_type in {PDF, PNG, JPEG} else answer

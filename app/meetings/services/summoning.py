@@ -40,6 +40,7 @@ from app.meetings.domain.journey import annex_files, finds_in_summons
 from app.meetings.models import AgendaItem, Meeting, Summons, SummonsOpening, SummonsRecipient
 from app.meetings.notifications import ABOUT, Letter
 from app.meetings.queries import Convenee, RecipientRow, sending
+from app.meetings.queries.sent import is_moved
 from app.meetings.services import by_link
 from app.meetings.services.agenda import begin_agenda, case_left, following, step, wait_again
 from app.meetings.services.replying import LinkOf, ask
@@ -438,7 +439,7 @@ def remind_unopened(session: Session) -> None:
 def _remind(session: Session, meeting: Meeting) -> None:
     queries.lock_meeting(session, meeting.id)
     sent = queries.last_document(session, meeting.id)
-    if sent is None:
+    if sent is None or is_moved(meeting, sent):  # the reminder would name the wrong day
         return
     link = full_address(MEETING_PATH.format(day=meeting.day.address))
     people = list(_unopened(session, meeting, sending.deliveries(session, sent.id)))

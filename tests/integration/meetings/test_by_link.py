@@ -93,6 +93,9 @@ def test_the_link_opens_all_but_what_is_secret_then_or_later(
         assert kept not in page.text
     opened = [client.get(f"{link}/bilaga/{number}").status_code for number in range(1, 8)]
     assert opened == [200, *[404] * 6]
+    shown = client.get(f"{link}/bilaga/1").headers
+    assert shown["Content-Disposition"].startswith("inline")
+    assert shown["Content-Security-Policy"].startswith("default-src 'none'")
 
 
 def test_the_link_ends_with_setting_seat_login_and_time(
@@ -138,6 +141,10 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     link = link_of(outbox, world.chair)
     summoning.set_reminder(db_session, actor=director, meeting=meeting, wanted=True)
     clock.stop("2017-02-21T12:00")
+    meeting.held_on, before = date(2017, 2, 23), len(outbox())
+    summoning.remind_unopened(db_session)
+    assert len(outbox()) == before  # not of a day that no longer holds
+    meeting.held_on = date(2017, 2, 24)
     summoning.remind_unopened(db_session)
     assert "Du har inte öppnat den" in outbox()[-1].body
     assert link_of(outbox, world.chair) == link
