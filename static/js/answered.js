@@ -19,6 +19,7 @@ export function renew(form, answer) {
     const text = answer.told[place.dataset.told] ?? "";
     if (place.textContent !== text) place.textContent = text; // or a screen reader says it again
   }
+  for (const old of document.querySelectorAll("[data-when-saved]")) old.textContent = old.dataset.whenSaved;
   if (!answer.address || new URL(form.action).pathname === answer.address) return;
   form.action = answer.address;
   form.elements.copy?.remove(); // the next new one begins empty

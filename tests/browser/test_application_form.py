@@ -367,3 +367,8 @@ def test_costs_are_sorted_and_summed_as_people_write_them(writing: Any) -> None:
     assert [row[0] for row in rows] == ["staff", "premises"]
     page.locator("#costs-1-amounts-0").fill("1,5 tkr")
     expect(page.locator("[data-sum=column-0]")).to_have_text("21 500 kr")
+    page.locator("#applied-0-ore").press("Enter")
+    expect(page.locator(".missing h2")).to_have_text("Det här saknas i delen")
+    expect(page.locator("html.js-ready")).to_be_attached()
+    page.locator("#costs-0-amounts-0").fill("1")
+    expect(page.locator(".missing h2")).to_have_text("Det här saknades när sidan öppnades")

@@ -281,7 +281,9 @@ def _to_write(application: Application, draft: Draft) -> dict[str, str]:
     return {
         "label": f"Fortsätt skriva: {titles(application.form)[key]}",
         "href": part_address(application.id, key),
-        "text": "Kontrollsidan visar allt som saknas innan ansökan kan skickas in.",
+        "text": _NEXT[Act.TOO_LATE].text
+        if too_late(application)
+        else "Kontrollsidan visar allt som saknas innan ansökan kan skickas in.",
     }
 
 

@@ -135,12 +135,13 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         title=title,
     )
     put_in_case(session, actor, application, Direction.IN, title, [file.id])
+    then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
     notifications.tell(
         session,
         application,
-        f"Ni har avstått: {application.name}",
+        f"Ni har avstått: {application.title}",
         f"Vi har antecknat att ni avstår från det som styrelsen beviljade i "
-        f"{application.paragraph_label}. Ärendet är avslutat.",
+        f"{application.paragraph_label}. {then}.",
         file=file,
         attached="Anmälan är bifogad som Word-dokument.",
     )

@@ -20,7 +20,7 @@ from app.applications.domain import (
     DecisionKind,
 )
 from app.applications.domain.calls import with_and_without
-from app.applications.domain.granting import GRANTING, Ruling, clauses, in_full
+from app.applications.domain.granting import GRANTING, Ruling, clauses, in_full, inside
 from app.applications.models import Application, ApplicationDecision, DecisionLetter
 from app.applications.queries import deciding, preparing
 from app.applications.services.recording import advance, note, put_in_case
@@ -84,10 +84,11 @@ def rendered_letter(session: Session, context: papers.Context) -> Rendered:
     return documents.fill(session, BESLUTSMEDDELANDE, context)
 
 
-def _gist(context: papers.Context, reasons: str) -> str:
+def _gist(context: papers.Context, row: ApplicationDecision) -> str:
     """Return what was decided and why, for those who do not open the document."""
     decided = "\n".join(f"att {clause}" for clause in context["beslut"])
-    why = f"Skäl\n{reasons}\n\n" if reasons else ""
+    reasons = deciding.ruling_of(row).reasons
+    why = f"Skäl\n{reasons}\n\n" if reasons and inside(reasons) not in decided else ""
     return f"Beslut\n{decided}\n\n{why}Beslutsmeddelandet är bifogat som Word-dokument."
 
 
@@ -126,7 +127,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         text,
         to=people,
         file=file,
-        attached=_gist(context, deciding.ruling_of(row).reasons),
+        attached=_gist(context, row),
         last=appeal and f"Så överklagar man\n{appeal}",
     )
     made = DecisionLetter(

@@ -163,7 +163,9 @@ class TestSubmit:
         page = client.get(f"/ansokningar/{application.id}/skicka-in")
         assert "Sista ansökningsdagen har passerat" in page.words
         assert "kansli@alvbygden.example" in page.words
-        assert "Kontakta kansliet" in client.get(f"/ansokningar/{application.id}").words
+        unfinished = create_application(db_session, applicant=fatima, call_id=call.id, answers={})
+        for one in (application, unfinished):
+            assert "Kontakta kansliet" in client.get(f"/ansokningar/{one.id}").words
 
     def test_before_it_is_sent_there_is_no_receipt(self, client, application):
         assert client.get(f"/ansokningar/{application.id}/kvitto").status_code == 404

@@ -86,6 +86,7 @@ class TestTheDecision:
 
         mail = outbox()[-1].body
         assert mail.index(page) < mail.index("ryms inte i ramen") < mail.index("Så överklagar man")
+        assert mail.count("ryms inte i ramen") == 1
         shown = client.get(page)
         assert shown.words.index("Insatsen ryms inte i ramen.") < shown.words.index("Sök igen")
         assert 'class="tag tag-rejected"' in shown.text

@@ -436,20 +436,24 @@ def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
 
 
 @pytest.mark.both_databases
-def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story):
+def test_a_change_that_is_refused_or_declined_leaves_all_as_it_was(story, outbox):
     cancel = story.send(story.write("cancel"))
     story.on("2017-04-03")
     with pytest.raises(DomainError):
         services.start(story.session, actor=story.actor, initiative_id=story.initiative.id)
     (clause,) = story.decide(cancel, DecisionKind.REJECT, reasons="Insatsen behövs.")
     assert clause.startswith("avslå ansökan från Medlefors folkhögskola om ändring av insatsen")
-    assert "söktes men genomförs inte" in story.owner.get(f"/ansokningar/{cancel.id}").words
+    lettering.send_letter(story.session, actor=story.actor, application_id=cancel.id)
+    words = story.owner.get(f"/ansokningar/{cancel.id}").words
+    assert "söktes men genomförs inte" in words
+    assert "Överenskommelsen gäller oförändrad" in words
 
     more = story.send(story.write("money", {"ore_2018_1": "200 000"}))
     story.decide(more)
     assert story.frame[2018] == 200_000
     story.office.post(f"/ansokningar/{more.id}/avsta", data={"reason": "Behövs inte längre."})
     story.holds(FIRST)
+    assert any("Insatsen fortsätter som förut" in one.body for one in outbox())
 
     story.initiative.unused = {"2017": 10_000 * KR}
     assert story.frame == FIRST | {2017: 140_000}
