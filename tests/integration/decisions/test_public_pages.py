@@ -42,6 +42,15 @@ def test_the_start_page_leads_to_a_published_decision_in_one_click(client, grant
         assert links[decision_address(granted)] == GOT, address
 
 
+def test_what_is_granted_leads_to_its_paragraph_and_a_wrong_address_to_the_menu(
+    client, granted, publish
+):
+    publish()
+
+    assert granted.paragraph_label in main_links(client.get("/beviljade-insatser")).values()
+    assert 'href="/anslagstavla"' in client.get("/finns-inte").text
+
+
 def test_in_a_new_year_the_list_is_last_years_until_something_is_decided(
     client, granted, publish, clock
 ):
