@@ -145,6 +145,10 @@ class Account:
         """Return what the owner is to pay back (rule BACK)."""
         return sum(one.owed for one in self.lines)
 
+    def standing_for(self, application_id: int) -> int:
+        """Return what one § pays for, now that later ones have lowered or moved amounts."""
+        return sum(ore for (one, _), ore in self.grants.items() if one == application_id)
+
     @property
     def unknown(self) -> bool:
         """Say whether the office has yet to tell what was paid before the upgrade."""

@@ -94,6 +94,15 @@ def test_rule_agr_more_money_is_paid_once_it_is_signed_and_from_its_own_paragrap
     ]
 
 
+def test_a_paragraph_that_moves_money_between_years_stands_for_what_it_moved(story):
+    change = story.send(story.write("years", {"ore_2017_1": "190 000", "ore_2018_1": "110 000"}))
+    story.decide(change)
+    story.agree(change)
+    words = " ".join(story.office.get(f"/insatser/{story.initiative.id}/pengar").words.split())
+    assert "600 000 kr 560 000 kr 0 kr" in words
+    assert " 0 kr 40 000 kr 0 kr" in words
+
+
 def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(story, outbox):
     row, change, answers = checked(story, 1_000), story.write("owner"), full_answers()
     new = {"name": "Älvby kommun", "organisation_number": "222000-1933", "bankgiro": "902-0900"}
