@@ -13,11 +13,12 @@ from app.association import services as associations
 from app.association.domain.charter import Charter, pattern_as_kept, pattern_as_written
 from app.followup import queries as followup
 from app.kernel import clock, counters, history
+from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.moving_in.domain import register
 from app.moving_in.domain.rows import Row
 from app.moving_in.domain.source import key
-from app.moving_in.services.kind import Kind, Saving
+from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as cases
 from app.registry import services as registry
 from app.registry.domain import Confidentiality, Direction, read_others_number, series
@@ -114,6 +115,12 @@ def _open(saving: Saving, row: Row) -> Case:
     return case
 
 
+def _take_back(session: Session, actor: Actor | None, made: Made) -> None:
+    if "setting" in made:  # by the service, so that the log tells it
+        charter = replace(association.charter(session), case_pattern=Charter().case_pattern)
+        associations.change_settings(session, actor=actor, charter=charter)
+
+
 KIND = Kind(
     name="register",
     label="Diarium",
@@ -124,5 +131,6 @@ KIND = Kind(
     as_json=register.as_json,
     known=_known,
     save=_save,
+    take_back=_take_back,
     shown_at="registry.index",
 )

@@ -237,6 +237,7 @@ def test_rule_o7_what_is_taken_back_is_struck_and_can_come_again(db_session, off
     assert "Remiss" not in office.get("/sok?q=översyn").words + office.get("/diarium").words
     assert (next_paragraph(db_session), counters.last(db_session, "case:2025")) == (1, 0)
     assert association.charter(db_session).case_pattern == "{year}/{serial:04d}"
+    assert "från {år}-{nummer:2} till {år}/{nummer:4}" in office.get("/forbundet").words
 
     move_in(office, PRINTED, MINUTES)
     assert (next_paragraph(db_session), counters.last(db_session, "case:2025")) == (8, 13)
