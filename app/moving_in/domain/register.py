@@ -167,9 +167,9 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
     rows = [_case(number, lines) for number, lines in cases.items()]
     if following := _next_number(rows):
         pattern = pattern_as_written(_pattern(rows))
-        yield Row(
-            "numbering", {"pattern": pattern}, f"Efter filens sista nummer kommer {following}."
-        )
+        told = f"Efter filens sista nummer kommer {following}."
+        latest = max(one.year for one in filter(None, map(_read, rows)))
+        yield Row("numbering", {"pattern": pattern}, told, extra={"year": latest})
     yield from sorted(rows, key=lambda row: (_read(row) or (0, 0))[:2])
 
 

@@ -56,6 +56,9 @@ def _known(saving: Saving, row: Row) -> str:
             return (
                 f"Förbundet har redan valt mönstret {pattern_as_written(pattern)}. Det ändras inte."
             )
+        year = clock.today().year
+        if row.extra.get("year", year) < year and counters.last(saving.session, series(year)):
+            return "Årets ärenden har redan nummer, så ett äldre diarium ändrar inte mönstret."
         return (
             "Så numreras ärendena redan." if pattern_as_written(pattern) == row["pattern"] else ""
         )
