@@ -14,6 +14,7 @@ from app.applications.models import Application, SignUp
 from app.association import queries as association_queries
 from app.kernel import clock
 from app.kernel.outbox import queue_mail
+from app.kernel.settings import full_address
 from app.kernel.words import day_words
 from app.release import queries as release
 
@@ -30,10 +31,14 @@ class Recipient:
 
     name: str
     email: str
+    named_only: bool = False  # stands in the answers, which opens no page to them
 
 
 def recipients(session: Session, application: Application) -> list[Recipient]:
-    """Return those on the applicant's side; for one on paper also the contacts that it names."""
+    """Return those on the applicant's side; for one on paper also the contacts that it names.
+
+    One on paper that names nobody, as an idea may, is answered at its organisation's address.
+    """
     found = [
         Recipient(one.person.name, one.person.email)
         for one in queries.collaborators(session, application.id)
@@ -42,7 +47,15 @@ def recipients(session: Session, application: Application) -> list[Recipient]:
         named = application.awaits_agreement
     else:  # the contacts that a change has inherited may have left since
         named = application.on_paper and not (application.topic and found)
-    return found + contacts(session, application) if named else found
+    if not named:
+        return found
+    return found + contacts(session, application) or _organisation(session, application)
+
+
+def _organisation(session: Session, application: Application) -> list[Recipient]:
+    section = queries.section_row(session, application.id, "organisation")
+    email = section.content.get("email") if section else None
+    return [Recipient(application.organisation, email, named_only=True)] if email else []
 
 
 def contacts(session: Session, application: Application) -> list[Recipient]:
@@ -50,7 +63,7 @@ def contacts(session: Session, application: Application) -> list[Recipient]:
     section = queries.section_row(session, application.id, "contacts")
     people = (section.content.get("people") or ()) if section else ()
     return [
-        Recipient(one.get("name") or "", one.get("email") or "")
+        Recipient(one.get("name") or "", one.get("email") or "", named_only=True)
         for one in people
         if one.get("role") == "contact"
     ]
@@ -71,6 +84,11 @@ Du får det här brevet för att du {why} {what} {title}.
 _READ_INSIDE = (
     "Dokumentet har uppgifter som inte skickas med vanlig e-post. Logga in och läs det hos "
     "ansökan, eller hör av dig till kansliet."
+)
+
+_NO_LOGIN = (
+    "\n\nLänken kräver en inloggning till ansökan. Hör av dig till kansliet om du vill ha en, "
+    "eller svara oss på samma sätt som ni sökte."
 )
 
 
@@ -108,6 +126,7 @@ def tell(
         attachments, attached = [], _READ_INSIDE
     text = "\n\n".join(filter(None, [text, attached, last]))
     association = association_queries.find_association(session)
+    no_login = _NO_LOGIN if full_address(f"/ansokningar/{application.id}") in text else ""
     seen: set[str] = set()
     for one in recipients(session, application) if to is None else to:
         if not one.email or one.email.lower() in seen:
@@ -119,7 +138,7 @@ def tell(
             heading=heading,
             body=_FRAME.format(
                 name=one.name,
-                text=text,
+                text=text + no_login if one.named_only else text,
                 association=association.name if association else "Klubba",
                 title=application.name.rstrip(".") or "utan namn",
                 why=why,

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from sqlalchemy import select
+from sqlalchemy import Select, String, cast, exists, literal, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.delegation.domain import DecisionKind
+from app.delegation.domain import SOURCE, DecisionKind
 from app.delegation.models import DelegatedDecision
 from app.kernel import db
+from app.meetings.models import WaitingMatter
 
 
 def decision(session: Session, decision_id: int) -> DelegatedDecision:
@@ -39,11 +40,24 @@ def decisions(
 
 def unreported(session: Session) -> Sequence[DelegatedDecision]:
     """Return what no attested § has notified yet, the oldest first (rules F17/K16)."""
-    return session.scalars(
+    return session.scalars(_unreported()).all()
+
+
+def to_take_up(session: Session) -> Sequence[DelegatedDecision]:
+    """Return the unreported that stand on no agenda, the oldest first."""
+    placed = exists().where(
+        WaitingMatter.source == literal(SOURCE) + cast(DelegatedDecision.id, String),
+        WaitingMatter.agenda_item_id.is_not(None),
+    )
+    return session.scalars(_unreported().where(~placed)).all()
+
+
+def _unreported() -> Select[DelegatedDecision]:
+    return (
         select(DelegatedDecision)
         .where(DelegatedDecision.notified_in.is_(None))
         .order_by(DelegatedDecision.decided_on, DelegatedDecision.id)
-    ).all()
+    )
 
 
 def years(session: Session) -> list[int]:

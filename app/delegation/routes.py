@@ -101,8 +101,8 @@ def decision_file(decision_id: int) -> Answer:
 
 
 def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
-    """Return the decisions that no § has notified, for the office (rules F17/K16)."""
-    found = queries.unreported(session) if actor.may(REGISTER_DELEGATED) else ()
+    """Return the decisions that wait to be put on an agenda, for the office (rules F17/K16)."""
+    found = queries.to_take_up(session) if actor.may(REGISTER_DELEGATED) else ()
     ahead = meetings.meetings_with_open_agenda(session, today) if found else ()
     # The next meeting of each body: the first of them stays.
     days = {one.body_id: one.held_on for one in reversed(ahead)}
@@ -118,7 +118,7 @@ def _task(made: DelegatedDecision, day: date | None) -> Task:
     own = url_for("delegation.decision", decision_id=made.id)
     return Task(
         text=f"Anmäl {made.label}, {made.heading}",
-        href=url_for("meetings.agenda", day=day) if day else own,
+        href=url_for("meetings.agenda", day=day, _anchor="att-ta-upp") if day else own,
         due=day,
         rule="anmäls vid nästa sammanträde",
     )

@@ -288,7 +288,7 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     return [
         Task(
             one.heading,
-            url_for("planning.year", year=today.year),
+            url_for("planning.duty", year=today.year, kind=one.kind),
             one.due_on,
         )
         for one in queries.asked(session, today.year)

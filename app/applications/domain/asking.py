@@ -134,7 +134,8 @@ def with_parts(form: Form, answers: Answers) -> Form:
     """Return the form as the page about its parts says."""
     free = about_parts(form).fields[0].choices or {}
     lines = (_unlisted(line.strip()) for line in (answers.get("categories") or "").splitlines())
-    categories = tuple(dict.fromkeys(line for line in lines if line))
+    first: dict[str, str] = {}  # "Tolk" and "tolk" are one kind
+    categories = tuple(dict.fromkeys(first.setdefault(one.casefold(), one) for one in lines if one))
     terms = answers.get("terms") or ""
     return replace(
         form,

@@ -293,7 +293,8 @@ def _read(question: Field, text: str) -> Any:
         return reading.ore(text)
     if question.choices:
         marked = _marked(text, question.choices)
-        chosen = list(dict.fromkeys(_choice(question.choices, line) for line in marked))
+        named = (key for line in marked for key in _listed(question.choices, line))
+        chosen = list(dict.fromkeys(named))
         if question.sort is Sort.CHOICES:
             return chosen
         if len(chosen) != 1:
@@ -309,6 +310,7 @@ def _read(question: Field, text: str) -> Any:
 
 _BOX = "☐"
 _CROSS = re.compile(r"[☒☑✓✔✗✘×]|[\[(]x[\])]|^[\s☐]*x\b|\bx\s*$", re.IGNORECASE)
+_LIST = re.compile(r"[,;/+&]| och | samt ")
 _SUM = re.compile(r"(summa|totalt?|s:a)\b")
 _QUOTED = 60  # characters
 
@@ -320,10 +322,21 @@ def _marked(text: str, choices: Mapping[str, str] | None) -> list[str]:
     return [line for line in lines if _BOX not in line or _CROSS.search(line)]
 
 
+def _listed(choices: Mapping[str, str], line: str) -> list[str]:
+    """Return the alternative on a line, or those that it lists: "Norsjö och Skellefteå"."""
+    try:
+        return [_choice(choices, line)]
+    except UnreadableError:
+        parts = [part for part in _LIST.split(line) if part.strip()]
+        if len(parts) <= 1:
+            raise
+        return [_choice(choices, part) for part in parts]
+
+
 def _choice(choices: Mapping[str, str], line: str) -> str:
     """Return the alternative that has these words, or the only one with a word that begins so."""
     typed = _plain(_CROSS.sub("", line, count=1).replace(_BOX, "")).removeprefix("- ")
-    same = [key for key, words in choices.items() if _plain(words) == typed]
+    same = [key for key, words in choices.items() if _plain(words) in {typed, _plain(line)}]
     found = same or [key for key, words in choices.items() if f" {typed}" in f" {_plain(words)}"]
     if len(found) != 1:
         sentence = f"{_quoted(line)} är inget av alternativen: {'; '.join(choices.values())}."

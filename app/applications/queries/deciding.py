@@ -271,6 +271,15 @@ def letter(session: Session, decision_id: int) -> DecisionLetter | None:
     )
 
 
+def last_signatory(session: Session) -> str:
+    """Return who signed the latest agreement for the association; empty before the first."""
+    signed = select(Agreement.our_signatory).where(
+        Agreement.signed_on.is_not(None), Agreement.our_signatory != ""
+    )
+    latest = signed.order_by(Agreement.signed_on.desc(), Agreement.id.desc()).limit(1)
+    return session.scalar(latest) or ""
+
+
 def agreement(session: Session, application_id: int) -> Agreement | None:
     """Return the agreement that holds or is being written, or None."""
     return session.scalar(

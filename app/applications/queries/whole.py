@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from sqlalchemy import ColumnElement, Select, and_, or_, select
+from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload, selectinload
 
 from app.accounts.models import Person
@@ -354,16 +354,24 @@ class WaitingRow:
     """An application that waits for the office or for its applicant.
 
     ``number`` is the request for completion that is open, or answered and not read; None for one
-    that waits to be registered.
+    that waits for the office's next step in its ``state``.
     """
 
     application_id: int
     name: str
+    state: ApplicationState
     submitted_at: datetime
     number: int | None
     due_on: date | None
     answered_at: datetime | None
     answer_number: int | None
+
+
+_WITH_THE_OFFICE = (
+    ApplicationState.SUBMITTED,
+    ApplicationState.REGISTERED,
+    ApplicationState.READY_FOR_BOARD,
+)
 
 
 def _rows() -> Select[*tuple[Any, ...]]:
@@ -375,7 +383,8 @@ def _rows() -> Select[*tuple[Any, ...]]:
         select(
             Application.id.label("application_id"),
             Application.name,
-            Application.submitted_at,
+            Application.state,
+            func.coalesce(Application.submitted_at, Application.created_at).label("submitted_at"),
             CompletionRequest.number,
             CompletionRequest.due_on,
             CompletionRequest.answered_at,
@@ -385,10 +394,10 @@ def _rows() -> Select[*tuple[Any, ...]]:
             CompletionRequest, and_(CompletionRequest.application_id == Application.id, waits)
         )
         .where(
-            Application.state.in_(sorted(PENDING)),
             or_(
-                Application.state == ApplicationState.SUBMITTED,
-                CompletionRequest.id.is_not(None),
+                Application.state.in_(_WITH_THE_OFFICE),
+                and_(Application.state == ApplicationState.DRAFT, Application.on_paper),
+                and_(Application.state.in_(sorted(PENDING)), CompletionRequest.id.is_not(None)),
             ),
         )
         .order_by(Application.submitted_at, Application.id, CompletionRequest.number)
@@ -396,7 +405,7 @@ def _rows() -> Select[*tuple[Any, ...]]:
 
 
 def waiting(session: Session) -> list[WaitingRow]:
-    """Return what waits to be registered, completed or read, the oldest first."""
+    """Return what waits for the office, or to be completed, the oldest first."""
     return db.read(session, WaitingRow, _rows())
 
 

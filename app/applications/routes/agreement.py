@@ -20,6 +20,7 @@ from app.applications.queries import deciding
 from app.applications.queries.changing import comparison, replaced_by
 from app.applications.routes.loading import (
     ONE,
+    if_sent,
     login_link,
     opened,
     pages,
@@ -56,7 +57,7 @@ def letter(application_id: int) -> Answer:
     if request.method == "POST":
         with db.transaction() as writing:
             lettering.send_letter(writing, actor=acting(), application_id=found.id)
-        told = "Beslutsmeddelandet är registrerat och skickat."
+        told = if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
         return see_page("applications.letter", found.id, told)
     row, context = _letter(found)
     return render_template(
@@ -188,6 +189,7 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> A
 
 
 def _reading(application: Application, row: Agreement) -> Answer:
+    leads = agreeing.leads_to(db.session(), application.extends_id or application.id, acting())
     return render_template(
         "applications/agreement_read.html",
         application=application,
@@ -195,6 +197,7 @@ def _reading(application: Application, row: Agreement) -> Answer:
         d=agreeing.agreement_context(db.session(), application, row),
         replaced_by=replaced_by(db.session(), application),
         states=AgreementState,
+        initiative=next(filter(None, leads), None),
     )
 
 
@@ -222,7 +225,7 @@ def agreement_step(application_id: int) -> Answer:
     step, told = _STEPS[act]
     with db.transaction() as session:
         step(session, actor=acting(), application_id=found.id)
-    return see_page("applications.agreement", found.id, told)
+    return see_page("applications.agreement", found.id, if_sent(found, told))
 
 
 @pages.route(f"{_AGREEMENT}/lat-falla", methods=["GET", "POST"])

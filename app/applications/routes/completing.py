@@ -30,6 +30,7 @@ from app.applications.routes.loading import (
     ONE,
     back_from,
     done,
+    if_sent,
     opened,
     pages,
     part_address,
@@ -67,7 +68,7 @@ def completion_new(application_id: int) -> Answer:
             **form.to_values(),
         )
     ):
-        told = "Begäran är skickad och registrerad i ärendet."
+        told = if_sent(found, "Begäran är skickad och registrerad i ärendet.")
         return see_page("applications.completion", application_id, told, number=made.number)
     return form.rendered(
         "applications/completion_new.html",
@@ -95,7 +96,7 @@ def ask_for_whole(application_id: int) -> Answer:
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):
-            told = "Begäran är skickad. Idéns svar följer med till ansökan."
+            told = if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
             return see_page("applications.completion", application_id, told, number=made.number)
     return form.rendered(
         "applications/ask_for_whole.html",

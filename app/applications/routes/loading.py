@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec
 from flask import Blueprint, Response, flash, url_for
 from sqlalchemy.orm import Session
 
-from app.applications import queries
+from app.applications import notifications, queries
 from app.applications.domain import Access, ApplicationState, Part
 from app.applications.domain.tailoring import FILES
 from app.applications.models import Application
@@ -70,6 +70,18 @@ def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) 
     if told:
         flash(told, "success")
     return see_other(endpoint, application_id=application_id, **values)
+
+
+def if_sent(application: Application, told: str) -> str:
+    """Return ``told``, which says that a letter has gone; when it reached nobody, warn instead."""
+    if any(one.email for one in notifications.recipients(db.session(), application)):
+        return told
+    flash(
+        "Det är registrerat i ärendet, men inget brev har gått: ingen hos den sökande har en "
+        "e-postadress. Hämta dokumentet och skicka det själv.",
+        "warning",
+    )
+    return ""
 
 
 def see_part(application_id: int, key: str, told: str = "") -> Response:

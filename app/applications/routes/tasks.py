@@ -8,7 +8,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.applications.domain.preparing import Unity
-from app.applications.domain.states import OpinionState
+from app.applications.domain.states import ApplicationState, OpinionState
 from app.applications.models import Question
 from app.applications.policies import HANDLE_APPLICATION, group_seat
 from app.applications.queries import deciding as queries
@@ -31,7 +31,7 @@ def handling_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what waits for the office, and what an applicant has been asked to complete."""
     found: list[Task] = []
     if actor.may(HANDLE_APPLICATION):
-        made = [_task(row, today) for row in waiting(session)]
+        made = [_task(session, row, today) for row in waiting(session)]
         found += [task for task in made if task is not None]
         found += [_question(one) for one in unanswered(session)]
     if applicant(actor, None):
@@ -51,13 +51,29 @@ def _question(one: Question) -> Task:
     )
 
 
-def _task(row: WaitingRow, today: date) -> Task | None:
+def _task(session: Session, row: WaitingRow, today: date) -> Task | None:
     """Return what the office does about it; nothing while the applicant has time to answer."""
     if row.number is None:
-        return _to_register(row)
+        return _to_move_on(session, row)
     if row.answered_at is not None:
         return _to_read(row, clock.day_of(row.answered_at))
     return _late(row) if row.due_on is not None and row.due_on < today else None
+
+
+def _to_move_on(session: Session, row: WaitingRow) -> Task:
+    """Return the next step of one that stands still until the office takes it."""
+    name = f"ansökan {row.name or 'utan namn'}"
+    if row.state is ApplicationState.SUBMITTED:
+        return _to_register(row)
+    if row.state is ApplicationState.DRAFT:
+        text, page = f"Skriv in resten av {name}", "workspace"
+    elif row.state is ApplicationState.REGISTERED:
+        text, page = f"Lämna {name} till beredning", "prepare"
+    elif queries.proposal(session, row.application_id) is None:
+        text, page = f"Skriv förslag till beslut om {name}", "proposal"
+    else:
+        text, page = f"Lägg {name} på dagordningen", "put_on_agenda"
+    return Task(text, url_for(f"applications.{page}", application_id=row.application_id))
 
 
 def _to_register(row: WaitingRow) -> Task:
@@ -220,10 +236,10 @@ def deadlines(session: Session) -> dict[int, Deadline]:
     for round_, _ in preparing.waiting_rounds(session):
         found[round_.application_id] = Deadline("Bereds", round_.by_when, ours=False)
     for row in waiting(session):
-        if row.number is None:
-            found[row.application_id] = Deadline("Registrera", _to_register(row).due)
-        elif row.answered_at is None:
-            found[row.application_id] = Deadline("Svar", row.due_on, ours=False)
-        else:
+        if row.answered_at is not None:
             found[row.application_id] = Deadline("Granska svaret")
+        elif row.number is not None:
+            found[row.application_id] = Deadline("Svar", row.due_on, ours=False)
+        elif row.state is ApplicationState.SUBMITTED:
+            found[row.application_id] = Deadline("Registrera", _to_register(row).due)
     return {case_id: found[one] for one, case_id in cases_of(session, found) if case_id}

@@ -82,7 +82,8 @@ def usual_terms(session: Session, application: Application) -> Terms:
     signatory: dict[str, Any] = next((one for one in people if one.get("role") == "signatory"), {})
     named = ", ".join(filter(None, (signatory.get("name"), signatory.get("title"))))
     if form.change:
-        return replace(_changed_terms(session, application, form.change), owner_signatory=named)
+        changed = _changed_terms(session, application, form.change)
+        return replace(changed, owner_signatory=named or changed.owner_signatory)
     return Terms(
         budget=_granted_budget(session, application, by_year),
         reports=tuple(
@@ -95,6 +96,7 @@ def usual_terms(session: Session, application: Application) -> Terms:
             filter(None, (_conditions(session, application), form.terms or USUAL_TERMS))
         ),
         owner_signatory=named,
+        our_signatory=deciding.last_signatory(session),
     )
 
 
@@ -113,6 +115,7 @@ def _changed_terms(session: Session, application: Application, change: Change) -
         reports=() if cancels else reports,
         payments=changed_payments(old.payments, before, after, today=today),
         terms="\n\n".join(filter(None, texts)),
+        owner_signatory=old.owner_signatory,
         our_signatory=old.our_signatory,
     )
 

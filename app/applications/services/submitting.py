@@ -326,8 +326,10 @@ def _mail_receipt(
 ) -> None:
     said = " ".join(receipt_sentences(number, promised(session, application)))
     sent = written_moment(made.submitted_at.astimezone(clock.STOCKHOLM))
+    came = application.submitted_at if application.on_paper else None
+    arrival = f"Kom in: {clock.day_of(came).isoformat()}\n" if came else ""
     facts = (
-        f"Gäller: {application.title}\n"
+        f"Gäller: {application.title}\n{arrival}"
         f"Ärendenummer: {number}\n"
         f"Inskickning: nummer {made.number}, {sent}\n"
         f"Kontrollsumma (SHA-256): {made.sha256}"

@@ -199,7 +199,8 @@ def waiting_part(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
 
 def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
     until = matter.not_before
-    put_off = f"Bordlagt till den {ui.long_date(until)}" if until else ""
+    why = "Ska redovisas" if matter.reason is WaitingReason.COMMISSION else "Bordlagt till"
+    put_off = f"{why} den {ui.long_date(until)}" if until else ""
     number = f"dnr {matter.case.number}" if matter.case else ""
     return {
         "act": f"take:{matter.id}",

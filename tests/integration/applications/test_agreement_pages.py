@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.accounts.models import Person
 from app.applications.domain import AgreementState, ApplicationState, DecisionKind
 from app.applications.queries import deciding as queries
+from app.applications.services.agreeing import usual_terms
 from app.followup.models import Initiative
 from app.minutes import services as minutes
 from tests.factories import board, cycle
@@ -99,6 +100,8 @@ def test_rule_agr_the_agreement_from_draft_to_initiative(
     assert office.get(f"{address}/undertecknad").data == PDF
     assert office.get(f"{address}/word").data[:2] == b"PK"
     assert office.get(signing).status_code == 303
+    assert f'href="/insatser/{made.id}"' in office.get(address).text
+    assert usual_terms(db_session, application).our_signatory == "Maj"  # the next begins so
 
 
 def _signed(day: str) -> dict[str, object]:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications.domain import DecisionKind
-from app.applications.routes.tasks import board_tasks
+from app.applications.domain import ApplicationState, DecisionKind
+from app.applications.routes.tasks import board_tasks, handling_tasks
 from app.applications.services import agreeing, lettering
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
 from tests.factories import board, cycle
+from tests.factories.applications import create_application
 from tests.factories.meetings import create_meeting
 from tests.factories.people import create_world
 
@@ -20,9 +21,28 @@ def world(db_session, clock):
     return create_world(db_session)
 
 
-def _texts(app, session, actor) -> list[str]:
+def _texts(app, session, actor, of=board_tasks) -> list[str]:
     with app.test_request_context():
-        return [task.text for task in board_tasks(session, actor, kernel_clock.today())]
+        return [task.text for task in of(session, actor, kernel_clock.today())]
+
+
+def test_each_step_before_the_board_waits_in_turn(app, db_session, world):
+    def texts() -> list[str]:
+        return _texts(app, db_session, cycle.office(world), handling_tasks)
+
+    application = board.ready(db_session, world)
+    assert texts() == ["Skriv förslag till beslut om ansökan Vägen vidare"]
+    board.propose(db_session, world, application)
+    assert texts() == ["Lägg ansökan Vägen vidare på dagordningen"]
+    board.placed(db_session, world, application)
+    create_application(db_session)  # an applicant's own draft
+    assert texts() == []
+    create_application(db_session, answers={}, on_paper=True)
+    create_application(db_session, state=ApplicationState.REGISTERED)
+    assert set(texts()) == {
+        "Skriv in resten av ansökan utan namn",
+        "Lämna ansökan Vägen vidare till beredning",
+    }
 
 
 def test_each_step_after_the_board_waits_in_turn(app, db_session, world):

@@ -195,7 +195,9 @@ class TestSubmit:
         form["scan"] = (BytesIO(PDF), "ansokan.pdf")
         done = office.post(address, data=form, content_type="multipart/form-data")
         assert done.status_code == 303
-        assert "2017/0001" in office.get(done.headers["Location"]).words
+        receipt = office.get(done.headers["Location"]).words
+        assert "2017/0001" in receipt
+        assert "Kom in 2017-02-10" in receipt
 
     def test_a_later_sending_is_pointed_to(self, client, db_session, fatima, application):
         actor_is = db_session.get(Person, fatima.id)

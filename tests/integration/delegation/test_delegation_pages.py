@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import pytest
+from sqlalchemy import select
 
 from app.delegation import queries
 from app.kernel.actor import Role
+from app.meetings.models import WaitingMatter
 from tests.factories import meetings as make
 
 FORM = {
@@ -75,6 +77,11 @@ def test_rule_f17_k16_the_office_is_warned_while_a_decision_is_unreported(
     decide(heading="Inköp")
     assert "2 beslut utanför sammanträde väntar" in office.get("/sammantraden/2017-02-24").words
     assert "Att anmäla" in office.get("/sammantraden/2017-02-24/dagordning").words
+    first = db_session.scalars(select(WaitingMatter).order_by(WaitingMatter.id)).first()
+    office.post("/sammantraden/2017-02-24/dagordning/vantar", data={"do": f"take:{first.id}"})
+    words = office.get("/oversikt").words
+    assert f"Anmäl {made.label}" not in words
+    assert "Anmäl Delegationsbeslut 2/2017" in words
 
 
 def test_the_case_shows_its_decisions(office, decide):

@@ -48,11 +48,20 @@ def test_answers_are_laid_over_those_that_are_there():
     }
 
 
+@pytest.mark.parametrize("between", [", ", " och ", "; ", " / "])
+def test_several_choices_may_be_listed_on_one_line(between):
+    content, left = read("Syfte", [["Insatsen ska", f"stödja samverkan{between}Ta fram mål"]])
+    assert left == []
+    assert content["purpose"] == {"purposes": ["support_cooperation", "goals_and_guidelines"]}
+
+
 @pytest.mark.parametrize(
     ("title", "block", "told"),
     [
         ("Fler frågor", [["Metod", "☒ Metod X\n☒ Annan"]], "Metod. Välj ett av alternativen"),
         ("Fler frågor", [["Metod", "Metod"]], "är inget av alternativen: Metod X; Metod Y"),
+        ("Fler frågor", [["Metod", "Metod X eller/och Z"]], "är inget av alternativen"),
+        ("Fler frågor", [["Metod", "Metod X och Metod Y"]], "Välj ett av alternativen"),
         ("Fler frågor", [["Färg", "Blå"]], "”Färg”. Frågan eller tabellen finns inte"),
         ("Fler frågor", "ord " * 20, "…”. Texten står utanför"),
         ("Behov och analys", [["Behov"], ["Igen"]], "besvarad två gånger"),

@@ -78,7 +78,7 @@ def test_what_is_no_form_is_refused():
 
 
 def test_the_agreement_begins_with_the_calls_kinds_of_costs_and_rhythm():
-    form = asking.with_parts(Form(), {"categories": "Löner\n\n Hyra \nLöner", "reports": "quarter"})
+    form = asking.with_parts(Form(), {"categories": "Löner\n\n Hyra \nlöner", "reports": "quarter"})
     assert list(cost_categories(form).values()) == ["Löner", "Hyra"]
     reports = usual_reports(date(2017, 1, 1), date(2017, 12, 31), form.reports)
     assert [one.due_on.month for one in reports] == [4, 7, 10, 3]

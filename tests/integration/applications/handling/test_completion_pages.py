@@ -10,7 +10,7 @@ from app.applications.models import Submission
 from app.applications.queries.whole import open_request
 from app.applications.services import completing
 from app.kernel.actor import Role
-from tests.factories.applications import full_answers
+from tests.factories.applications import create_application, full_answers
 from tests.integration.applications.handling import page_of
 
 S = ApplicationState
@@ -59,6 +59,16 @@ class TestCompletion:
         assert said in page.words
         assert page.form()["message"] == "Ring gärna."
         assert outbox() == []
+
+    def test_a_request_that_reaches_nobody_is_not_said_to_be_sent(self, office, db_session, outbox):
+        answers = full_answers(organisation={"email": None}) | {"contacts": {}}
+        found = create_application(db_session, state=S.SUBMITTED, on_paper=True, answers=answers)
+        address = f"{page_of(found)}/komplettering/ny"
+        answer = office.post(address, data=office.get(address).form() | {"point_budget": "Mer."})
+        words = office.get(answer.headers["Location"]).words
+        assert outbox() == []
+        assert "inget brev har gått" in words
+        assert "Begäran är skickad" not in words
 
     def test_an_open_request_is_shown_instead_of_a_second(self, office, make, ask):
         found = make()
