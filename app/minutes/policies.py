@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import object_session
 
-from app.kernel.actor import Actor, auditor, board, office, permission, signed_in
+from app.kernel.actor import Actor, Role, auditor, board, office, permission, signed_in
 from app.meetings.domain import MeetingState
 from app.meetings.policies import chairs_its_body, in_its_body
 from app.minutes.domain.terms import ATTESTED, ChangeKind
@@ -30,6 +30,17 @@ def takes_its_minutes(actor: Actor | None, obj: object | None) -> bool:
         return actor is not None and obj is None
     own = taken_by(actor.person_id).where(Attendance.meeting_id == getattr(obj, "id", None))
     return session.scalar(own) is not None
+
+
+def leads_instead(actor: Actor | None, obj: object | None) -> bool:
+    """Hold for the vice chair whom the roster lets lead a meeting, until the freezing."""
+    session = object_session(obj) if obj is not None else None
+    if actor is None or session is None or Role.VICE_CHAIR not in actor.roles:
+        return False
+    leads = select(Attendance.id).filter_by(
+        meeting_id=getattr(obj, "id", None), person_id=actor.person_id, chairs=True
+    )
+    return not is_frozen(actor, obj) and session.scalar(leads) is not None
 
 
 def taken_by(person_id: int) -> Select[int]:
@@ -58,7 +69,9 @@ def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
 
 
 # Write the minutes and mark attendance while they are a draft.
-WRITE_MINUTES = permission("minutes.write", office, chairs_its_body, takes_its_minutes)
+WRITE_MINUTES = permission(
+    "minutes.write", office, chairs_its_body, takes_its_minutes, leads_instead
+)
 # Read them: a draft is the office's, the chair's and the secretary's, a frozen version the body's.
 READ_MINUTES = permission(
     "minutes.read",
@@ -67,6 +80,7 @@ READ_MINUTES = permission(
     (board, in_its_body, is_frozen),
     (auditor, is_attested),
     takes_its_minutes,
+    leads_instead,
 )
 # Freeze and unlock them, and register what was signed on paper.
 FREEZE_MINUTES = permission("minutes.freeze", office)

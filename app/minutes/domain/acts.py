@@ -34,7 +34,7 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.minutes.domain.leading import unwritten_amendment
+from app.minutes.domain.leading import unwritten_amendment, unwritten_finding
 from app.minutes.domain.motions import (
     ON_THE_PROPOSAL,
     may_move,
@@ -299,6 +299,9 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
         yield _problem(
             one, "ballot_against", f"{sentence} Skriv vad som beslutades.", Weight.WARNING
         )
+    if unwritten_finding(facts, one.place):
+        sentence = "beslutet är inte det som ordföranden fann. Skriv vad som beslutades."
+        yield _problem(one, "ballot_against", sentence, Weight.WARNING)
     several = len(one.deliberation.ballots) > 1
     for number, ballot in enumerate(one.deliberation.ballots, start=1):
         which = f"omröstning {number}" if several else "omröstningen"

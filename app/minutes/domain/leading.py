@@ -5,6 +5,7 @@ The questions are those of ``motions.suggestions``; a vote settles the one it wa
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
@@ -94,6 +95,9 @@ def to_say(facts: MinutesFacts, place: int) -> Spoken | None:
     if last and last.voted and (not left or _unwritten(facts.at(place), last)):
         answer = found(last.question, last.side)
         return Spoken(f"Omröstningen gav att {answer}.", "", last.question, last.side)
+    if answer_left := unwritten_finding(facts, place):
+        answer = found(answer_left.question, answer_left.side)
+        return Spoken(f"Jag har funnit att {answer}.", "", answer_left.question, answer_left.side)
     return _spoken(facts, left[0]) if left else None
 
 
@@ -109,11 +113,28 @@ def last_answer(facts: MinutesFacts, place: int) -> Answer | None:
 
 
 def overturned(facts: MinutesFacts, place: int) -> bool:
-    """Say whether an amendment or the last vote went against what stands as the decision."""
+    """Say whether an amendment or the last answer went against what stands as the decision."""
     if unwritten_amendment(facts, place):
         return True
     last = last_answer(facts, place)
-    return last is not None and last.voted and _unwritten(facts.at(place), last)
+    return last is not None and _unwritten(facts.at(place), last)
+
+
+def unwritten_finding(facts: MinutesFacts, place: int) -> Answer | None:
+    """Return what the chair last found without a vote, while the decision says something else."""
+    last = last_answer(facts, place)
+    found_only = last is not None and not last.voted and not unwritten_amendment(facts, place)
+    return last if found_only and overturned(facts, place) else None
+
+
+def restores_what_fell(facts: MinutesFacts, place: int, clauses: Sequence[str]) -> bool:
+    """Say whether att-satser are the proposal, which was rejected, amended or put off."""
+    sides = {one.question.motion: one.side for one in _answers(facts, place) if one}
+    fell = any(
+        side is Side.NO and (motion is None or motion.kind is not MotionKind.ADDITION)
+        for motion, side in sides.items()
+    )
+    return fell and matters(clauses) == matters(facts.at(place).proposal)
 
 
 def unwritten_amendment(facts: MinutesFacts, place: int) -> MotionFacts | None:

@@ -3,6 +3,10 @@
 from __future__ import annotations
 
 SENTENCES = {
+    "minutes.proposal_fell": (
+        "Enligt {paragraph} i protokollet beslutade styrelsen inte som förslaget. Ange vad den "
+        "beslutade, eller rätta först propositionen eller omröstningen där."
+    ),
     "minutes.not_open": (
         "Protokollet kan inte ändras nu. Det går från att sammanträdet öppnas tills protokollet "
         "låses för justering."

@@ -488,14 +488,16 @@ class OutcomeForm(Form):
     paragraph = Whole("Paragraf", widget=HiddenInput())
 
     @classmethod
-    def of(cls, paragraph: ParagraphFacts, days: Iterable[date], *, quorum: bool) -> OutcomeForm:
+    def of(
+        cls, paragraph: ParagraphFacts, days: Iterable[date], *, quorum: bool, chosen: str = ""
+    ) -> OutcomeForm:
         """Return the form with what is offered (rule F13) and the days of the coming meetings."""
         planned = list(days)
         until = paragraph.tabled_until
         about = matters(paragraph.clauses)
         form = cls(
             data={
-                "outcome": str(paragraph.outcome),
+                "outcome": chosen or str(paragraph.outcome),
                 "part": put_off_already(about),
                 "meeting": until if until in planned else None,
                 "until": None if until in planned else until,

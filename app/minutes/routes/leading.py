@@ -102,7 +102,13 @@ def lead_on(day: date) -> Answer:
         return see_other("minutes.lead", day=day)
     if follows.outcome is Outcome.REFERRED_BACK:
         flash("Skriv varför ärendet återremitteras.", "info")
-        return see_other("minutes.outcome", day=day, place=paragraph.place, **FROM_LEADING)
+        return see_other(
+            "minutes.outcome",
+            day=day,
+            place=paragraph.place,
+            utfall=follows.outcome,
+            **FROM_LEADING,
+        )
     if act == Side.NO:  # an amendment won: the page points it out, and may have more to ask
         return see_other("minutes.lead", day=day)
     flash("Skriv in hur beslutet lyder.", "info")

@@ -85,7 +85,8 @@ def outcome(day: date, place: int) -> Answer:
         return see_other("minutes.read", day=day)
     one = _chosen(facts, place)
     quorum = facts.table.quorum(one.place)
-    form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached)
+    chosen = request.args.get("utfall", "")  # what the chair has just found
+    form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             services.set_outcome(

@@ -18,6 +18,7 @@ from app.meetings.domain import WaitingReason
 from app.minutes import queries
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
+from app.minutes.domain.leading import restores_what_fell
 from app.minutes.domain.outcomes import (
     IMMEDIATE_CLAUSE,
     OUTCOME_WORDS,
@@ -296,9 +297,16 @@ def word_decision(session: Session, actor: Actor, case_id: int, clauses: Sequenc
 
     Of several §§ about it in the same meeting the first one that decides gets them. Minutes that
     are frozen are left alone. The outcome of the § follows the words.
+
+    Raises:
+        DomainError: ``minutes.proposal_fell``.
     """
     rows = queries.open_paragraphs_about(session, case_id)
     for row in rows:
+        facts = queries.minutes_whole(session, row.meeting_id)
+        one = facts.by_id(row.id)
+        if restores_what_fell(facts, one.place, clauses):
+            raise DomainError("minutes.proposal_fell", paragraph=one.label)
         save_paragraph(
             session,
             actor=actor,

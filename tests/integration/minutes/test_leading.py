@@ -192,3 +192,24 @@ def test_on_the_day_the_chair_is_led_to_open_the_meeting(client, sign_in, db_ses
         sign_in(client, summoned.user("ingrid"))
         for page in ("/oversikt", "/sammantraden/2016-11-18"):
             assert (PAGE in client.get(page).text) is offered
+
+
+def test_a_matter_that_is_referred_back_is_so_when_the_reason_is_written(chair, opened):
+    press(chair, f"go:{opened.paragraph(62)}")
+    move(opened, MotionKind.REFERRAL_BACK)
+    why = chair.post(PAGE, data=chair.get(PAGE).form(PAGE) | {"do": "no"}).location
+
+    assert "Jag har funnit att ärendet ska återremitteras" in chair.get(PAGE).words
+    assert "beslutet är inte det som ordföranden fann" in chair.get(EDITOR).words.lower()
+    chair.post(why, data=chair.get(why).form() | {"reason": "för nya datum"})
+    assert "Återremitterat" in chair.get(WALL).words
+
+
+def test_the_vice_chair_leads_when_the_roster_says_so(chair, new_client, sign_in, opened):
+    vice, duties = new_client(), "/sammantraden/2016-11-18/narvaro/uppdrag"
+    sign_in(vice, opened.user("osten"))
+    assert vice.get(PAGE).status_code == 404
+
+    chair.post(duties, data=chair.get(duties).form() | {"chair": opened.attendee("osten")})
+
+    assert "§ 62" in press(vice, f"go:{opened.paragraph(62)}").words

@@ -15,8 +15,9 @@ from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
 from app.meetings.models import WaitingMatter
 from app.minutes import services
+from app.minutes.domain.facts import MotionFacts, PropositionFacts
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
-from app.minutes.domain.terms import Outcome
+from app.minutes.domain.terms import MotionKind, Outcome
 from app.minutes.models import Adjournment, Paragraph
 from app.minutes.services import outcomes
 from app.registry import services as registry
@@ -173,6 +174,19 @@ def test_a_paragraph_without_a_case_comes_back_too(held):
     held.attested()
     [matter] = waiting(held.session)
     assert (matter.heading, matter.case_id) == ("Förstudie om psykisk hälsa", None)
+
+
+def test_the_proposal_is_not_written_over_its_rejection_through_the_register(held):
+    mover = next(one.id for one in held.facts.attendees if one.chairs)
+    held.do(services.save_motion, motion=MotionFacts(0, MotionKind.REJECTION, (mover,)))
+    put = PropositionFacts(0, "bifall respektive avslag", "styrelsen avslår förslaget")
+    held.do(services.save_proposition, proposition=put)
+    one = held.about("Förlängning")
+    about = (held.session, held.actor, one.case_id)
+
+    with pytest.raises(DomainError, match=r"minutes\.proposal_fell"):
+        registry.decision_worded(*about, one.proposal)
+    assert registry.decision_worded(*about, ("avslå ansökan",)) == [1]
 
 
 def test_words_that_come_through_the_register_set_the_outcome_too(held):
