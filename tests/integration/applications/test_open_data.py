@@ -42,7 +42,7 @@ def test_everybody_sees_what_was_granted_to_whom_for_what_and_how_much(client, g
 
 
 def test_the_decision_leads_to_its_published_paragraph(client, granted, monkeypatch):
-    cited = (granted.decision_record_id, granted.paragraph_label)
+    cited = granted.decision_cited
     monkeypatch.setattr(listing, "decisions_published", lambda *_: [{cited: "/protokoll#p-62"}])
     assert '<a href="/protokoll#p-62">§ 62</a>' in client.get("/beviljade-insatser").text
 
