@@ -211,6 +211,7 @@ def _view(kind: Kind, row: Row, place: str, known: str) -> dict[str, Any]:
         "row": row,
         "known": known,
         "marked": moves.marked(row),
+        "asked_of_all": moves.asked_of_all(group, row),
         "facts": [
             (one.label, "Ja" if one.type is Type.YES else one.choices.get(text, text))
             for one in group.fields
@@ -236,6 +237,8 @@ def correct(move_id: int) -> Answer:
                 group, _, place = said.partition(":")
                 added = drafting.add_child(session, move_id=move_id, place=place, group=group)
                 new = forms.field_id(added)
+            elif act == "same":
+                drafting.fill_in_the_rest(session, move_id=move_id, place=said)
     except DomainError as error:
         flash(sentence(error), "info")
         return see_other(".move", move_id=move_id)
@@ -244,7 +247,7 @@ def correct(move_id: int) -> Answer:
     if act == "more":
         return see_other(".more", move_id=move_id)
     page = number if act == "page" else request.args.get("sida", type=int)
-    return see_other(".move", move_id=move_id, sida=page, _anchor=new)
+    return see_other(".move", move_id=move_id, sida=page, ny=new and 1, _anchor=new)
 
 
 def _save(move_id: int) -> None:

@@ -18,7 +18,8 @@ SENTENCES = {
         "under Vad det är, och fyller i uppgifterna själv."
     ),
     "moving_in.not_recognised": (
-        "Klubba känner inte igen vad {name} innehåller. Välj det under Vad det är och försök igen."
+        "Klubba känner inte igen {name} som ett protokoll eller en lista som kan flyttas in. Är "
+        "det ändå det, välj sorten under Vad det är och försök igen."
     ),
     "moving_in.no_rows": "{name} går inte att läsa som {what}. Det här väntas: {hint}",
     "moving_in.other_kind": "{name} går inte att läsa som {what}. Filen ser ut att vara {other}.",

@@ -17,9 +17,9 @@ MEETING = Group(
     "Styrelsens sammanträden",
     (
         Field("held_on", "Dag", Type.DAY, required=True),
-        Field("starts_at", "Starttid", Type.CLOCK, required=True),
-        Field("ends_at", "Sluttid", Type.CLOCK, required=True),
-        Field("place", "Plats", required=True),
+        Field("starts_at", "Starttid", Type.CLOCK, required=True, shared=True),
+        Field("ends_at", "Sluttid", Type.CLOCK, required=True, shared=True),
+        Field("place", "Plats", required=True, shared=True),
         Field("ends_on", "Slutar en annan dag", Type.DAY),
     ),
     title=("held_on",),
@@ -134,13 +134,13 @@ def recognise(source: Source) -> float:
         return 1.0
     rows = read(source, Context())
     timed = [row for row in taken(rows, MEETING.name) if row["starts_at"]]
-    if any(row.where and row["place"] for row in timed) and "§" not in source.text:
-        return 0.9
-    if len(timed) > 1:
-        return 0.8 if "§" not in source.text or len(timed) > source.text.count("§") else 0.3
     told = re.search(
         r"sammanträdes(?:plan|dagar|tider)|mötes(?:plan|dagar|tider)", source.text[:200].lower()
     )
+    if any(row.where and row["place"] for row in timed) and (told or "§" not in source.text):
+        return 0.9
+    if len(timed) > 1:
+        return 0.8 if "§" not in source.text or len(timed) > source.text.count("§") else 0.2
     return 0.5 if rows and told else 0.2 * bool(timed)
 
 

@@ -66,7 +66,7 @@ def read(source: Source) -> list[Entry]:
         entry
         for table in source.tables
         for part in parted(upright(table, _COLUMNS), _COLUMNS)
-        if (head := find_head(part, _COLUMNS))
+        if (head := _head(part))
         if not head.table.hidden and head.columns.keys() & {"day", "board"}
         if not times.DAY.search(times.flat(head.line.text))
         for entry in _of_table(head, [*titles, source.name])
@@ -79,6 +79,17 @@ def read(source: Source) -> list[Entry]:
         known = {one.day for one in found}
         found += [one for one in lines if one.day not in known and not source.separated]
     return found or list(_of_lines(source))
+
+
+def _head(table: Table) -> Head | None:
+    """Return the head; a column called "Sammanträde" may hold the days themselves."""
+    head = find_head(table, _COLUMNS)
+    if head is None or head.columns.keys() & {"day", "board"}:
+        return head
+    if all(_has_a_day(head.text(line, "what")) for line in head.below if line.filled[1:]):
+        named = {"board" if name == "what" else name: n for name, n in head.columns.items()}
+        return replace(head, columns=named)
+    return head
 
 
 def _has_a_day(line: str) -> bool:

@@ -49,7 +49,7 @@ AMOUNT = Group(
         Field("year", "År", Type.WHOLE, required=True),
         Field("ore", "Belopp", Type.MONEY, required=True),
     ),
-    title=("year",),
+    title=("year", "ore"),
 )
 GROUPS = (INITIATIVE, AMOUNT)
 

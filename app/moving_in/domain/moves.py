@@ -92,6 +92,25 @@ def corrected(
     return stored(groups, settled(groups, replace(one(row, place), children=children)))
 
 
+def asked_of_all(group: Group, row: Row) -> set[str]:
+    """Return the fields that a row is asked about, and that are as a rule the same in all rows."""
+    asked = row.doubts.keys() | row.faults.keys() if not row.left_out else set()
+    return {one.name for one in group.fields if one.shared} & asked
+
+
+def filled_in(
+    groups: Mapping[str, Group], rows: Sequence[Mapping[str, Any]], model: Mapping[str, Any]
+) -> list[dict[str, Any]]:
+    """Return the rows of a draft with the model's answers, wherever they are asked the same."""
+    found = []
+    for data in rows:
+        names = asked_of_all(groups[data["group"]], restored(groups, data))
+        answers = {name: text for name in names if (text := model["values"].get(name))}
+        doubts = {name: text for name, text in data["doubts"].items() if name not in answers}
+        found.append({**data, "values": data["values"] | answers, "doubts": doubts})
+    return found
+
+
 def to_save(groups: Mapping[str, Group], row: Row) -> bool:
     """Say whether a row is meant to be saved."""
     return groups[row.group].saved and not row.left_out
@@ -109,7 +128,7 @@ def title(group: Group, row: Row) -> str:
     """Return what a row is called."""
     shown = texts(group, row)
     choices = {one.name: one.choices for one in group.fields}
-    names = group.title or (group.fields[0].name,)
+    names = group.title
     words = " ".join(choices[name].get(shown[name], shown[name]) for name in names)
     return " ".join(words.split())[:120] or row.where or group.label
 

@@ -45,8 +45,8 @@ SEATS = Group(
         Field("email", "E-postadress", Type.EMAIL),
         Field("telephone", "Telefon", Type.TELEPHONE),
         *_PLACE,
-        Field("valid_from", "Från och med", Type.DAY),
-        Field("valid_to", "Till och med", Type.DAY),
+        Field("valid_from", "Från och med", Type.DAY, shared=True),
+        Field("valid_to", "Till och med", Type.DAY, shared=True),
     ),
     title=("given_name", "family_name"),
 )
@@ -140,6 +140,8 @@ def _lacking(values: dict[str, Any], context: Context) -> Iterator[tuple[str, st
         return
     if not values["valid_from"]:
         yield "valid_from", "Står inte i filen. Lämnas det tomt gäller uppdraget från i dag."
+        if not values["valid_to"]:
+            yield "valid_to", "Lämnas det tomt gäller uppdraget tills vidare."
     if values["role"] == Role.SUBSTITUTE and not values["order_of_call"]:
         yield "order_of_call", "Ordningen för inkallelse står inte i filen."
     if body == context.board and not member:

@@ -362,7 +362,7 @@ class _Reader:
                 last = None
             else:
                 last.learn(found)
-                last.read.append(text)
+                last.read += [text] if found else []
 
     def _heads(
         self, text: str, paragraph: Paragraph, abouts: set[About], last: Entry, terms: int

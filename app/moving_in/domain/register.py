@@ -89,7 +89,6 @@ GROUPS = (
         "Nya diarienummer",
         (Field("pattern", "Mönster för nya diarienummer", required=True),),
         counted=False,
-        title=("pattern",),
     ),
     Group(
         "case",

@@ -42,6 +42,7 @@ class Field:
     required: bool = False
     choices: Mapping[str, str] = field(default_factory=dict)
     suggests: str = ""
+    shared: bool = False  # as a rule the same in every row, so it can be filled in once
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,7 +161,7 @@ _READERS: Mapping[Type, Callable[[str], Any]] = {
     Type.LINES: lambda text: tuple(filter(None, map(one_line, text.split("\n")))),
     Type.DAY: day_of,
     Type.CLOCK: reading.clock,
-    Type.WHOLE: reading.whole,
+    Type.WHOLE: lambda text: reading.whole(text.strip("§ ")),
     Type.MONEY: reading.ore,
     Type.YES: lambda text: key(text) not in _NO,
     Type.EMAIL: reading.email,

@@ -14,7 +14,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
 from app.kernel.finding import without_numbers
 from app.moving_in import documents
-from app.moving_in.domain import moves
+from app.moving_in.domain import moves, strays
 from app.moving_in.domain.moves import Correction, MoveState
 from app.moving_in.domain.rows import Context, Row
 from app.moving_in.domain.source import Form, Source
@@ -42,8 +42,10 @@ def read(filename: str, content: bytes, context: Context, kind: Kind | None = No
     name = without_numbers(clean_filename(filename))
     try:
         source = documents.read(name, content)
-        kind = kind or _recognised(source)
+        chosen, kind = kind, kind or _recognised(source)
         rows = kind.rows(source, context) if kind else ()
+        if kind and not (chosen or kind.keeps_file) and strays.is_mostly_unread(source, rows):
+            kind = None
         if not kind or not rows:
             raise _nothing_in(source, kind)
     except DomainError as error:
@@ -54,7 +56,7 @@ def read(filename: str, content: bytes, context: Context, kind: Kind | None = No
 def _recognised(source: Source) -> Kind | None:
     beginning = source.beginning()
     sure, _, kind = max((one.recognise(beginning), one.name, one) for one in KINDS.values())
-    return kind if sure >= _SURE_ENOUGH else None
+    return kind if sure >= _SURE_ENOUGH and not strays.has_another_title(beginning) else None
 
 
 def _nothing_in(source: Source, kind: Kind | None) -> DomainError:
@@ -138,6 +140,14 @@ def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
                 part.rows = [*part.rows[:n], longer, *part.rows[n + 1 :]]
                 return f"{place}-{len(row['children'])}"
     return place
+
+
+def fill_in_the_rest(session: Session, *, move_id: int, place: str) -> None:
+    """Give a file's other rows what this one has, in the fields that they too are asked about."""
+    part_id, _, number = place.partition("-")
+    for part, kind in in_order(draft(session, move_id)):
+        if str(part.id) == part_id and number.isdecimal() and int(number) < len(part.rows):
+            part.rows = moves.filled_in(kind.by_name, part.rows, part.rows[int(number)])
 
 
 def discard(session: Session, *, move_id: int) -> None:

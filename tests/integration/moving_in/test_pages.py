@@ -305,7 +305,7 @@ def test_a_paragraph_that_was_missed_is_added_in_the_review(db_session, office):
 
     assert press(office, review, f"add:minutes:{place}").form().keys() == review.form().keys()
     longer = press(office, review, f"add:paragraph:{place}")
-    done = press(office, longer, **{"0-2.number": "2", "0-2.heading": "Val av justerare"})
+    done = press(office, longer, **{"0-2.number": "§ 2", "0-2.heading": "Val av justerare"})
 
     assert done.heading == "Inflyttningen är sparad"
     saved = db_session.scalars(select(EarlierMinutes)).one()
@@ -343,3 +343,36 @@ def test_progress_is_told_before_any_file_has_been_stored(db_session, office):
     event.remove(Session, "before_commit", look)
 
     assert moves.AT_ONCE in seen
+
+
+def test_what_every_row_lacks_is_typed_once(office):
+    text = "2026\n13/2 kl 9-12 Styrelse\n24/4 kl 13-15 Styrelse\n12/6 kl 9-12 Styrelse, Teams"
+    review = bring(office, text=text)
+    place = next(name for name in review.form() if name.endswith(".shown"))[1:-6]
+    assert review.words.count("Fyll i samma för de andra") == 1
+
+    filled = press(office, review, f"same:{place}", **{"0.place": "Kansliet"}).form()
+
+    assert [text for name, text in filled.items() if name.endswith((".place", ".ends_at"))] == [
+        *("12:00", "Kansliet", "15:00", "Kansliet", "12:00", "Teams")
+    ]
+    assert press(office, review, "same:0-9").heading == review.heading
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Kallelse till styrelsen\nOrdförande: Eva Ek\nLedamot: Bo Alm",
+        "Ordförande: Eva Ek\nLedamot: Bo Alm\n" + "Året var gott.\n" * 200,
+    ],
+    ids=["a summons", "a long report"],
+)
+def test_a_paper_that_only_names_people_is_read_when_somebody_says_what_it_is(office, text):
+    assert "känner inte igen" in bring(office, text=text).words
+    assert "Eva Ek" in bring(office, text=text, kind="people").words
+
+
+def test_the_kronor_are_seen_without_unfolding_anything(office):
+    review = bring(office, text="Insats;Ägare;2025;2026\nVägval;Björkå kommun;720000;500000")
+
+    assert "Beviljat per år 2025 720 000 kr 2026 500 000 kr" in " ".join(review.words.split())

@@ -141,7 +141,7 @@ def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_noth
         ("Namn;Roll;Från\nÅsa Ek;Ledamot;45017\nSumma;1", "2023-04-01", None, 0),
         ("Namn;Roll;Från;Till\nÅsa Ek;Ledamot;10/1/2024;2/2/2025", "2024-01-10", "2025-02-02", 1),
         ("Åsa Ek\tLedamot\t2023-01-01\t2024-09-30", "2023-01-01", "2024-09-30", 0),
-        ("Uppdaterad 2025-01-09\nÅsa Ek, ledamot", None, None, 1),
+        ("Uppdaterad 2025-01-09\nÅsa Ek, ledamot", None, None, 2),
     ],
 )
 def test_a_term_is_read_where_it_is_said_and_marked_where_it_is_not(text, first, last, unsure):

@@ -205,7 +205,7 @@ def hours(texts: Iterable[str]) -> tuple[str, str]:
 
 def place(texts: Iterable[str]) -> str:
     """Return what is left of "Plats och tid" without the day and the hours."""
-    left = (_HOURS.sub("", _DAY.sub("", text)) for text in texts)
+    left = (_HOURS.sub("", _DAY.sub("", text)) for text in texts if "journer" not in text)
     return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
 
 
