@@ -247,16 +247,24 @@ def seats_held_by(session: Session, person_id: int) -> list[SeatRow]:
 
 
 def term_words(session: Session, person_id: int, day: date) -> str:
-    """Tell somebody without a seat on a day when the next one begins, or when the last ended."""
+    """Tell somebody without a seat on a day when the last one ended and when the next begins."""
     seats = seats_held_by(session, person_id)
     ends = [(one.valid_to, one) for one in seats if one.valid_to and one.valid_to < day]
     starts = [(one.valid_from, one) for one in seats if one.valid_from > day]
-    if not seats or len(ends) + len(starts) < len(seats):
+    if len(ends) + len(starts) < len(seats):
         return ""
-    when, seat = min(starts, key=itemgetter(0)) if starts else max(ends, key=itemgetter(0))
+    told = []
+    if ends:
+        told.append(_term("Ditt", "gällde till och med", *max(ends, key=itemgetter(0))))
+    if starts:
+        which = "Ditt nästa" if ends else "Ditt"
+        told.append(_term(which, "börjar", *min(starts, key=itemgetter(0))))
+    return " ".join(told)
+
+
+def _term(which: str, verb: str, day: date, seat: SeatRow) -> str:
     where = f" i {in_text(seat.body_name)}" if seat.body_name else ""
-    verb = "börjar" if starts else "gällde till och med"
-    return f"Ditt uppdrag som {seat.role_word}{where} {verb} den {day_words(when)}."
+    return f"{which} uppdrag som {seat.role_word}{where} {verb} den {day_words(day)}."
 
 
 def seats_of_person(

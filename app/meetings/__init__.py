@@ -15,6 +15,7 @@ from app.meetings.routes.agenda import author_tasks
 from app.meetings.routes.tasks import reply_tasks, summons_tasks
 from app.meetings.routes.workspace import meeting_panel
 from app.meetings.services import agenda, waiting
+from app.meetings.services.replying import ask_after_lost_seats
 from app.meetings.services.summoning import remind_unopened
 from app.registry.services import (
     case_panels,
@@ -44,6 +45,7 @@ def init_app(app: Flask) -> None:
     tasks.subscribe(author_tasks)
     tasks.subscribe(reply_tasks)
     worker.now_and_then.subscribe(remind_unopened)
+    worker.now_and_then.subscribe(worker.seldom(ask_after_lost_seats))
     menu.add_place(
         app,
         "Möten",

@@ -79,6 +79,7 @@ export function start(form) {
     }
     [wait, away] = [SILENCE, false];
     const { wrong = [], sentences = [] } = await answer.json().catch(() => ({}));
+    if (answer.status === 403) return say(form, "Inte sparat. Du har inte längre tillgång till sidan.", "failed");
     const why = point(form, wrong) || sentences.join(" ") || "Spara för att se vad som behöver rättas.";
     return say(form, `Inte sparat ännu. ${why}`, "failed");
   }

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import re
+from datetime import date
 from typing import Any
 
 import pytest
 from playwright.sync_api import Page, Route, expect
+from sqlalchemy import update
 from sqlalchemy.orm import Session
 
+from app.association.models import Seat
 from app.kernel.actor import Role
 from tests.browser.acts import SAVED
 from tests.factories import meetings as make
@@ -48,6 +51,13 @@ def test_a_new_item_is_saved_while_it_is_written(page: Page) -> None:
     page.goto(NEW)
     expect(page.locator("html.js-ready")).to_be_attached()
     expect(page.get_by_label("Bakgrund")).to_have_value("")
+
+
+def test_whoever_has_lost_the_seat_is_told_so(page: Page, app: Any) -> None:
+    with app.extensions["engine"].begin() as connection:
+        connection.execute(update(Seat).values(valid_to=date(2017, 2, 14)))
+    page.get_by_label("Rubrik").fill("Ny lokal")
+    expect(page.locator("[data-save-state]")).to_contain_text("Du har inte längre tillgång")
 
 
 def test_what_is_right_is_saved_beside_what_is_wrong(page: Page, axe: Any) -> None:

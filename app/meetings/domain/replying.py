@@ -88,7 +88,7 @@ def shift(people: Sequence[Called]) -> Shift:
 
 
 def _stands(one: Called, regular: Called | None) -> bool:
-    return one.answer is not Answer.ABSENT and _away(regular)
+    return one.substitute and one.answer is not Answer.ABSENT and _away(regular)
 
 
 def _away(one: Called | None) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from datetime import date
+from operator import attrgetter
 from typing import Any
 
 from sqlalchemy import select
@@ -38,8 +39,11 @@ def readers(session: Session, meeting: Meeting) -> set[int]:
 def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
     """Return the last day of a reader's link: the person's seats may end before its time does."""
     seats = association.seats_held_by(session, person_id)
-    ends = [one.valid_to or date.max for one in seats if one.body_id == meeting.body_id]
-    return min(max(ends), meeting.hours.last_day + LASTS)
+    last = max(clock.today(), meeting.held_on)
+    for seat in sorted(seats, key=attrgetter("valid_from")):
+        if seat.body_id == meeting.body_id and (seat.valid_from - last).days <= 1:  # no gap
+            last = max(last, seat.valid_to or date.max)
+    return min(last, meeting.hours.last_day + LASTS)
 
 
 def can_log_in(session: Session) -> set[int]:

@@ -49,7 +49,7 @@ def _still_called() -> ColumnElement[bool]:
         Invitee.meeting_id == Meeting.id,
         Invitee.part == InviteePart.OTHER,
     )
-    return or_(seated, invited)
+    return or_(seated.correlate_except(Seat), invited.correlate_except(Invitee))
 
 
 def _replies(meeting_id: int) -> Select[*tuple[Any, ...]]:
@@ -116,6 +116,18 @@ def is_called(session: Session, reply: Reply) -> bool:
     """Say whether the meeting still calls the person who was asked."""
     query = select(Reply.id).join(Meeting, Meeting.id == Reply.meeting_id)
     return session.scalar(query.where(Reply.id == reply.id, _still_called())) is not None
+
+
+def left_by_substitutes(session: Session, today: date) -> Sequence[Meeting]:
+    """Return the coming meetings where a substitute who was asked to serve has lost the seat."""
+    gone = exists().where(
+        Reply.meeting_id == Meeting.id,
+        Reply.asked_for == Meeting.held_on,
+        Reply.serves_for_id.is_not(None),
+        ~_still_called(),
+    )
+    coming = Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today
+    return session.scalars(select(Meeting).where(*coming, gone).order_by(Meeting.id)).all()
 
 
 def called_by_seats(seats: Iterable[SeatRow], rows: Iterable[Reply | AheadRow]) -> list[Called]:

@@ -16,7 +16,6 @@ from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
-from app.kernel.settings import full_address
 from app.kernel.web import Answer, see_done, see_other
 from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack
@@ -134,11 +133,6 @@ _THANKS = {
 }
 
 
-def reply_link(token: str) -> str:
-    """Return the whole address where the one with the token answers."""
-    return full_address(url_for("meetings.reply", token=token))
-
-
 def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
     """Return the person's own link to the answer, for as long as one can be given."""
     rows = queries.replies(db.session(), meeting.id)
@@ -185,7 +179,7 @@ def _answer(
         person_id=person_id,
         answer=form.answer.data,
         comment=form.comment.data or "",
-        link_of=reply_link,
+        link_of=replying.reply_link,
     )
 
 

@@ -36,9 +36,9 @@ from app.meetings.queries import Convenee, RecipientRow, sending
 from app.meetings.queries.by_link import can_log_in, readers
 from app.meetings.routes.day import meeting_for, pages
 from app.meetings.routes.parts import sendings_part
-from app.meetings.routes.replying import reply_link
 from app.meetings.routes.words import facts_of, put_right
 from app.meetings.services import by_link, summoning
+from app.meetings.services.replying import reply_link
 from app.release import queries as release
 
 _SUMMONS = "/<day:day>/kallelse"

@@ -19,7 +19,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.outbox import queue_mail
-from app.kernel.settings import settings
+from app.kernel.settings import full_address, settings
 from app.kernel.ui import clock_time, long_date
 from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, Answer
@@ -29,6 +29,7 @@ from app.meetings.queries import Convened
 from app.meetings.queries.replies import (
     called_by_seats,
     is_called,
+    left_by_substitutes,
     reply_by_token,
     reply_of,
     reply_rows,
@@ -84,6 +85,11 @@ def token_for(meeting_id: int, person_id: int, day: date) -> str:
     text = f"reply:{meeting_id}:{person_id}:{day.isoformat()}"
     made = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
     return urlsafe_b64encode(made).rstrip(b"=").decode()
+
+
+def reply_link(token: str) -> str:
+    """Return the whole address where the one with the token answers."""
+    return full_address(f"/sammantraden/svar/{token}")
 
 
 def ask(
@@ -177,6 +183,13 @@ def _log_sentence(actor: Actor | None, row: Reply, word: str) -> str:
     return f"antecknade svar på kallelsen från {row.person.name}: {word}"
 
 
+def ask_after_lost_seats(session: Session) -> None:
+    """Ask the next substitute when the one who was asked has lost the seat; for the worker."""
+    for meeting in left_by_substitutes(session, clock.today()):
+        queries.lock_meeting(session, meeting.id)
+        _settle(session, meeting, link_of=reply_link)
+
+
 def _settle(
     session: Session, meeting: Meeting, *, link_of: LinkOf | None, by: Reply | None = None
 ) -> None:
@@ -210,7 +223,7 @@ class _Post:
     def release(self, row: Reply, regular: Reply | None) -> None:
         """Let a substitute who was asked be free, and say so if the regular comes after all."""
         row.serves_for_id = None
-        if regular is None or row.answer is Answer.ABSENT:
+        if regular is None or Answer.ABSENT in {row.answer, regular.answer}:
             return
         other = regular.person.name
         self._send(row, "Du behöver inte tjänstgöra.", _RELEASED, other=other)

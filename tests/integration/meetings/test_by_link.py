@@ -117,6 +117,8 @@ def test_the_link_ends_with_setting_seat_login_and_time(
     turn(db_session, director, on=True)
     seat = db_session.scalar(select(Seat).filter_by(person_id=world.vice_chair.person_id))
     seat.valid_to = date(2017, 2, 28)
+    again = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
+    db_session.add(Seat(valid_from=date(2017, 4, 1), **again))  # after a gap
     accounts.close_user(db_session, actor=director, person_id=world.board_users[2].person_id)
     assert answers() == [200, 200, 410]
     assert "till och med den 26 mars 2017" in client.get(stays).words

@@ -19,6 +19,8 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
     user = world.board_users[2]
     seat = db_session.scalars(select(Seat).where(Seat.person_id == user.person_id)).one()
     seat.valid_to = date(2017, 2, 14)
+    again = {"person_id": seat.person_id, "role": seat.role, "body_id": seat.body_id}
+    db_session.add(Seat(valid_from=date(2017, 4, 1), **again))
     db_session.flush()
     former = browser_for(user)
 
@@ -27,6 +29,7 @@ def test_the_link_in_a_summons_is_no_closed_door_when_the_seat_has_ended(
     assert page.status_code == 200
     assert "Du har fått kallelsen med e-post." in page.words
     assert "i styrelsen gällde till och med den 14 februari 2017." in page.words
+    assert "Ditt nästa uppdrag som ledamot i styrelsen börjar den 1 april 2017." in page.words
     assert "Svara om du kommer" not in page.words
     assert "Förslag till beslut" not in page.words
     assert former.get(f"{DAY}/las-handlingar").status_code == 403

@@ -6,7 +6,9 @@ import threading
 from datetime import date, time
 
 import pytest
+from sqlalchemy import update
 
+from app.association.models import Seat
 from app.kernel import db
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries, services
@@ -203,6 +205,25 @@ class TestSubstitutes:
         before = len(outbox())
         say(world.board_users[3], NO)
         assert [r for r, _ in new_mail(outbox, before)] == [world.board_users[3].person.email]
+
+    def test_rule_sub_the_next_is_asked_when_the_one_who_was_has_lost_the_seat(
+        self, db_session, world, summoned, say, outbox
+    ):
+        regular, substitute = world.board_users[2], world.board_users[7]
+        say(regular, NO)
+        before = len(outbox())
+        replying.ask_after_lost_seats(db_session)
+        assert len(outbox()) == before
+        ended = update(Seat).filter_by(person_id=substitute.person_id)
+        db_session.execute(ended.values(valid_to=date(2017, 2, 20)))
+
+        for _ in range(2):
+            replying.ask_after_lost_seats(db_session)
+
+        asked, told = outbox()[before:]
+        assert asked.body.startswith("Hej Britt Westin")
+        assert "/sammantraden/svar/" in asked.body
+        assert told.recipient == regular.person.email
 
     def test_a_regular_who_comes_after_all_releases_the_substitute(
         self, db_session, world, summoned, say, outbox
