@@ -25,7 +25,7 @@ def test_the_days_come_once_and_go_again_until_the_plan_is_adopted(db_session, o
     assert (count(db_session, PlannedMeeting), count(db_session, MeetingPlan)) == (0, 0)
 
     done = press(office, bring(office, FOLDER / "Sammanträdesplan 2026.docx"))
-    (way,) = (one for one in done.tree.iter("a") if "/plan/" in one.get("href"))
+    (way,) = (one for one in done.tree.iter("a") if "fastställ årsplanen" in (one.text or ""))
     plan = office.get(way.get("href"), follow_redirects=True)
     assert "Tallviks kommunhus" in plan.words
     office.post(f"{plan.request.path}/faststall")
