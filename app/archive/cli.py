@@ -13,6 +13,7 @@ from app.archive.services.exporting import Exported
 from app.config import data_home
 from app.kernel import db
 from app.kernel.errors import DomainError, sentence
+from app.kernel.words import counted
 
 commands = AppGroup("archive", help="Archive packages of attested documents.")
 
@@ -44,7 +45,8 @@ def _print_exported(exported: Exported) -> None:
     package = exported.package
     records = sum(len(one.records) for one in package.aggregations)
     files = sum(1 for _ in package.files)
-    click.echo(f"{exported.path}: {records} handlingar i {files} filer, kontrollerat.")
+    held = f"{counted(records, 'en handling', 'handlingar')} i {counted(files, 'en fil', 'filer')}"
+    click.echo(f"{exported.path}: {held}, kontrollerat.")
     click.echo(f"Kontrollsummor: {exported.checksums}")
     for missing in package.missing:
         click.echo(f"Saknas: {missing}", err=True)
