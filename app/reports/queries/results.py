@@ -97,8 +97,10 @@ def situation(
 
     found = of_year(year)
     standings = [standing(own) for own in near if year in years_of(own)]
-    # A part of a year is not compared with a whole one.
-    whole = all(_closes_year(one.latest) for one in standings if one.latest)
+    # A part of a year, or of its initiatives, is not compared with a whole one.
+    periods = [one for own in near if own.individual for one in own.periods]
+    awaited = any(one.unsent and one.ends_on.year == year for one in periods)
+    whole = not awaited and all(_closes_year(one.latest) for one in standings if one.latest)
     before = of_year(year - 1).whole["participants"] if whole else None
     outside = [
         own.initiative.name

@@ -41,11 +41,7 @@ def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             for one in own.periods
             if one.unsent and one.late(today)
         ]
-        text = (
-            "Påminn om en sen rapport"
-            if len(late) == 1
-            else f"Påminn om {len(late)} sena rapporter"
-        )
+        text = "En rapport är sen" if len(late) == 1 else f"{len(late)} rapporter är sena"
         remind = [Task(text, url_for("results.index"), min(late), others=True)] if late else []
         return remind + [
             Task(

@@ -210,10 +210,10 @@ def test_the_office_does_without_a_report(first, as_):
     clerk, second = as_(Role.DIRECTOR), f"{first[:-1]}2"
     waive = {"do": "waive", "reason": "Kom på papper."}
     assert "bygger på varandra" in clerk.post(second, data=waive).words
-    assert "Påminn om en sen rapport" in clerk.get("/", follow_redirects=True).words
+    assert "En rapport är sen" in clerk.get("/", follow_redirects=True).words
     reminder = clerk.get("/rapporter").form()
     assert "Behövs inte" in submit(clerk, first, waive).words
-    assert "sen rapport" not in clerk.get("/", follow_redirects=True).words
+    assert "rapport är sen" not in clerk.get("/", follow_redirects=True).words
     assert (
         "Ingen påminnelse"
         in clerk.post("/rapporter/paminn", data=reminder, follow_redirects=True).words

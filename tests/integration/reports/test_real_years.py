@@ -105,8 +105,14 @@ def enter(db_session, office, clock):
         which = {"actor": office, "initiative": found, "number": 1}
         saved = services.save(db_session, version=0, answers=rest | answers, **which)
         services.send(db_session, version=saved.version_id, **which)
+        return found
 
     return send
+
+
+def nothing_more(session, office, found):
+    """Do without the final report, which is about the year after."""
+    services.waive(session, actor=office, initiative=found, number=2, reason="Provtext")
 
 
 def year_of(session, year, least=0):
@@ -119,8 +125,8 @@ def printed(line):
     return line["participants"], line["women"], line["men"], line["ended"] or None
 
 
-def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, enter):
-    enter("Året innan", 2023, row(288, 0, 0, 288))
+def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, office, enter):
+    nothing_more(db_session, office, enter("Året innan", 2023, row(288, 0, 0, 288)))
     for name, (people, ended, goals) in Y2024.items():
         enter(name, 2024, row(*people[:3], **dict(zip(REASONS, ended, strict=True))), goals)
 
@@ -145,6 +151,16 @@ def test_2024_gives_the_printed_totals_and_none_of_the_misprints(db_session, ent
     outside = year_of(db_session, 2024, least=5).results
     assert outside.whole == found.results.whole
     assert not {n for one in outside.lines.values() for n in one.values()} & {1, 2, 3, 4}
+
+
+def test_a_year_is_compared_only_when_everybody_has_reported(db_session, office, enter):
+    earlier = enter("Året innan", 2023, row(30, 0, 0, 30))
+    enter("Först", 2024, row(10, 0, 0, 10))
+    assert "året innan" not in year_of(db_session, 2024).summary
+
+    nothing_more(db_session, office, earlier)
+
+    assert "mot 30 året innan" in year_of(db_session, 2024).summary
 
 
 def test_2021_gives_the_printed_rows_and_their_own_sum(db_session, enter):

@@ -67,7 +67,7 @@ def test_nobody_is_reminded_of_what_has_ended(make, ask, letters):
 
 def test_the_office_sends_one_itself_and_sees_what_was_sent(browser, make, ask, outbox):
     about = f"completion_request:{ask(make()).id}"
-    page = browser.get(PAGE).text
+    page = browser.get(PAGE).words
     assert "Kompletteringen" in page
     assert "Går 2017-02-27" in page
 
