@@ -51,6 +51,7 @@ from app.applications.models import Agreement, AgreementPayment, AgreementReport
 from app.applications.queries import changing, deciding
 from app.applications.services.drafting import refuse_personal_numbers
 from app.applications.services.recording import advance, keep_scan, note, put_in_case
+from app.association import queries as association
 from app.documents import services as documents
 from app.documents.domain import JPEG, PDF, PNG
 from app.documents.engine import Rendered
@@ -60,7 +61,6 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook, PanelLink
 from app.kernel.money import kronor
-from app.kernel.settings import full_address
 from app.registry.domain import Direction
 
 
@@ -335,15 +335,15 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         title=f"Överenskommelse, {application.name}",
         after=row.file_version,
     )
+    address = association.get_association(session).email
     notifications.tell(
         session,
         application,
         f"Överenskommelse om insatsen {application.name}",
         "Överenskommelsen om er insats är klar. Läs den, låt den som får teckna er organisation "
-        "skriva under och skicka tillbaka den till oss. "
+        f"skriva under och skicka tillbaka den till {address or 'oss'}. "
         f"{'Ändringen gäller' if application.extends_id else 'Insatsen kan börja'} när båda parter "
-        "har skrivit under. Här står vart den skickas: "
-        + full_address(f"/ansokningar/{application.id}/overenskommelse/las"),
+        "har skrivit under.",
         file=file,
         attached="Överenskommelsen är bifogad som Word-dokument.",
     )

@@ -133,12 +133,16 @@ def create_draft(
 
 
 def _take_over_who(session: Session, actor: Actor, last: Application, made: Application) -> None:
-    """Copy what both forms ask in the same words: calls have questions of their own."""
+    """Copy what both forms ask in the same words: calls have questions of their own.
+
+    The account is left out, so that somebody who writes for two organisations looks at the page.
+    """
     answers = queries.answers(session, last.id)
     for key in NEW_OWNERS_PAGES:
         before, now = section(last.form, key), section(made.form, key)
         asked = {(one.name, one.label) for one in (before.fields if before else ())}
         same = {one.name for one in (now.fields if now else ()) if (one.name, one.label) in asked}
+        same -= {"bankgiro", "plusgiro"}
         if content := {name: one for name, one in answers.get(key, {}).items() if name in same}:
             _add_row(session, actor, made, key, deepcopy(content))
             write_head(session, made, key, content)

@@ -46,7 +46,10 @@ class TestStart:
         assert "kommer från er förra ansökan" in client.get(draft).words
         before = queries.answers(db_session, last.id)
         assert queries.answers(db_session, int(draft.rpartition("/")[2])) == {
-            key: before[key] for key in ("organisation", "contacts")
+            "organisation": {
+                name: one for name, one in before["organisation"].items() if "giro" not in name
+            },
+            "contacts": before["contacts"],
         }
 
     def test_what_it_is_about_must_be_chosen(self, client, db_session, fatima):
