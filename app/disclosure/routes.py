@@ -55,11 +55,12 @@ from app.meetings.domain import Panel, PanelLink
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import ATTESTED
 from app.publication.domain import DecisionLine
-from app.registry.domain import DecisionCited
+from app.registry.domain import CasePanel, DecisionCited
 
 if TYPE_CHECKING:
     from app.disclosure.services import Treatment
     from app.meetings.models import Meeting
+    from app.registry.models import Case
 
 public = Blueprint("published", __name__, url_prefix="/protokoll")
 pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
@@ -490,6 +491,27 @@ def published_decisions(
         for row in rows
         if (key := DecisionCited(row.record_id, row.label)) in cited
     }
+
+
+def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Warn of §§ that were published before their case was marked as secret (rule O3)."""
+    marked_on = case.confidentiality_marked_on
+    if marked_on is None or not actor.may(PUBLISH_MINUTES):
+        return CasePanel()
+    links = tuple(
+        PanelLink(
+            f"{one['nummer']} i protokollet från den {long_date(row.meeting_on)}",
+            url_for("disclosure.show", day=row.meeting_on),
+            note="Markeringen tar inte bort det som redan är publicerat.",
+            state="Pröva om den ska maskas",
+            kind="warning",
+        )
+        for year in queries.years(session, clock.today())
+        for row in queries.of_year(session, year, clock.today())
+        for one in row.data["paragrafer"]
+        if one["dnr"] == case.number and clock.day_of(row.published_at) <= marked_on
+    )
+    return CasePanel("Publicerat på webben", links)
 
 
 def publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

@@ -160,7 +160,10 @@ def case(case_id: int) -> Answer:
         "registry/case.html",
         numbers=numbers_shown(found.heading),
         case=found,
-        panels=[panel for panel in services.case_panels(session, found, actor) if panel.links],
+        panels=sorted(  # what warns comes first
+            (panel for panel in services.case_panels(session, found, actor) if panel.links),
+            key=lambda panel: panel.links[0].kind != "warning",
+        ),
         state_word=STATE_WORDS[found.state],
         records=records,
         signed=services.with_signatures(session, files),

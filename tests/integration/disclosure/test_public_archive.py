@@ -12,13 +12,14 @@ from app.disclosure.domain import Kind
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import clock as kernel_clock
+from app.kernel.actor import Role
 from app.kernel.machine import JobState
 from app.minutes import queries as minutes_queries
 from app.publication import queries as publication
 from app.publication.services.proving import Look, look
 from app.registry import queries as registry
-from app.registry.domain import DecisionCited
-from app.registry.services import decisions_published
+from app.registry.domain import Confidentiality, DecisionCited
+from app.registry.services import decisions_published, mark_case
 from app.sealing import queries as sealing
 from tests.factories import cycle
 from tests.integration.disclosure.minutes import PLACE, SECRET, TELLING
@@ -355,3 +356,19 @@ def test_what_cites_a_decision_gets_the_address_of_its_published_paragraph(
     publish(meeting)
     [address] = pages().values()
     assert address == f"{PAGE}#p-{label.removeprefix('§ ')}"
+
+
+def test_rule_o3_a_case_that_is_marked_afterwards_tells_the_office_what_is_published(
+    db_session, client, sign_in, published
+):
+    meeting, _ = published("Utan personuppgifter.")
+    sign_in(client, Role.ADMINISTRATOR)
+    case_id = next(
+        one.case_id for one in cycle.facts(db_session, meeting).paragraphs if one.case_id
+    )
+    assert OFFICE not in client.get(f"/diarium/{case_id}").text
+
+    mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", kernel_clock.today())
+    mark_case(db_session, actor=None, case_id=case_id, mark=mark)
+
+    assert OFFICE in client.get(f"/diarium/{case_id}").text
