@@ -17,7 +17,7 @@ from app.kernel.outbox import OutboxMessage, queue_mail
 from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind
 from app.meetings.domain.states import day_in_words
 from app.meetings.models import Meeting, Summons
-from app.meetings.queries import Convenee, RecipientRow
+from app.meetings.queries import Convenee
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -297,7 +297,7 @@ def _cancellation(meeting: Meeting, letter: Letter, person: Convenee) -> str:
 
 
 def remind(
-    session: Session, *, meeting: Meeting, sent: Summons, person: RecipientRow, link: str
+    session: Session, *, meeting: Meeting, sent: Summons, person: Convenee, link: str
 ) -> None:
     """Put a reminder to read the summons in the outbox."""
     heading = str(sent.data.get("rubrik", "Kallelse"))

@@ -455,19 +455,18 @@ def _remind(session: Session, meeting: Meeting) -> None:
 
 def _unopened(
     session: Session, meeting: Meeting, rows: Iterable[RecipientRow]
-) -> Iterable[RecipientRow]:
-    """Yield those to remind: called as the seats are now, with an address, not reminded before."""
+) -> Iterable[Convenee]:
+    """Yield those to remind: called, and with the address, as it is now; not reminded before."""
     reminded = {
         message.recipient
         for message in messages_about(session, subject_type=ABOUT, subject_id=meeting.id)
     }
     convened = queries.convened(session, meeting)
     expected = (*convened.regulars, *convened.substitutes, *convened.others)
-    called = {person.person_id for person in expected}
-    for row in rows:
-        waits = row.person_id in called and row.opened_at is None
-        if waits and row.email and row.email not in reminded:
-            yield row
+    waiting = {row.person_id for row in rows if row.opened_at is None}
+    for person in expected:
+        if person.person_id in waiting and person.email and person.email not in reminded:
+            yield person
 
 
 log = logging.getLogger(__name__)

@@ -141,6 +141,7 @@ def test_the_reminder_has_the_link_which_leads_to_the_answer_and_tells_of_a_move
     turn(db_session, director, on=True)
     make.send_summons(db_session, world, meeting)
     link = link_of(outbox, world.chair)
+    world.chair.person.email = "rattad@klubba.example"
     summoning.set_reminder(db_session, actor=director, meeting=meeting, wanted=True)
     clock.stop("2017-02-21T12:00")
     meeting.held_on, before = date(2017, 2, 23), len(outbox())
