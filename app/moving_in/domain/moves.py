@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Any
 
 from app.kernel.texts import clean
-from app.moving_in.domain.rows import Group, Row, Type, settled, texts
+from app.moving_in.domain.rows import Field, Group, Row, Type, settled, texts
 
 
 class MoveState(StrEnum):
@@ -127,10 +127,15 @@ def faults(groups: Mapping[str, Group], row: Row) -> Iterator[tuple[int | None, 
 def title(group: Group, row: Row) -> str:
     """Return what a row is called."""
     shown = texts(group, row)
-    choices = {one.name: one.choices for one in group.fields}
-    names = group.title
-    words = " ".join(choices[name].get(shown[name], shown[name]) for name in names)
+    fields = {one.name: one for one in group.fields}
+    words = "".join(_in_a_title(fields[name], shown[name]) for name in group.title if shown[name])
     return " ".join(words.split())[:120] or row.where or group.label
+
+
+def _in_a_title(one: Field, text: str) -> str:
+    if one.type is Type.YES:
+        return f" ({one.label.lower()})"
+    return f"{':' if one.type is Type.MONEY else ''} {one.choices.get(text, text)}"
 
 
 def page_numbers(sizes: Sequence[int]) -> list[int]:

@@ -375,4 +375,4 @@ def test_a_paper_that_only_names_people_is_read_when_somebody_says_what_it_is(of
 def test_the_kronor_are_seen_without_unfolding_anything(office):
     review = bring(office, text="Insats;Ägare;2025;2026\nVägval;Björkå kommun;720000;500000")
 
-    assert "Beviljat per år 2025 720 000 kr 2026 500 000 kr" in " ".join(review.words.split())
+    assert "Beviljat per år 2025: 720 000 kr 2026: 500 000 kr" in " ".join(review.words.split())

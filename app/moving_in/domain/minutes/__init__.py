@@ -69,7 +69,7 @@ GROUPS = (
             Field("attests", "Justerare", Type.YES),
             Field("takes_minutes", "Sekreterare", Type.YES),
         ),
-        title=("name",),
+        title=("name", "absent"),
     ),
     Group(
         "paragraph",
