@@ -15,6 +15,7 @@ from app.kernel.errors import DomainError
 from app.moving_in.documents import pdf_tables
 from app.moving_in.documents.pdf_lines import Letter, Letters, lines_of, paragraphs_of
 from app.moving_in.documents.pdf_tables import NEAR, Grid, Rule
+from app.moving_in.domain.flow import together
 from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, table_of
 
 _MOST_PAGES = 300
@@ -89,6 +90,28 @@ class _Ruled:
         same = len(self.xs) == len(grid.xs) and math.dist(self.xs, grid.xs) < NEAR
         return same and self.page == page.number - 1
 
+    def add(self, rows: list[list[Cell]], page: int) -> None:
+        """Add a page's rows; the first is the rest of the last if it begins inside a sentence."""
+        head, self.page = [one.text for one in self.rows[0]], page
+        rows = [row for row in rows if [one.text for one in row] != head]
+        cells = list(zip(self.rows[-1], rows[0], strict=True)) if rows else []
+        rests = [(above, one) for above, one in cells if one.text]
+        fewer = len(rests) < sum(bool(above.text) for above, _ in cells)
+        if (
+            fewer
+            and all(above.text for above, _ in rests)
+            and any(one.text[0].islower() for _, one in rests)
+        ):
+            self.rows[-1] = [
+                Cell(
+                    together(above.text, one.text).strip(),
+                    paragraphs=above.paragraphs + one.paragraphs,
+                )
+                for above, one in cells
+            ]
+            rows = rows[1:]
+        self.rows += rows
+
 
 def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]:
     """Yield tables and runs of lines; a table that goes on overleaf gets those rows too."""
@@ -113,7 +136,7 @@ def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]
                 done.add(grid)
                 rows = grid.rows((one for place, one in placed if place is grid), page.number)
                 if last and last.goes_on_in(grid, page):
-                    last.rows, last.page = last.rows + rows, page.number
+                    last.add(rows, page.number)
                 else:
                     yield page, (last := _Ruled(grid.xs, page.number, rows))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import email.policy
 import io
 import re
 from collections import Counter
@@ -20,12 +21,15 @@ _MARKUP = re.compile(
 )
 _SAID = re.compile(r'"?sep=(.)"?\n', re.IGNORECASE)  # Excel's own first line
 _CONSTANT = re.compile(r'="(.*)"|\'([=+\-@\d].*)', re.DOTALL)  # what keeps Excel from counting
+_A_MAIL = re.compile(rb"(?im)^MIME-Version: ")
 _TRIED = 200  # rows
 
 
 def read(name: str, content: bytes) -> Source | None:
     """Return the text line by line and as a table; None for what is no plain text."""
-    text = re.sub(r"\r+\n?", "\n", _FILLING.sub("", _decoded(content))).rstrip("\x1a")
+    text = re.sub(
+        r"\r+\n?", "\n", _FILLING.sub("", (_of_a_mail(content) or _decoded(content)))
+    ).rstrip("\x1a")
     if _NOT_TEXT.search(text) or _MARKUP.match(text):
         return None
     if text.count("\n") > MOST_ROWS * (10 if "BEGIN:VCALENDAR" in text[:100] else 1):
@@ -35,6 +39,17 @@ def read(name: str, content: bytes) -> Source | None:
     lines = tuple(Paragraph(line) for line in map(kept, text.split("\n")) if line)
     table = _table(text, said[1] if said else _SEPARATORS)
     return Source(name, Form.TEXT, lines, separated=table, raw=kept(text))
+
+
+def _of_a_mail(content: bytes) -> str:
+    """Return subject and text of a mail that has been saved as a file (.eml)."""
+    if not _A_MAIL.search(content.replace(b"\r", b"").partition(b"\n\n")[0]):
+        return ""
+    mail = email.message_from_bytes(content, policy=email.policy.default)
+    body = mail.get_body(("plain",))
+    if body is None:
+        raise ValueError("a mail without plain text")
+    return f"Ämne: {mail['subject'] or ''}\n{body.get_content()}"
 
 
 def _decoded(content: bytes) -> str:

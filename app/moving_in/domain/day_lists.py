@@ -29,7 +29,7 @@ _COLUMNS = {
     "ends_at": ("sluttid", "end time", "slut", "slutar", "till", "end"),
     "what": (
         *("ämne", "subject", "vad", "möte", "aktivitet", "händelse", "typ", "organ", "rubrik"),
-        *("sammanträde", "mötestyp", "forum", "instans"),
+        *("sammanträde", "mötestyp", "forum", "instans", "titel"),
     ),
     "place": ("plats", "location", "lokal", "var", "adress", "ort"),
     "month": ("månad",),
@@ -45,7 +45,9 @@ _PLACE_OF_ALL = re.compile(
 )
 _INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
 _WITH_A_POINT = re.compile(r"(?m)^(\d\d?)\.(\d\d?)\.? ")  # "13.2", which later in a line is a clock
-_LINE_OR_SENTENCE = re.compile(r"\n|(?<=\d\.) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])")
+_LINE_OR_SENTENCE = re.compile(
+    r"\n|(?:(?<=\d\.)|(?<=[a-z]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])"
+)
 _IN_A_MONTH = re.compile(
     r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
 )
@@ -171,6 +173,7 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
         re.match(r"(?:1[3-9]|[23]\d)/", head.text(line, own)) for line in head.below
     )
     under = ""
+    sheet = "" if re.match(r"(?i)blad|sheet|\d", head.table.name) else head.table.name
     for line in head.below:
         cells = {name: times.flat(head.text(line, name)) for name in _COLUMNS}
         if re.fullmatch(r"(?:\w+ )?\d\d?", cells[own]):
@@ -188,7 +191,7 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
             entry.place = (
                 " ".join(head.text(line, "place").replace("\n", ", ").split()) or entry.place
             )
-            entry.under, entry.read, entry.where = under, line.text, head.table.where(line)
+            entry.under, entry.read, entry.where = under or sheet, line.text, head.table.where(line)
             yield entry
         if own == "board":
             yield from _beside(head, line, year)

@@ -35,11 +35,15 @@ COLUMNS = {
     ),
     "name": _words(
         "insats, insatsnamn, insatsens namn, projekt, projektnamn, insatser, namn, benämning, "
-        "verksamhet, aktivitet"
+        "verksamhet, aktivitet, titel, rubrik"
     ),
-    "starts_on": _words("startdatum, start, från, fr.o.m., från och med, börjar, projektstart"),
+    "starts_on": _words(
+        "startdatum, start, från, fr.o.m., från och med, börjar, startar, projektstart"
+    ),
     "ends_on": _words("slutdatum, slut, till, t.o.m., till och med, slutar, projektslut"),
-    "period": _words("period, insatsperiod, projektperiod, projekttid, tid, löptid, tidsperiod"),
+    "period": _words(
+        "period, insatsperiod, projektperiod, projekttid, tid, löptid, insatstid, period*"
+    ),
     "year": _words("år, budgetår, kalenderår, verksamhetsår"),
     "decided_on": _words(
         "beslutsdatum, beslutsdag, datum för beslut, beslut, beslutad, beslutat, styrelsebeslut, "
@@ -50,7 +54,7 @@ COLUMNS = {
         "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, "
         "finansiering, kronor, kr, tkr, summa, totalt"
     ),
-    "case": _words("diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende"),
+    "case": _words("diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende-id, ärende"),
     "direction": _words("inriktning, typ, insatstyp, kategori"),
     "state": _words("status, läge"),
 }

@@ -90,7 +90,9 @@ def _chunks(source: Source) -> list[list[str]]:
         is_a_name = bare and len(line) < _LONGEST_NAME and not line.endswith(".")
         paid = grant_facts.has_money(times.flat(" ".join(found[-1])))
         begins = not label and not _GOES_ON.match(flat) and not A_PARTY.fullmatch(line)
-        if label == "name" or (begins and (is_a_name or (paid and not bare))):
+        called = _CALLED.search(flat) if paid and grant_facts.has_money(flat) else None
+        another = called and (called[1] or called[2]) not in " ".join(found[-1])
+        if label == "name" or another or (begins and (is_a_name or (paid and not bare))):
             found.append([])
         if found[-1] or not bare or is_a_name or label:
             found[-1].append(line)

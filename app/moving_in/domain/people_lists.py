@@ -57,7 +57,7 @@ _COLUMNS = {
         "telefon*",
     ),
     "role": (
-        *("uppdrag", "roll", "funktion", "post", "ord/ers", "ordinarie/ersättare"),
+        *("uppdrag", "roll", "funktion", "post", "ord/ers", "o/e", "ordinarie/ersättare"),
         *("ledamot/ersättare", "uppdragstyp"),
     ),
     "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel", "job title"),
@@ -109,6 +109,9 @@ _COLUMNS = {
             "invald",
             "tillträdde",
             "från datum",
+            "uppdraget börjar",
+            "börjar",
+            "fr",
             "giltig från",
             "giltig fr.o.m.",
         ),
@@ -123,6 +126,8 @@ _COLUMNS = {
             "end",
             "avgår",
             "till datum",
+            "uppdraget slutar",
+            "slutar",
             "giltig till",
             "giltig t.o.m.",
         ),
@@ -143,6 +148,7 @@ _SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
 _NOT_OF_THE_SEAT = re.compile(
     r"(?i)fax|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
 )
+_REACHES = {About.EMAIL, About.TELEPHONE}
 _TICKS = {"x", "ja"}
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
@@ -178,6 +184,7 @@ class _Reader:
         self.entries: list[Entry] = []
         self.once: Facts = {}  # the term, when it is said for all
         self.above: Facts = {}
+        self.sides: dict[Role, Entry] = {}  # the last ones, of two columns of names
 
     def _heading(self, text: str) -> None:
         found = {one.about: one.value for one in reversed(mentions(text, self.context))}
@@ -207,24 +214,41 @@ class _Reader:
         self.above = before
 
     def _list(self, table: Table, *, loose: bool) -> None:
+        self.sides = {}
         if head := _head(table):
             for line in head.above:
                 self._heading(line.text)
             for line in head.below:
-                if loose and len(line.cells) != len(head.line.cells):
+                sides = self.sides and not self._names(line.text)
+                if loose and len(line.cells) != len(head.line.cells) and not sides:
                     self.text([Paragraph("\t".join(line.filled))])
                 else:
                     self._line(head, line)
         else:
-            rows = ("\t".join(line.filled).replace("\n", "\t") for line in table.lines)
+            rows = (one.replace("\n", "\t") for line in table.lines for one in self._cards(line))
             self.text([Paragraph(row) for row in rows], where=table.name)
+
+    def _names(self, text: str) -> bool:
+        return any(
+            one.about is About.NAME for one in mentions(text.replace("\n", "\t"), self.context)
+        )
+
+    def _cards(self, line: Line) -> list[str]:
+        """Return a row as one line, or a line for each cell when each is a person's own."""
+        own = all("\n" in text and self._names(text) for text in line.filled)
+        return line.filled if own else ["\t".join(line.filled)]
 
     def _line(self, head: Head, line: Line) -> None:
         first = line.filled[0]
         alone = len(set(line.filled)) == 1
         if _SUM.match(first):
             return
-        if alone and all(one.about is not About.NAME for one in mentions(first, self.context)):
+        reaches = {one.about for one in mentions(line.text, self.context)} & _REACHES
+        if self.sides and reaches and not self._names(line.text):  # addresses below the names
+            for role, entry in self.sides.items():
+                entry.learn(mentions(head.text(line, role), self.context))
+            return
+        if alone and not self._names(first):
             self._heading(first)
             return
         own = self._columns(head, line)
@@ -244,14 +268,13 @@ class _Reader:
                 entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
 
     def _number(self, head: Head, line: Line, entry: Entry) -> None:
-        """Take the numbers of a list that has only substitutes for their order, and say so."""
+        """Take numbers that only substitutes have for their order, and say so."""
         unnamed = "" if head.line.at(0).text else line.at(0).text
+        theirs = self.above.get(About.ROLE) == Role.SUBSTITUTE or (
+            entry.own.get(About.ROLE) == Role.SUBSTITUTE and not head.text(head.below[0], "number")
+        )
         number = re.fullmatch(r"(\d\d?)\.?", head.text(line, "number") or unnamed)
-        if (
-            number
-            and self.above.get(About.ROLE) == Role.SUBSTITUTE
-            and About.ORDER not in entry.own
-        ):
+        if number and theirs and About.ORDER not in entry.own:
             entry.own[About.ORDER] = number[1]
             entry.doubts[About.ORDER] = "Det är radens nummer i listan. Är det också ordningen?"
 
@@ -337,6 +360,7 @@ class _Reader:
             entry.above = self.above | of_all | {About.ROLE: role} | entry.above
             entry.read += filter(None, [head.text(line, "member")])
             self.entries.append(entry)
+            self.sides[role] = entry
 
     def text(
         self, paragraphs: Sequence[Paragraph], where: str = "", *, titled: bool = True

@@ -38,9 +38,11 @@ _NAMES = {
     "content": (
         "Innehåll, Handling, Handlingsrubrik, Handlingstitel, Handlingsnamn, Dokument, "
         "Dokumenttitel, Dokumentnamn, Dokumentrubrik, Handlingsbeskrivning, Handlingens rubrik, "
-        "Handlingar, Beskrivning, Avser, Gäller, Händelse"
+        "Handlingar, Beskrivning, Avser, Gäller, Händelse, Titel, Rubrik"
     ),
-    "direction": "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp",
+    "direction": (
+        "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp, Kategori"
+    ),
     "closed_on": (
         "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, "
         "Stängt, Avsl, Avslutningsdatum, Ärendet avslutat, Ärende avslutat, A/a, Klart, Avslut*"
@@ -56,21 +58,21 @@ _NAMES = {
     ),
     "party": (
         "Från/Till, Till/Från, Avs/mott, Avsändare/mottagare, Avsändare eller mottagare, "
-        "Avs/mottagare, Avsändare/mott, Mottagare/avsändare, Korrespondent"
+        "Avs/mottagare, Avsändare/mott, Mottagare/avsändare, Korrespondent, Extern part"
     ),
     "sender": "Avsändare, Från, Avs",
     "receiver": "Mottagare, Till, Mott",
     "counterpart": "Motpart, Part, Sökande",
     "secrecy": (
-        "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig, Konfidentiell, Sekretess*"
+        "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig, Konfidentiell, Skydd, Sekretess*"
     ),
 }
 _COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
 _DIRECTIONS = {"in": "Inkommen", "out": "Utgående", "made": "Upprättad"}
 _SAID = (
     ("made", re.compile(r"upp.*|up|int.*|egen|ö")),
-    ("in", re.compile(r"i|in|ink.*|mottag.*")),
-    ("out", re.compile(r"u|ut|utg.*|exp.*|skicka.*|sän[td].*")),
+    ("in", re.compile(r"i|(?:dokument)?in|ink.*|mottag.*")),
+    ("out", re.compile(r"u|(?:dokument)?ut|utg.*|exp.*|skicka.*|sän[td].*")),
 )
 _NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen"}
 _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
@@ -123,7 +125,7 @@ GROUPS = (
 def _heads(source: Source) -> list[Head]:
     found = [
         _without_dittos(head)
-        for head in heads(source, _COLUMNS, at_least=3)
+        for head in map(_numbered, heads(source, _COLUMNS, at_least=3))
         if {"number", "serial"} & {*head.columns}
         and {"both", "heading", "content"} & {*head.columns}
     ]
@@ -131,6 +133,17 @@ def _heads(source: Source) -> list[Head]:
         return found
     outline = register_outline.head_of(source, _COLUMNS)  # where "Nr" is that of a record
     return [outline] if outline else found
+
+
+def _numbered(head: Head) -> Head:
+    """Find the numbers by their looks, where their column is only called "Ärende"."""
+    for column, cell in enumerate(head.line.cells):
+        texts = [text for line in head.below if (text := line.at(column).text)]
+        unnamed = "number" not in head.columns and key(cell.text) == "ärende"
+        if unnamed and texts and all(read_others_number(text, date.max.year) for text in texts):
+            others = {name: n for name, n in head.columns.items() if n != column}
+            return replace(head, columns=others | {"number": column})
+    return head
 
 
 def _without_dittos(head: Head) -> Head:

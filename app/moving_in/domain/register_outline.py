@@ -27,7 +27,9 @@ _CASE = re.compile(
     re.DOTALL,
 )
 _SECRET = re.compile(r"[\s,–-]*[(\[](sekretess|[^()]*OSL[^()]*)[)\]]$", re.IGNORECASE)
-_CLOSED = re.compile(r"(?i)[\s,.(–-]*\b(?:avslutat|avslutad|ad acta):? (?:den )?(\d[^)]*?)[).]*$")
+_CLOSED = re.compile(
+    r"(?i)[\s,.(–-]*\b(?:(?:ärendet )?avsluta(?:t|d|des)|ad acta):? (?:den )?(\d[^)]*?)[).]*$"
+)
 _LABELLED = re.compile(r"([^:\t\d]{2,25})[:\t]\s*(.+)", re.DOTALL)
 _BEFORE = re.compile(r"(?:[•*-]|\d\d?[.)\t])?\s*")
 _WAY = re.compile(

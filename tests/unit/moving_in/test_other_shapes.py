@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import json
+from io import BytesIO
 from pathlib import Path
 
 import pytest
+from reportlab.pdfgen.canvas import Canvas
 
 from app.moving_in import documents
 from app.moving_in.domain.rows import Context
+from app.moving_in.domain.source import Form, Paragraph, Source, table_of
 from app.moving_in.services import KINDS, drafting
 
 DATA = Path(__file__).parents[2] / "data" / "moving_in"
@@ -92,3 +95,47 @@ def test_two_lists_that_were_copied_into_one_leave_those_without_a_role_in_doubt
         ("Tuva Lind", "official", False),
     ]
     assert (row["place"], str(row["closed_at"])) == ("Biblioteket", "14:00:00")
+
+
+def test_a_substitute_beside_a_no_serves_for_the_one_who_was_absent():
+    people = table_of(
+        [
+            ["Ledamöter", "Närvarande", "Tjänstgörande ersättare"],
+            ["Eva Ek, ordförande", "Ja", ""],
+            ["Bo Alm", "Nej", "Siv Lind"],
+        ]
+    )
+    source = Source("Protokoll 2025-02-14", Form.WORD, (people, Paragraph("§ 1 Öppnande")))
+
+    (row,) = KINDS["minutes"].rows(source, Context())
+
+    assert [(one["name"], one["absent"], one["replaces"]) for one in row.of("attendee")] == [
+        ("Eva Ek", False, ""),
+        ("Bo Alm", True, ""),
+        ("Siv Lind", False, "Bo Alm"),
+    ]
+
+
+def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
+    canvas = Canvas(BytesIO())
+    head = ("Dnr", "Ärende", "Datum")
+    for rows in (
+        [head, ("2025-01", "Ansökan om", "2025-01-15")],
+        [head, ("", "medel", ""), ("2025-02", "Remiss", "")],
+    ):
+        for n, row in enumerate(rows):
+            bottom = 600 - 20 * n
+            for left, text in zip((50, 150, 250), row, strict=True):
+                canvas.drawString(left + 5, bottom + 6, text)
+                for x, y, width, height in (
+                    (0, 0, 100, 0.5), (0, 20, 100, 0.5), (0, 0, 0.5, 20), (100, 0, 0.5, 20)
+                ):  # fmt: skip
+                    canvas.rect(left + x, bottom + y, width, height, stroke=0, fill=1)
+        canvas.showPage()
+
+    (table,) = documents.read("x.pdf", canvas.getpdfdata()).tables
+
+    assert [line.text for line in table.lines[1:]] == [
+        "2025-01 | Ansökan om medel | 2025-01-15",
+        "2025-02 | Remiss",
+    ]

@@ -25,7 +25,10 @@ _LABELS = {
         r"anslaget (?:har satts|sätts|satt|tas) \w+(?: efter)?|datum (?:för|då) anslag[a-zåäö ]+"
         r"|(?:bevis om )?anslag(?:sbevis|sdatum|et)?|anslag ?/ ?bevis"
     ),
-    "where": r"plats och tid|tid och plats|(?:tid|plats) ?/ ?(?:plats|tid)|plats|lokal",
+    "where": (
+        r"plats och tid|tid och plats|(?:tid|plats) ?/ ?(?:plats|tid)"
+        r"|(?:mötes|sammanträdes)?(?:plats|lokal)"
+    ),
     "when": r"(?:sammanträdes|mötes)?(?:datum|dag|tid)(?: och tid)?|klockan",
     "body": r"organ|instans",
     "absent": r"frånvarande(?: ledamöter)?|ej närvarande|(?:anmält )?förhinder",
@@ -37,7 +40,7 @@ _LABELS = {
     "members": (
         r"närvaro|närv\.?|(?:närvarande|beslutande|ordinarie)(?: ledamöter)?|ledamöter|deltagare"
     ),
-    "attester": r"(?:protokolls?)?justerare|justerande|utses att justera|justeringsperson",
+    "attester": r"(?:protokolls?)?justerare|justerande|(?:utses )?att justera|justeringsperson",
     "secretary": r"sekreterare|vid protokollet|protokollförare",
     "chair": r"ordförande",
     "vice": r"vice ordförande(?=:)",
@@ -50,6 +53,7 @@ _LABEL = re.compile(
 )
 SIGNATURES = re.compile(
     r"(?:vid protokollet|underskrifter|justeras|justerat|justerare|justerande|sekreterare"
+    r"|justeringsdatum"
     r"|ordförande|anslag(?:sbevis|et|sdatum)?|bevis om anslag|anslag ?/ ?bevis)"
     r"(?:\s*[:\t_…]|$| \d| den \d)|"
     r"(?:protokollet|dokumentet) (?:är |har )?(?:\w+t )?(?:justera|ansl[ao]g|signera)"
@@ -65,7 +69,7 @@ _DAY = re.compile(
 )
 _HOURS = re.compile(
     r"(?:\bkl(?:ockan)?\b[.:]?\s*|(?=\d\d?[.:]\d\d))(\d\d?(?:[.:]\d\d)?)"
-    r"(?:\s*(?:[-–—]|till)\s*(?:kl\.?\s*)?(\d\d?(?:[.:]\d\d)?))?",
+    r"(?:\s*(?:[-–—]|till|och (?:av)?slut\w+)\s*(?:kl\.?\s*)?(\d\d?(?:[.:]\d\d)?))?",
     re.IGNORECASE,
 )
 _ATTESTED = re.compile(r"\bjuster(?:ing\w*|as|at|ades)\b(?!\s*senast)", re.IGNORECASE)
@@ -91,6 +95,7 @@ _NEXT_NAME = re.compile(
 )
 _IN_POLITICS = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
 _TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
+_SERVING = re.compile(r"(?i)(?:tjänstgörande|tjg\.?) ers|ersatt av|ersätts av")
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
     (Capacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
@@ -128,6 +133,8 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
 def _ticked(table: Table) -> Iterator[str]:
     """Yield everybody in a table where a column of crosses says who was there."""
     head, *lines = table.lines
+    serving = (n for n, one in enumerate(head.cells) if n and _SERVING.match(one.text))
+    beside = next(serving, None)
     for column, cell in enumerate(head.cells):
         marks = [line.at(column).text for line in lines]
         if key(cell.text) in _TICKS and any(map(_TICKED.match, marks)):
@@ -135,9 +142,12 @@ def _ticked(table: Table) -> Iterator[str]:
                 continue
             for line, mark in zip(lines, marks, strict=True):
                 there = bool(_TICKED.match(mark)) == _TICKS[key(cell.text)]
-                said = [one_line(text) for text in line.filled if text != mark]
+                instead = one_line(line.at(beside).text)
+                said = [one_line(text) for text in line.filled if text not in {mark, instead}]
                 alone = len(line.filled) == 1 and _LABEL.fullmatch(line.text)
                 yield ", ".join(said if there or alone else [*said, "frånvarande"])
+                if instead and said and not there:
+                    yield f"{instead}, ersättare för {said[0]}"
             return
 
 
@@ -213,7 +223,7 @@ def place_by_hours(texts: Iterable[str]) -> str:
     """Return what stands beside the hours, in minutes that have no label for the place."""
     found = (_HOURS.search(_DAY.sub("", text)) for text in texts)
     beside = (one.string[one.end() :] or one.string[: one.start()] for one in found if one)
-    return place(one for one in beside if not re.search(r"(?i)möte\b|sammanträde\b", one))
+    return place(one for one in beside if not re.search(r"(?i)mötet?\b|sammanträdet?\b", one))
 
 
 def astray(lines: Iterable[str]) -> list[str]:

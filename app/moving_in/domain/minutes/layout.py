@@ -25,7 +25,7 @@ DECIDES = re.compile(
     r"(?:(?:\w+s )?beslut(?:\s*[:\t]\s*|\.?$))?"
     r"(?P<verb>(?:styrelsen (?:för|i) (?:[\w–-]+ ){1,3})?(?:[\w-]+ ){0,2}"
     r"(?:beslutar|beslutade|beslöt|beslutas|beslutades|beslöts)\b"
-    r"(?: enhälligt| därför| följande)*\s*:?\s*)?",
+    r"(?: enhälligt| därför| följande| enligt förslag(?:et)?(?=:?$))*\s*:?\s*)?",
     re.IGNORECASE,
 )
 BULLET = re.compile(r"(?:[•·▪◦●\ue000-\uf8ff]\s*|[-–*]\s+)")

@@ -20,7 +20,7 @@ _BARE_NUMBER = re.compile(rf"(?:^|\t|[(\[](?!20\d\d[-–/]20\d\d)(?=\S*[)\]]$)){
 _SENT = re.compile(
     r"(?:(?:beslut(?:et)?|protokollsutdrag|utdrag|kopia)(?: ska)?(?: skickas| sänds| expedieras)?"
     r" till(?=\s*[:\t]|$)|(?:beslut(?:et)? )?(?:skickas|expedieras|expedierat) till\b"
-    r"|(?:exp|expedieras|\w*expediering|sändlista|delges|delgivning|protokollsutdrag)"
+    r"|(?:exp|expedieras|\w*expediering|sändlista|delges|delgivning|\w*utdrag)"
     r"\.?(?=\s*[:\t]|$)|exp\. )[\s:]*",
     re.IGNORECASE,
 )
@@ -165,7 +165,9 @@ class _Reader:
         bare = _bare(text)
         att = ATT.match(bare)
         if self._part is not _Part.DECISION:
-            if self._part is _Part.PROPOSAL or not text.startswith(("att\t", "att ")):
+            if self._part is _Part.PROPOSAL or not text.startswith(
+                ("att\t", "att ", "ATT ", "ATT\t")
+            ):
                 return False
         elif self._marked and not att and bare == one_line(text):
             return False
