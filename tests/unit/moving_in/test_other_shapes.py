@@ -139,3 +139,37 @@ def test_a_table_that_word_has_ruled_goes_on_overleaf_in_the_middle_of_a_row():
         "2025-01 | Ansökan om medel | 2025-01-15",
         "2025-02 | Remiss",
     ]
+
+
+def of_blocks(kind: str, *blocks):
+    made = (Paragraph(one) if isinstance(one, str) else table_of(one) for one in blocks)
+    return KINDS[kind].rows(Source("2025-02-14", Form.WORD, tuple(made)), Context())
+
+
+def test_the_days_may_stand_under_sammantrade_and_a_week_is_no_day():
+    rows = told("calendar", "Sammanträde;Tid;Plats;Vecka\n2026-02-13;9-12;Kansliet;9 feb")
+
+    assert [(row.group, str(row["held_on"])) for row in rows] == [("meeting", "2026-02-13")]
+
+
+def test_a_year_without_money_in_an_initiative_s_own_table_gives_no_amount():
+    years = [["År", "2025", "2026"], ["Tkr", "720", "–"]]
+
+    (row,) = of_blocks("initiatives", "Vägval", "Ägare: Björkå kommun", years)
+
+    assert [(one["year"], one["ore"]) for one in row.children] == [(2025, 72_000_000)]
+
+
+def test_names_under_narvarande_are_no_crosses_and_an_empty_box_is_an_absence():
+    people = [["Närvarande", "Ersättare"], ["Xenia Ek\n☐ Bo Alm", "Siv Lind"]]
+
+    (row,) = of_blocks("minutes", people, [["§", "Ärende"], ["1", "Öppnande"]])
+
+    assert [one["name"] for one in row.of("attendee") if one["absent"]] == ["Bo Alm"]
+    assert [(one["number"], one["heading"]) for one in row.of("paragraph")] == [(1, "Öppnande")]
+
+
+def test_minutes_in_plain_text_may_only_count_their_items():
+    (row,) = told("minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut.")
+
+    assert [one["heading"] for one in row.of("paragraph")] == ["Öppnande", "Avslutning"]
