@@ -5,12 +5,17 @@
  */
 
 const WORDS = /^\p{L}/u;
+const NOTHING = /^[-–]\s*kr$/; // as Excel shows 0 kr in its format for accounts
 const folded = (/** @type {string} */ text) => text.trim().toLowerCase().replace(/\s+/g, " ");
 
 /** @param {HTMLTableElement} table */
 export function start(table) {
   const rows = [...table.rows].filter((row) => row.querySelector("input"));
   const fieldsOf = (/** @type {Element | undefined} */ row) => [...(row?.querySelectorAll("input") ?? [])];
+  const nameOf = (/** @type {HTMLTableRowElement} */ row) => folded(row.cells[0].firstChild.textContent);
+  /** A cost without its year is of the year that is pasted in. */
+  const called = (/** @type {string} */ name, /** @type {number} */ top) => rows.find(
+    (row) => [folded(name), folded(name) + (/ \d{4}$/.exec(nameOf(rows[top])) ?? "")].includes(nameOf(row)));
   const told = document.createElement("p");
   told.className = "field-help";
   told.setAttribute("role", "status");
@@ -23,12 +28,12 @@ export function start(table) {
     if (top < 0 || !/[\t\n]/.test(text)) return;
     event.preventDefault();
     const left = fieldsOf(rows[top]).indexOf(field);
-    const lines = text.split(/\r?\n/).map((line) => line.split("\t").map((cell) => cell.trim()));
+    const lines = text.split(/\r?\n/).map((line) => line.split("\t").map((cell) => cell.trim().replace(NOTHING, "0")));
     const heading = lines[0].some((cell) => WORDS.test(cell)) && !/\d/.test(lines[0].join("")) ? lines.shift() : null;
     const columns = [...table.rows[0].cells].slice(1).map((cell) => folded(cell.textContent));
     const over = lines.flatMap((cells, down) => {
       const named = WORDS.test(cells[0]);
-      const row = named ? rows.find((one) => folded(one.cells[0].firstChild.textContent) === folded(cells[0])) : rows[top + down];
+      const row = named ? called(cells[0], top) : rows[top + down];
       const fields = fieldsOf(row);
       if (!row) return [cells.join(" ").trim()];
       return cells.filter((cell, at) => {

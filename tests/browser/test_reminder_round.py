@@ -65,6 +65,10 @@ def test_the_reminder_round(app, live_server, open_page, enter, axe, clock):
     expect(owner.get_by_label("Studier, kvinnor")).to_have_value("2")
     expect(owner.get_by_text("Ingen plats fanns för: Flytt 1 0")).to_be_visible()
     expect(owner.get_by_text("Summan stämmer.")).to_be_visible()
+    used = owner.get_by_label("Använt: ").first
+    cost = used.evaluate("one => one.labels[0].textContent.match(/Använt: (.*) \\d{4}/)[1]")
+    used.evaluate(PASTE, f"{cost}\t-   kr\r\n")  # without its year
+    expect(used).to_have_value("0")
     fill_and_send(owner)
 
     office.reload()
