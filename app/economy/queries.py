@@ -503,9 +503,18 @@ def own_giro(session: Session) -> str:
 
 def unsettled(session: Session) -> dict[Initiative, int]:
     """Return the initiatives that wait to be settled, each with its final report's version."""
+    return {found: version for found, version, settled in ending(session) if not settled}
+
+
+def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
+    """Return those with an accepted final report that wait to be settled or closed.
+
+    Each comes with that report's version, and whether it is settled.
+    """
     later = aliased(ReportVersion)
+    settled = exists().where(Settlement.report_version_id == ReportVersion.id)
     rows = session.execute(
-        select(Initiative, ReportVersion.id)
+        select(Initiative, ReportVersion.id, settled)
         .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)
         .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
         .where(
@@ -513,11 +522,11 @@ def unsettled(session: Session) -> dict[Initiative, int]:
             ProgressReport.ends_on >= Initiative.ends_on,  # or it has been extended since
             ReportVersion.accepted_at.is_not(None),
             ~exists().where(later.report_id == ProgressReport.id, later.id > ReportVersion.id),
-            ~exists().where(Settlement.report_version_id == ReportVersion.id),
+            ~settled | Initiative.state.not_in(sorted(OVER)),
         )
         .order_by(ReportVersion.id)
     )
-    return {found: version_id for found, version_id in rows}  # noqa: C416 -- a result has keys()
+    return [(found, version, bool(done)) for found, version, done in rows]
 
 
 def years(session: Session) -> list[int]:

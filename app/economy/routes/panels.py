@@ -67,9 +67,13 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
     for found in queries.payments_missing(session):
         href = url_for("money.earlier", initiative_id=found.id)
         yield found.id, Task(f"Registrera vad som redan är utbetalt till {found.name}", href)
-    for found in queries.unsettled(session):
-        href = url_for("money.settle", initiative_id=found.id)
-        yield found.id, Task(f"Slutreglera {found.name}", href)
+    for found, _, settled in queries.ending(session):
+        if not settled:
+            href = url_for("money.settle", initiative_id=found.id)
+            yield found.id, Task(f"Slutreglera {found.name}", href)
+        elif _squared(session, found):
+            href = url_for("followup.initiative", initiative_id=found.id)
+            yield found.id, Task(f"Avsluta {found.name}: allt är redovisat och betalt", href)
     for found in queries.lowered(session):
         if (ore := queries.account(session, found).owed) and not queries.claims(session, found):
             href = url_for("money.claim", initiative_id=found.id)
@@ -78,6 +82,13 @@ def _of_office(session: Session) -> Iterator[tuple[int, Task]]:
         text = f"Bevaka återbetalningen av {kronor(claim.outstanding)} för {claim.initiative.name}"
         href = url_for("money.show", initiative_id=claim.initiative_id)
         yield claim.initiative_id, Task(text, href, claim.due_on, others=True)
+
+
+def _squared(session: Session, found: Initiative) -> bool:
+    """Say whether no money is to go either way."""
+    states = {one.state for one in queries.requests(session, found)}
+    unpaid = RequestState.APPROVED in states or queries.open_request(session, found)
+    return not (unpaid or queries.claims(session, found) or queries.account(session, found).left)
 
 
 def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | None:

@@ -61,7 +61,9 @@ def test_rule_back_unused_money_is_claimed_and_the_frame_gets_its_room(desk, out
     desk.enter("aterbetalning", staff="4 000", day="2018-03-12")
     send_due(desk.session)
     assert "tillbaka 6 000 kr till bankgiro 670-6600" in " ".join(outbox()[-1].body.split())
+    assert "Avsluta Vägen vidare" not in desk.clerk.get("/oversikt").words
     assert "ska betalas tillbaka" not in desk.enter("aterbetalning", day="2018-03-12")
+    assert "Avsluta Vägen vidare" in desk.clerk.get("/oversikt").words
     assert (desk.frame, desk.money.left) == (70_000, 0)
     assert "bygger på den" in strike(desk, "betalning", 0)
     assert "6 000 kr ska betalas tillbaka" in strike(desk, "betalning")
