@@ -510,6 +510,7 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         for row in queries.of_year(session, year, clock.today())
         for one in row.data["paragrafer"]
         if one["dnr"] == case.number and clock.day_of(row.published_at) <= marked_on
+        if not _MASK.fullmatch(one["rubrik"])  # the whole § is masked already
     )
     return CasePanel("Publicerat på webben", links)
 
