@@ -78,7 +78,7 @@ Du får det här brevet för att du har fått kallelsen till sammanträdet.
 
 _REMOVED = """Hej {name}
 
-Du är inte längre kallad till {whose} sammanträde {when}. Sammanträdet hålls, men du behöver inte \
+Du är inte längre kallad till {whose} sammanträde {when}. Sammanträdet {held}, men du behöver inte \
 komma.
 
 Filen kalender.ics tar bort sammanträdet ur din kalender, om det inte redan är borta.
@@ -285,11 +285,12 @@ def _address(words: str, link: str) -> str:
 
 def _cancellation(meeting: Meeting, letter: Letter, person: Convenee) -> str:
     off = meeting.state is MeetingState.CANCELLED
-    body = meeting.body.name
+    body, when = meeting.body.name, _known_day(meeting, letter)
     return (_CANCELLATION if off else _REMOVED).format(
         name=person.name,
         whose=whose(body if off else in_text(body)),
-        when=_known_day(meeting, letter),
+        when=when,
+        held="hålls" if when == meeting.day.text else "är flyttat till en annan dag",
         reason=meeting.cancelled_because,
         address=_address("Se sammanträdet", letter.link),
         association=letter.association,

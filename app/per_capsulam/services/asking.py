@@ -213,7 +213,8 @@ def withdraw(session: Session, *, actor: Actor, decision_id: int, reason: str) -
     if not reason.strip():
         raise DomainError("per_capsulam.no_withdrawal_reason", field="reason")
     found = queries.decision(session, decision_id, locked=True)
-    end(session, actor, found, PcEvent.WITHDRAW, reason.strip())
+    stop = "" if reason.strip().endswith((".", "!", "?")) else "."  # a sentence follows it
+    end(session, actor, found, PcEvent.WITHDRAW, reason.strip() + stop)
 
 
 _BECAUSE = {

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 
 from app.meetings import queries, services
@@ -50,6 +52,20 @@ def test_one_more_guest_gets_the_summons_and_nobody_else_a_letter(
     assert sending.opened_at(db_session, summons_id=newest.id, person_id=reader)
 
 
+def test_whoever_is_called_no_more_to_a_moved_meeting_is_not_told_that_it_is_held(
+    db_session, world, seed, invite, guest, outbox
+):
+    invite(guest)
+    make.send_summons(db_session, world, seed)
+    invite()
+    seed.held_on += timedelta(days=7)
+
+    make.send_summons(db_session, world, seed)
+
+    letter = [one for one in outbox() if one.recipient == "siv@revision.example"][-1]
+    assert "24 februari 2017. Sammanträdet är flyttat till en annan dag" in letter.body
+
+
 def test_a_removed_guest_is_told_and_the_others_are_left_in_peace(
     db_session, world, seed, invite, guest, outbox
 ):
@@ -63,6 +79,7 @@ def test_a_removed_guest_is_told_and_the_others_are_left_in_peace(
     (letter,) = outbox()[before:]
     assert letter.recipient == "siv@revision.example"
     assert letter.heading.startswith("Du kallas inte längre")
+    assert "Sammanträdet hålls, men" in letter.body
     assert "METHOD:CANCEL" in letter.calendar
     assert letter.attachments == []
 

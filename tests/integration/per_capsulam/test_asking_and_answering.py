@@ -264,7 +264,7 @@ def test_a_question_is_taken_back_with_a_reason(db_session, director, draft, ask
         "per_capsulam.no_withdrawal_reason",
         lambda: asking.withdraw(db_session, actor=director, decision_id=asked.id, reason=" "),
     )
-    asking.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp.")
+    asking.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp ")
     assert asked.state is PcState.WITHDRAWN
     assert "Fel belopp. Inget beslut har fattats." in outbox()[-1].body
     before = len(outbox())
