@@ -52,7 +52,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.exchange import Format, Inline, Left, Link, Part, Reading, Writing
 from app.kernel.exchange.table import Json, Survey, closed
 from app.kernel.json_files import Problem
-from app.kernel.searching import holds
+from app.kernel.searching import contains
 from app.kernel.texts import folded
 from app.registry import queries as registry_queries
 from app.registry import services
@@ -258,7 +258,7 @@ def export_application(session: Session, name: str) -> bytes:
 def _named(session: Session, name: str) -> Application:
     wanted = folded(name).casefold()
     made_here = select(Application).where(~Application.moved_in)
-    numbered = made_here.join(Case).where(holds(session, name, Case.number))
+    numbered = made_here.join(Case).where(contains(session, name, Case.number))
     for one in session.scalars(numbered):
         if one.case and folded(one.case.number).casefold() == wanted:
             return one

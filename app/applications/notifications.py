@@ -97,7 +97,7 @@ def letter_place(application: Application) -> str:
     return f"{SUBJECT}:{application.id}"
 
 
-def tell(
+def mail(
     session: Session,
     application: Application,
     heading: str,

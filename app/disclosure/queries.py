@@ -137,7 +137,7 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
     number = registry.sought(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
     words = map(stem, searching.words(number))
-    holds_every_word = and_(*(searching.holds_anyhow(session, word, *texts) for word in words))
+    holds_every_word = and_(*(searching.contains_anyhow(session, word, *texts) for word in words))
     of_day = and_(
         PublishedVersion.meeting_on == searching.day_in(number),
         PublishedParagraph.position == 0,

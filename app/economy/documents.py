@@ -46,7 +46,7 @@ def grants_of(session: Session, row: PaymentRequest) -> list[Application]:
 def _figures(lines: Sequence[Line], amounts: Mapping[Key, int]) -> dict[str, str]:
     now = sum(amounts.get(one.key, 0) for one in lines)
     return {
-        "beviljat": kronor(sum(one.holds for one in lines)),
+        "beviljat": kronor(sum(one.in_force for one in lines)),
         "tidigare": kronor(sum(one.taken for one in lines)),
         "nu": kronor(now),
         "kvar": kronor(sum(one.free for one in lines) - now),

@@ -44,7 +44,7 @@ def _to_owner(session: Session, found: Initiative, heading: str, text: str, plac
     )
 
 
-def tell_owner(session: Session, found: Initiative, heading: str, text: str) -> None:
+def mail_owner(session: Session, found: Initiative, heading: str, text: str) -> None:
     """Mail the owner what the office has done with the initiative's money."""
     queue_letter(session, _to_owner(session, found, heading, text, _money_page(found)), found)
 
@@ -57,7 +57,7 @@ def _about(session: Session, row: PaymentRequest, what: str, text: str) -> Lette
     return replace(letter, people=[*letter.people, *former])
 
 
-def tell_of_request(session: Session, row: PaymentRequest, what: str, text: str) -> None:
+def mail_about_request(session: Session, row: PaymentRequest, what: str, text: str) -> None:
     """Mail the owner that a request ``what``: "är utbetald"."""
     queue_letter(session, _about(session, row, what, text), row.initiative)
 

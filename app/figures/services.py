@@ -58,7 +58,7 @@ def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
     names = {one.name.casefold() for one in others.values() if one.listing is choice.listing}
     if choice.name.casefold() in names:
         raise DomainError("breakdown.twice", field="name")
-    if choice.last_year and not choice.holds(choice.last_year):
+    if choice.last_year and not choice.is_asked_in(choice.last_year):
         raise DomainError("breakdown.years", field="last_year")
     if before and before.common is not choice.common and queries.is_used(session, choice.key):
         raise DomainError("breakdown.used", field="common")

@@ -168,7 +168,7 @@ def move_in(
         application_id=agreement.application_id,
         case_id=case_id,
         agreement_id=agreement.id,
-        agreement_signed_on=grant.holds_from,
+        agreement_signed_on=grant.paid_from,
         name=grant.name,
         owner=grant.owner,
         direction=grant.direction,

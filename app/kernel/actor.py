@@ -59,7 +59,7 @@ class Permission:
 
     def allows(self, actor: Actor | None, obj: object | None = None) -> bool:
         """Return True when every predicate of at least one grant holds."""
-        return any(all(holds(actor, obj) for holds in grant) for grant in self.grants)
+        return any(all(allows(actor, obj) for allows in grant) for grant in self.grants)
 
 
 def permission(name: str, *grants: Predicate | tuple[Predicate, ...]) -> Permission:
@@ -81,10 +81,10 @@ def has_role(*roles: Role) -> Predicate:
     """Hold for a person with at least one of the roles, in any body."""
     wanted = frozenset(roles)
 
-    def holds(actor: Actor | None, _obj: object | None) -> bool:
+    def allows(actor: Actor | None, _obj: object | None) -> bool:
         return actor is not None and bool(actor.roles & wanted)
 
-    return holds
+    return allows
 
 
 office = has_role(*OFFICE)

@@ -73,14 +73,16 @@ def _kronor(word: str) -> str:
         return ""
 
 
-def holds_anyhow(
+def contains_anyhow(
     session: Session, word: str, *columns: InstrumentedAttribute[str]
 ) -> ColumnElement[bool]:
     """Say that a column holds the word in one of its spellings."""
-    return or_(*(holds(session, spelt, *columns) for spelt in spellings(word)))
+    return or_(*(contains(session, spelt, *columns) for spelt in spellings(word)))
 
 
-def holds(session: Session, text: str, *columns: InstrumentedAttribute[str]) -> ColumnElement[bool]:
+def contains(
+    session: Session, text: str, *columns: InstrumentedAttribute[str]
+) -> ColumnElement[bool]:
     """Say that a column holds the text.
 
     Without regard to case, å, ä and ö included, nor to which space or hyphen it is. LIKE takes any

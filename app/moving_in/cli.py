@@ -62,7 +62,7 @@ def _add_command(kind: Kind) -> None:
             if len(found) == len(readings):
                 shown = found[0] if len(found) == 1 else found
                 click.echo(json.dumps(shown, ensure_ascii=False, indent=2))
-        sound = [_tell(kind, one, whole=check and not as_json) for one in readings]
+        sound = [_print_reading(kind, one, whole=check and not as_json) for one in readings]
         if not all(sound):
             raise click.ClickException(_NOTHING)
         if not (check or as_json):
@@ -95,7 +95,7 @@ def _files(paths: Sequence[Path]) -> Iterator[tuple[str, bytes]]:
                 yield path.name, file.read(MAX_UPLOAD + 1)
 
 
-def _tell(kind: Kind, reading: Reading, *, whole: bool) -> bool:
+def _print_reading(kind: Kind, reading: Reading, *, whole: bool) -> bool:
     """Tell what is unsure and what is wrong, and all the rest if asked; False when it is wrong."""
     if reading.refusal:
         click.echo(reading.refusal, err=True)
@@ -134,7 +134,7 @@ def _save(kind: Kind, readings: Sequence[Reading], context: Context) -> None:
             by_part = {part.id: one for part, one in zip(move.parts, readings, strict=True)}
             hidden = not sys.stderr.isatty()
             with click.progressbar(length=saving.size(move), file=sys.stderr, hidden=hidden) as bar:
-                saving.save(session, actor=None, move=move, tell=lambda _done: bar.update(1))
+                saving.save(session, actor=None, move=move, advanced=lambda _done: bar.update(1))
     except saving.RowsRefusedError as refused:
         for (part_id, n), said in refused.refusals.items():
             where = _where(kind, by_part[part_id], by_part[part_id].rows[n])

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from app.accounts.models import Person, User
 from app.applications.queries.applications import named_in
 from app.kernel.db import Base
-from app.kernel.searching import holds
+from app.kernel.searching import contains
 from app.kernel.texts import folded
 from app.personal_data.domain import (
     ABOUT,
@@ -85,7 +85,7 @@ def people(session: Session, *, name: str, email: str) -> Sequence[Person]:
                     if email
                     else ()
                 ),
-                *([and_(*(holds(session, word, *names) for word in words))] if words else ()),
+                *([and_(*(contains(session, word, *names) for word in words))] if words else ()),
             )
         )
         .order_by(Person.family_name, Person.given_name, Person.id)

@@ -87,7 +87,9 @@ SINGLE = Part(
 def said(file: Writing, part: Part, row: Any) -> Json:
     """Return what a file says of a row that names no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
-    return {n: written_value(value) for n, (c, value) in values.items() if file.says(c, value)}
+    return {
+        n: written_value(value) for n, (c, value) in values.items() if file.has_column(c, value)
+    }
 
 
 def read_row(part: Part, given: Json) -> dict[str, Any]:

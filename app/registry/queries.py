@@ -209,9 +209,9 @@ def _listed(year: int | None, state: CaseState | None, start: int, number: int) 
 
 def _narrowing(session: Session, wanted: CaseFilter) -> Iterator[ColumnElement[bool]]:
     for word in searching.words(sought(session, wanted.text)):
-        in_record = searching.holds_anyhow(session, word, Record.content, Record.counterpart)
+        in_record = searching.contains_anyhow(session, word, Record.content, Record.counterpart)
         yield or_(
-            searching.holds_anyhow(session, word, Case.number, Case.heading, Case.counterpart),
+            searching.contains_anyhow(session, word, Case.number, Case.heading, Case.counterpart),
             select(Record.id).where(Record.case_id == Case.id, _RECORD_STANDS, in_record).exists(),
         )
     if wanted.late:  # which the database cannot see by itself

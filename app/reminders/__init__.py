@@ -14,7 +14,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     worker.now_and_then.subscribe(services.send_due)
-    worker.now_and_then.subscribe(arriving.tell_office)
+    worker.now_and_then.subscribe(arriving.mail_office)
     menu.add_place(
         app, "Insatser", "Påminnelser", "reminders.index", order=33, needed=policies.SEND_REMINDERS
     )

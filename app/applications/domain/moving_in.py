@@ -34,7 +34,7 @@ class EarlierGrant:
         return "Delegationsbeslut" if self.delegated else "Tidigare beslut"
 
     @property
-    def holds_from(self) -> date:
+    def paid_from(self) -> date:
         """Return the first day that anything can have been paid for it."""
         return min(self.decided_on or date(self.starts_on.year - 1, 1, 1), self.starts_on)
 

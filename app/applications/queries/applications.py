@@ -272,7 +272,7 @@ def _listed(actor: Actor, wanted: Wanted, page: int | None) -> Statement:
 def _with_words(session: Session, text: str) -> Iterator[ColumnElement[bool]]:
     columns = (Application.name, Application.organisation, Case.number)
     for word in searching.words(registry.sought(session, text)) if text else ():
-        yield searching.holds_anyhow(session, word, *columns)
+        yield searching.contains_anyhow(session, word, *columns)
 
 
 def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
@@ -467,7 +467,7 @@ def named_in(
             .join(ApplicationSection, ApplicationSection.application_id == Application.id)
             .where(
                 ApplicationSection.key == _CONTACTS,
-                _holds(ApplicationSection.content, sought, words),
+                _may_contain(ApplicationSection.content, sought, words),
             )
             .order_by(Application.id)
         ),
@@ -476,7 +476,7 @@ def named_in(
             for number, called, content in session.execute(
                 select(Application.id, Application.name, Submission.content)
                 .join(Submission, Submission.application_id == Application.id)
-                .where(_holds(Submission.content, sought, words))
+                .where(_may_contain(Submission.content, sought, words))
                 .order_by(Application.id, Submission.number.desc())
             )
         ),
@@ -491,7 +491,7 @@ def named_in(
                 yield called, one
 
 
-def _holds(
+def _may_contain(
     column: InstrumentedAttribute[dict[str, Any]], emails: Collection[str], words: Collection[str]
 ) -> ColumnElement[bool]:
     """Say that an address or a name may stand somewhere in answers, as JSON writes it."""

@@ -95,7 +95,7 @@ def proposal(application_id: int) -> Answer:
         version=form.version.data or 0,
         **form.to_values(),
     ):
-        _tell(found, "Förslaget är sparat.")
+        _show_done(found, "Förslaget är sparat.")
         return see_other("applications.put_on_agenda", application_id=found.id)
     may = found.state in proposing.PROPOSABLE
     return _ruling_page("applications/proposal.html", found, form, may=may, row=row)
@@ -106,7 +106,7 @@ def _saves(form: RulingForm) -> bool:
     return form.validate_on_submit() and request.form.get("do") == "save"
 
 
-def _tell(application: Application, done: str, *, placed: bool = False) -> None:
+def _show_done(application: Application, done: str, *, placed: bool = False) -> None:
     """Say what was done, and who reads an earlier proposal until something more is done."""
     session = db.session()
     written = proposing.meetings_ahead(session)
@@ -190,7 +190,7 @@ def put_on_agenda(application_id: int) -> Answer:
     on_agenda = found.state is ApplicationState.ON_AGENDA
     form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
     if form.validate_on_submit() and form.does(_place, form, found.id):
-        _tell(found, "Ärendet står på dagordningen med förslaget.", placed=True)
+        _show_done(found, "Ärendet står på dagordningen med förslaget.", placed=True)
         return see_other("applications.put_on_agenda", application_id=found.id)
     row = deciding.proposal(session, found.id)
     ruling = deciding.ruling_of(row) if row else None

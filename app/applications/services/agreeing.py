@@ -336,7 +336,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         after=row.file_version,
     )
     address = association.get_association(session).email
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Överenskommelse om insatsen {application.name}",
@@ -366,7 +366,7 @@ def recall_agreement(session: Session, *, actor: Actor, application_id: int) -> 
     row = _opened(session, application_id)
     sentence = "tog tillbaka överenskommelsen för att ändra den"
     _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
-    _tell(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
+    _mail(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
     return row
 
 
@@ -383,13 +383,13 @@ def give_up_agreement(session: Session, *, actor: Actor, application_id: int) ->
     offered = row.state is AgreementState.OFFERED
     _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "lät överenskommelsen falla")
     if offered:
-        _tell(session, row.application, "Kontakta oss om ni har frågor.")
+        _mail(session, row.application, "Kontakta oss om ni har frågor.")
     return row
 
 
-def _tell(session: Session, application: Application, then: str) -> None:
+def _mail(session: Session, application: Application, then: str) -> None:
     """Mail the owner's side that what was offered shall not be signed."""
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Överenskommelsen om insatsen {application.name} är tillbakatagen",
@@ -439,7 +439,7 @@ def sign_agreement(
 
 def _release_old_owner(session: Session, application: Application) -> None:
     """Tell those who asked for a change of owner that it is done; they are its side no longer."""
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Insatsen {application.name} har bytt huvudman",

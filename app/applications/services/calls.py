@@ -27,7 +27,7 @@ from app.applications.models import Application, Call, FundFrame, SignUp
 from app.applications.queries import deciding as queries
 from app.applications.queries.applicant import call as call_by_id
 from app.applications.queries.applicant import days_of, public_call, sign_up, sign_ups_since
-from app.applications.services.collaborating import Colleague, let_in, tell_invited
+from app.applications.services.collaborating import Colleague, let_in, mail_invited
 from app.applications.services.drafting import create_draft
 from app.applications.services.recording import note
 from app.kernel import clock, editing, history
@@ -147,7 +147,7 @@ def invite_to_call(
         raise DomainError("application.call_closed")
     person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
     made = create_draft(session, actor=actor, call_id=found.id, collaborator_id=person.id)
-    tell_invited(session, made, person, colleague, page_of(made.id), actor=actor)
+    mail_invited(session, made, person, colleague, page_of(made.id), actor=actor)
     return made
 
 

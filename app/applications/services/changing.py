@@ -93,7 +93,7 @@ def welcome_owner(
         )
     )
     text = f"{first}Båda parter har undertecknat överenskommelsen. {then}"
-    notifications.tell(session, application, heading, text)
+    notifications.mail(session, application, heading, text)
 
 
 def may_decline(session: Session, actor: Actor, application: Application) -> bool:
@@ -136,7 +136,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     )
     put_in_case(session, actor, application, Direction.IN, title, [file.id])
     then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Ni har avstått: {application.title}",

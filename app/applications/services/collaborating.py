@@ -62,7 +62,7 @@ def add_collaborator(
     if person.id in queries.writers(session, application_id):
         raise DomainError("application.already_collaborator", field="email", name=person.name)
     made = add(session, actor, application, person, colleague.part)
-    tell_invited(session, application, person, colleague, page, actor=actor)
+    mail_invited(session, application, person, colleague, page, actor=actor)
     return made
 
 
@@ -137,7 +137,7 @@ def add(
     return made
 
 
-def tell_invited(
+def mail_invited(
     session: Session,
     application: Application,
     person: Person,
@@ -155,7 +155,7 @@ def tell_invited(
         heading = f"Du är kontakt för insatsen {application.name}"
         text = f"{invited} att lämna rapporter och rekvirera medel på insatsens sida: {page}"
     to = [notifications.Recipient(person.name, person.email or colleague.email)]
-    notifications.tell(session, application, heading, text, to=to)
+    notifications.mail(session, application, heading, text, to=to)
 
 
 def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
@@ -247,8 +247,8 @@ def replace_contact(
     sentence = f"gjorde {person.name} till kontakt för {what}{instead}"
     details = {"person_id": person.id, "left": leaving_id if leaving is not None else None}
     note(session, actor, application, "replace_contact", sentence, **details)
-    tell_invited(session, application, person, colleague, page, actor=actor)
-    notifications.tell(
+    mail_invited(session, application, person, colleague, page, actor=actor)
+    notifications.mail(
         session,
         application,
         f"{what.capitalize()} har fått en ny kontakt",

@@ -205,7 +205,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
     put_in_case(session, actor, application, Direction.OUT, content, [file.id])
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"{'Skriv hela' if after_idea else 'Komplettera'} ansökan senast {due_on}: "
@@ -242,7 +242,7 @@ def withdraw_request(
     sentence = "tog tillbaka begäran om komplettering"
     advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
     restore(session, actor=actor, found=found)
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Ni behöver inte komplettera ansökan {application.name}",
@@ -286,7 +286,7 @@ def answer(
     content = f"Komplettering av ansökan, inskickning {made.number}"
     words = [keep_text(session, actor, "Svar på begäran om komplettering", text).id] if text else []
     register_sending(session, actor, application, made, content, also=words)
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Kvitto: komplettering av ansökan {application.name}",

@@ -101,7 +101,7 @@ def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> No
     session.add(paragraph)
     session.flush()
     row = deciding.decision(session, application.id) if waiting else None
-    if row is not None and says_the_same(session, application, row, paragraph):
+    if row is not None and is_the_same(session, application, row, paragraph):
         # Nobody does it: the last signature did.
         _apply(session, None, application, row, paragraph)
 
@@ -115,7 +115,7 @@ def returns_itself(session: Session, case_id: int) -> bool:
     return application is not None and application.state in UNDECIDED
 
 
-def says_the_same(
+def is_the_same(
     session: Session,
     application: Application,
     row: ApplicationDecision,

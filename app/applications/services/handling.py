@@ -70,7 +70,7 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
     put_in_case(session, actor, application, Direction.OUT, told)
     if application.case and application.case.state is CaseState.OPEN:
         registry.close_case(session, actor=actor, case_id=application.case.id)
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Ansökan är avskriven: {application.name}",

@@ -120,7 +120,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         link=full_address(f"/ansokningar/{application.id}"),
     )
     appeal = context["overklagande"] if row.kind in _REFUSED else ""  # rule A5
-    count = notifications.tell(
+    count = notifications.mail(
         session,
         application,
         f"Beslut om er ansökan {application.title}",

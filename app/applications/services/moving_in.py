@@ -73,7 +73,7 @@ def carry(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id
         application=carrier,
         number=1,
         state=AgreementState.SIGNED,
-        signed_on=grant.holds_from,
+        signed_on=grant.paid_from,
     )
     write_terms(agreement, grant.terms)
     session.add_all([decision, agreement])

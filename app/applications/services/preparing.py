@@ -69,7 +69,7 @@ def ask(
     if application.kind is Kind.EXTENSION and earlier and earlier.ends_on:
         ends = f" Insatsen är beviljad till och med den {day_words(earlier.ends_on)}."
     due = f" senast den {day_words(by_when)}" if by_when else ""
-    return notifications.tell(
+    return notifications.mail(
         session,
         application,
         f"{TO_GROUP}{application.name}",
@@ -84,7 +84,7 @@ def ask(
 
 def call_off(session: Session, *, application: Application, preparation: Preparation) -> None:
     """Tell the same people that the application has been taken back."""
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"{TO_GROUP_NO_MORE}{application.name}",

@@ -336,7 +336,7 @@ def _mail_receipt(
     )
     where = f"\n\nFölj ansökan här: {link}" if link else ""
     text = f"{said}\n\n{facts}{where}"
-    notifications.tell(session, application, f"Kvitto: ansökan {number}", text)
+    notifications.mail(session, application, f"Kvitto: ansökan {number}", text)
 
 
 def reopen(
@@ -365,7 +365,7 @@ def reopen(
     day, sentence = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
     note(session, actor, application, "reopen", sentence, until=day, reason=reason)
     where = f"\n\nSkicka in den här: {link}" if link else ""
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         "Ni kan skicka in ansökan igen",
@@ -398,7 +398,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
     put_in_case(session, _registrar(actor, application), application, Direction.IN, content)
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Ansökan är återtagen: {application.name}",

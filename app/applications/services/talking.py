@@ -141,7 +141,7 @@ def answer(
     note(session, actor, application, "answered", "svarade på en fråga från den sökande")
     if application.case_id is not None:
         _register_answer(session, actor, found)
-    _tell(session, application, found)
+    _mail(session, application, found)
     return found
 
 
@@ -155,10 +155,10 @@ def _give_time(session: Session, actor: Actor, application: Application, until: 
     note(session, actor, application, "more_time", sentence, until=until.isoformat())
 
 
-def _tell(session: Session, application: Application, found: Question) -> None:
+def _mail(session: Session, application: Application, found: Question) -> None:
     time = f"Ny sista dag är den {day_words(found.given_until)}.\n\n" if found.given_until else ""
     base = settings().base_url.rstrip("/")
-    notifications.tell(
+    notifications.mail(
         session,
         application,
         f"Svar från kansliet om ansökan {application.name or 'utan namn'}",

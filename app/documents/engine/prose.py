@@ -171,9 +171,7 @@ def table_of(block: Mapping[str, Any]) -> Table:
     whole = [tuple(row + [()] * (wide - len(row))) for row in rows]
     heads = whole.pop(0) if block["tabell"]["rubrikrad"] else ()
     columns = zip(*whole, strict=True)
-    amounts = frozenset(
-        n for n, column in enumerate(columns) if _holds_amounts(column, first=not n)
-    )
+    amounts = frozenset(n for n, column in enumerate(columns) if _has_amounts(column, first=not n))
     return Table(heads, tuple(whole), amounts)
 
 
@@ -185,7 +183,7 @@ def _within(looks: Sequence[Mapping[str, Any]], start: int, end: int) -> list[Ma
     ]
 
 
-def _holds_amounts(column: Sequence[Cell], *, first: bool) -> bool:
+def _has_amounts(column: Sequence[Cell], *, first: bool) -> bool:
     filled = [text for cell in column if (text := words(cell)) not in _NOTHING]
     if first and all(map(_YEAR.fullmatch, filled)):  # they name the rows
         return False

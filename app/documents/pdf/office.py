@@ -321,7 +321,7 @@ def to_archival_pdf(
         given = _titled(content, title)
         source = _read(given)
     made = finish(to_pdf(given, suffix=suffix, timeout=timeout, options=OPTIONS), content)
-    if not _holds(made, source):
+    if not _is_whole(made, source):
         raise PdfUnavailable("documents.pdf_not_whole")
     return made
 
@@ -482,7 +482,7 @@ def _set_dates(pdf: pikepdf.Pdf, created: str) -> None:
         intent.DestOutputProfile.write(bytes(profile))
 
 
-def _holds(made: bytes, source: _Source) -> bool:
+def _is_whole(made: bytes, source: _Source) -> bool:
     """Say whether the PDF holds the title and the first words of the file."""
     import pypdf  # noqa: PLC0415 -- only the worker reads PDFs
 

@@ -53,7 +53,7 @@ def _shown(content: Any, unseen: Mapping[tuple[int, int], str]) -> bool:
     if content is None or content.get("/Type") != Name.OCMD:
         return content is None or content.objgen not in unseen
     if "/VE" in content:
-        return _holds(content.VE, unseen)
+        return _is_true(content.VE, unseen)
     groups = content.get("/OCGs")
     if groups is None:
         return True
@@ -67,12 +67,12 @@ def _shown(content: Any, unseen: Mapping[tuple[int, int], str]) -> bool:
     return not states or answers.get(str(content.get("/P")), any(states))
 
 
-def _holds(rule: Any, unseen: Mapping[tuple[int, int], str]) -> bool:
+def _is_true(rule: Any, unseen: Mapping[tuple[int, int], str]) -> bool:
     """Say whether an expression holds: a layer, or a list that begins with And, Or or Not."""
     if not isinstance(rule, pikepdf.Array):
         return _shown(rule, unseen)
     word, *parts = rule
-    answers = [_holds(one, unseen) for one in parts]
+    answers = [_is_true(one, unseen) for one in parts]
     if word == Name.Not:
         return not any(answers)
     return all(answers) if word == Name.And else any(answers)

@@ -52,7 +52,7 @@ class Line:
         return self.agreed + self.moved - self.cut
 
     @property
-    def holds(self) -> int:
+    def in_force(self) -> int:
         """Return what the line has today, when something may have gone back to the frame."""
         return self.granted - self.released
 
@@ -64,7 +64,7 @@ class Line:
     @property
     def free(self) -> int:
         """Return what is neither taken nor given back; less than nothing when overdrawn."""
-        return self.holds - self.taken
+        return self.in_force - self.taken
 
     @property
     def _balance(self) -> int:

@@ -97,7 +97,7 @@ def move(initiative_id: int) -> Answer:
     lines = {one.key.field: one for year in years for one in money.of(year)}
     form = forms.MoveForm()
     form.source.choices = form.target.choices = {"": "Välj kostnad"} | {
-        name: f"{one.key} ({kronor(one.holds)})" for name, one in lines.items()
+        name: f"{one.key} ({kronor(one.in_force)})" for name, one in lines.items()
     }
     if form.validate_on_submit():
         ends = {"source": lines[form.source.data].key, "target": lines[form.target.data].key}

@@ -62,8 +62,8 @@ def _log(session: Session, entry: Entry, action: str, did: str) -> None:
     _note(session, entry.actor, entry.found, action, f"{did}: {entry.note}" if entry.note else did)
 
 
-def _tell(session: Session, entry: Entry, heading: str, text: str) -> None:
-    notifications.tell_owner(session, entry.found, heading, f"{text}\n\n{entry.note}".strip())
+def _mail_owner(session: Session, entry: Entry, heading: str, text: str) -> None:
+    notifications.mail_owner(session, entry.found, heading, f"{text}\n\n{entry.note}".strip())
 
 
 def _change(session: Session, entry: Entry, amounts: Mapping[Key, int], **more: Any) -> None:
@@ -81,10 +81,10 @@ def _change(session: Session, entry: Entry, amounts: Mapping[Key, int], **more: 
         for key, ore in amounts.items()
         if ore > 0
     )
-    _tell_frame(session, entry.found)
+    _return_to_frame(session, entry.found)
 
 
-def _tell_frame(session: Session, found: Initiative) -> None:
+def _return_to_frame(session: Session, found: Initiative) -> None:
     """Let the years' frames have the room that has been given back (rule FRAME)."""
     unused: dict[str, int] = {}
     for one in queries.line_changes(session, found):
@@ -110,7 +110,7 @@ def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) 
     _change(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
     what = f"{kronor(ore)} från {source} till {target}"
     _log(session, entry, "moved", f"flyttade {what}")
-    _tell(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
+    _mail_owner(session, entry, "Budgeten är omfördelad", f"Kansliet har flyttat {what}.")
 
 
 def release(session: Session, entry: Entry, *, amounts: Mapping[Key, int]) -> None:
@@ -119,7 +119,7 @@ def release(session: Session, entry: Entry, *, amounts: Mapping[Key, int]) -> No
     _change(session, entry, amounts)
     total = kronor(sum(amounts.values()))
     _log(session, entry, "released", f"återförde {total} till ramen")
-    _tell(session, entry, "Medel har återförts", f"{total} kan inte längre rekvireras.")
+    _mail_owner(session, entry, "Medel har återförts", f"{total} kan inte längre rekvireras.")
 
 
 def _check_day(found: Initiative, day: date) -> None:
@@ -177,7 +177,7 @@ def enter_repayment(
         _change(session, entry, back, payment_id=made.id)
     total = kronor(-made.ore)
     _log(session, entry, "repaid", f"registrerade att {total} betalades tillbaka {day}")
-    _tell(session, entry, "Återbetalningen har kommit", f"Förbundet har tagit emot {total}.")
+    _mail_owner(session, entry, "Återbetalningen har kommit", f"Förbundet har tagit emot {total}.")
     return made
 
 
@@ -205,7 +205,7 @@ def _claim(session: Session, entry: Entry, money: Account, claim: Claim) -> None
     _log(session, entry, "claimed", f"begärde tillbaka {kronor(claim.ore)} senast {claim.due_on}")
     title, text = "Begäran om återbetalning", notifications.claim_text(made)
     register_letter(session, entry.actor, entry.found, title, text)
-    notifications.tell_owner(session, entry.found, title, text)
+    notifications.mail_owner(session, entry.found, title, text)
 
 
 def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
@@ -231,7 +231,7 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
         told = f"{offset} har räknats av från det som inte har använts."
         entry, money = replace(entry, note=f"{entry.note} {told}".strip()), money.paying(parts)
         if not claim:
-            notifications.tell_owner(session, entry.found, "Insatsen är slutreglerad", told)
+            notifications.mail_owner(session, entry.found, "Insatsen är slutreglerad", told)
     spare = rules.releasable(money, {one.key: one.spare for one in money.lines})
     _change(session, entry, spare)
     did = f"slutreglerade insatsen och återförde {kronor(sum(spare.values()))} till ramen"
@@ -240,7 +240,7 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
         _claim(session, entry, money, claim)
     if money.left:
         text = f"Enligt slutrapporten har ni {kronor(money.left)} kvar att rekvirera."
-        notifications.tell_owner(session, entry.found, "Rekvirera det sista", text)
+        notifications.mail_owner(session, entry.found, "Rekvirera det sista", text)
 
 
 def ask_to_strike(session: Session, entry: Entry, *, row: Payment) -> None:
@@ -286,10 +286,10 @@ def strike(session: Session, entry: Entry, *, row: Payment | LineChange | Repaym
             change.struck_on = change.struck_on or row.struck_on
     percent = association.charter(session).move_percent
     rules.check_struck(before, queries.account(session, found), percent)
-    _tell_frame(session, found)
+    _return_to_frame(session, found)
     what = _named(row)
     _log(session, entry, "struck", f"strök posten {what}")
-    _tell(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
+    _mail_owner(session, entry, "En post är struken", f"Posten {what} gäller inte längre.")
 
 
 def follow_decision(session: Session, _actor: Actor | None, decision: DecisionRecorded) -> None:
@@ -319,4 +319,4 @@ def _give_way(session: Session, actor: Actor | None, found: Initiative) -> None:
             one.struck_on = clock.today()
             did = f"lät styrelsens beslut ersätta {one.name.lower()} på {kronor(one.ore)}"
             _note(session, actor, found, "struck", did)
-    _tell_frame(session, found)
+    _return_to_frame(session, found)

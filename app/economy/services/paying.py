@@ -87,7 +87,7 @@ def _paid(session: Session, actor: Actor, row: PaymentRequest, day: date) -> Non
     advance(session, actor, row, RequestEvent.PAY, f"antecknade att den betalades {day}")
     payment.paid_on = day
     told = f"Pengarna betalades till {row.giro.lower()} den {day_words(day)}."
-    notifications.tell_of_request(session, row, "är utbetald", told)
+    notifications.mail_about_request(session, row, "är utbetald", told)
 
 
 def mark_unpaid(
@@ -101,4 +101,6 @@ def mark_unpaid(
     for line in queries.account(session, row.initiative).lines:
         if line.paid < 0:
             raise DomainError("payment.needed", line=line.key)
-    notifications.tell_of_request(session, row, "är inte utbetald", f"Förbundet skriver:\n\n{note}")
+    notifications.mail_about_request(
+        session, row, "är inte utbetald", f"Förbundet skriver:\n\n{note}"
+    )

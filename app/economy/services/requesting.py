@@ -132,7 +132,7 @@ def send(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -
     # Everybody on the owner's side hears where the money is to go, so that a false account is seen.
     told = [f"Pengarna betalas till {row.giro.lower()} när den är granskad och attesterad."]
     told += map(sentence, queries.awaited_reports(session, found))
-    notifications.tell_of_request(session, row, "har kommit in", " ".join(told))
+    notifications.mail_about_request(session, row, "har kommit in", " ".join(told))
     if not any(one.role in OFFICE for one in queries.in_turn(session, row)):
         notifications.ask_next(session, row)
 
@@ -270,7 +270,7 @@ def _answer(
     advance(session, actor, row, event, f"{did}: {note}")
     row.remark = note
     register_letter(session, actor, row.initiative, f"Rekvisition {row.number} {what}", note)
-    notifications.tell_of_request(session, row, what, f"Förbundet skriver:\n\n{note}")
+    notifications.mail_about_request(session, row, what, f"Förbundet skriver:\n\n{note}")
 
 
 def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: int) -> None:
@@ -278,4 +278,6 @@ def withdraw(session: Session, *, actor: Actor, row: PaymentRequest, version: in
     lock_request(session, row, version)
     advance(session, actor, row, RequestEvent.WITHDRAW, "återtog rekvisitionen")
     if row.sent_on:
-        notifications.tell_of_request(session, row, "är återtagen", f"Det gjordes av {actor.name}.")
+        notifications.mail_about_request(
+            session, row, "är återtagen", f"Det gjordes av {actor.name}."
+        )

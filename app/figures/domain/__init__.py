@@ -109,7 +109,7 @@ class Choice:
     first_year: int | None = None
     last_year: int | None = None
 
-    def holds(self, year: int) -> bool:
+    def is_asked_in(self, year: int) -> bool:
         """Say whether the reports of a year ask for it."""
         return (self.first_year or year) <= year <= (self.last_year or year)
 

@@ -85,7 +85,7 @@ class Writing:
         found = {}
         for field in self._form.fields(part):
             value = getattr(row, field.name)
-            if self.says(field.column, value):
+            if self.has_column(field.column, value):
                 value = part.instead.get(value, value) if part.instead else value
                 found[field.key] = self._value(field, value)
         return found | self._below(part.parts, row)
@@ -95,11 +95,11 @@ class Writing:
             return written_value(value)
         return field.link.written(self, value)
 
-    def says(self, column: Column[Any], value: Any) -> bool:
+    def has_column(self, column: Column[Any], value: Any) -> bool:
         """Say whether the file holds a column; one that came later may mean its default."""
-        return self._holds(str(column), something=written_value(value) != default_of(column))
+        return self._has(str(column), something=written_value(value) != default_of(column))
 
-    def _holds(self, name: str, *, something: bool) -> bool:
+    def _has(self, name: str, *, something: bool) -> bool:
         since = self._form.later.get(name, 1)
         if since > 1 and not something:
             return False
@@ -111,7 +111,7 @@ class Writing:
             name: self._held(part, row) if isinstance(part, Part) else self._below(part, row)
             for name, part in parts.items()
         }
-        return {name: one for name, one in found.items() if self._holds(name, something=bool(one))}
+        return {name: one for name, one in found.items() if self._has(name, something=bool(one))}
 
     def _held(self, part: Part, above: Any) -> Any:
         rows = self._in_order(part, getattr(above, part.through))

@@ -88,7 +88,7 @@ def save(
     *,
     actor: Actor | None,
     move: Move,
-    tell: Callable[[int], None] = lambda _done: None,
+    advanced: Callable[[int], None] = lambda _done: None,
 ) -> None:
     """Save every row that is not left out or there already; ``tell`` hears how far it has come."""
     queries.move(session, move.id, locked=True)
@@ -98,7 +98,7 @@ def save(
         for part, kind in in_order(move):
             saving, groups = Saving(session, actor, part.name, part.content), kind.by_name
             for n, data in enumerate(part.rows):
-                tell(done := done + 1)
+                advanced(done := done + 1)
                 row = moves.restored(groups, {**data, "refused": {}})
                 if not moves.to_save(groups, row):
                     continue
@@ -183,7 +183,7 @@ def save_next() -> None:
 
 
 def _save_waiting(move_id: int) -> None:
-    def tell(done: int) -> None:
+    def advanced(done: int) -> None:
         if done % _TOLD_EVERY == 0:
             with suppress(OSError):
                 storage.make_directory(settings().storage_dir)  # a new installation has none
@@ -193,4 +193,4 @@ def _save_waiting(move_id: int) -> None:
         move = queries.move(session, move_id, locked=True)
         if move.state is MoveState.SAVING:
             actor = actor_of(accounts.user(session, db.required(move.user_id)))
-            save(session, actor=actor, move=move, tell=tell)
+            save(session, actor=actor, move=move, advanced=advanced)

@@ -37,7 +37,7 @@ Inställningar: {settings}
 """
 
 
-def tell_office(session: Session) -> None:
+def mail_office(session: Session) -> None:
     """Mail the office what has come since the last letter; what the worker does now and then.
 
     What comes at night or on a day off waits until somebody is at work.

@@ -127,7 +127,7 @@ class Sheet:
         return [
             one
             for one in self.choices
-            if one.listing is listing and (one.holds(self.year) or one.key in answered)
+            if one.listing is listing and (one.is_asked_in(self.year) or one.key in answered)
         ]
 
     @cached_property

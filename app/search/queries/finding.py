@@ -118,7 +118,7 @@ def _kinds_found(
 ) -> Statement:
     """Ask for the kind of every hit in one text: to count by GROUP BY would sort them all."""
     kinds = select(func.aggregate_strings(SearchEntry.kind, " "))
-    return kinds.where(*_holds_all(ways, said), _may_read(actor, bodies, today))
+    return kinds.where(*_contains_all(ways, said), _may_read(actor, bodies, today))
 
 
 @prepared
@@ -145,7 +145,10 @@ def _hits(
         found = _newest_first(forms[0])
         statement, rank = statement.join(found, found.c.entry_id == entry.id), found.c.rank
     else:
-        statement, rank = statement.where(*_holds_all(ways, said)), reduce(add, map(_best, forms))
+        statement, rank = (
+            statement.where(*_contains_all(ways, said)),
+            reduce(add, map(_best, forms)),
+        )
     order = rank.desc(), entry.day.desc().nulls_last(), entry.kind, entry.subject_id.desc()
     return statement.order_by(*order).limit(most)
 
@@ -178,7 +181,7 @@ def _forms(way: _Way, place: int, said: Mapping[str, Any]) -> _Forms:
     return _Forms(stretches, case((same, weight), else_=weight - 1))  # a beginning tells less
 
 
-def _holds_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
+def _contains_all(ways: Iterable[_Way], said: Mapping[str, Any]) -> Iterator[ColumnElement[bool]]:
     for place, way in enumerate(ways):
         ids = map(select(SearchWord.entry_id).where, _forms(way, place, said).stretches)
         yield SearchEntry.id.in_(union_all(*ids))

@@ -148,18 +148,18 @@ def test_rule_agr_an_unsigned_agreement_is_reminded_of(db_session, world, make, 
 def test_the_office_hears_of_several_things_in_one_letter(db_session, world, clock, outbox):
     for text in ("Ny ansökan: Barnbron", "Fråga om Barnbron"):
         arriving.arrived(db_session, actor=None, text=text, place="/ansokningar/1")
-    arriving.tell_office(db_session)
+    arriving.mail_office(db_session)
     assert outbox() == []
 
     clock.move(minutes=11)
-    arriving.tell_office(db_session)
+    arriving.mail_office(db_session)
     office = {world.director.person.email, world.administrator.person.email}
     assert {one.recipient for one in outbox()} == office
     assert "Ny ansökan: Barnbron" in outbox()[0].body
     assert "Fråga om Barnbron" in outbox()[0].body
 
     clock.move(minutes=30)
-    arriving.tell_office(db_session)
+    arriving.mail_office(db_session)
     assert len(outbox()) == 2
 
 
@@ -168,7 +168,7 @@ def test_the_office_is_not_told_of_its_own_acts_or_when_it_does_not_want_to(
 ):
     arriving.arrived(db_session, actor=office_actor, text="Ny ansökan", place="/")
     clock.move(minutes=11)
-    arriving.tell_office(db_session)
+    arriving.mail_office(db_session)
     assert outbox() == []
 
     db_session.commit()
@@ -177,7 +177,7 @@ def test_the_office_is_not_told_of_its_own_acts_or_when_it_does_not_want_to(
     browser.post("/forbundet/installningar", data=form)
     arriving.arrived(db_session, actor=None, text="Ny ansökan", place="/")
     clock.move(minutes=11)
-    arriving.tell_office(db_session)
+    arriving.mail_office(db_session)
     assert outbox() == []
 
 
