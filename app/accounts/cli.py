@@ -7,10 +7,8 @@ from flask.cli import AppGroup
 from sqlalchemy.orm import Session
 
 from app.accounts import queries, services
-from app.kernel import db
+from app.kernel import db, settings, ui
 from app.kernel.errors import DomainError, sentence
-from app.kernel.settings import full_address
-from app.kernel.ui import association_of_page
 
 accounts = AppGroup("accounts", help="Inloggningar.")
 
@@ -44,7 +42,7 @@ def reset_second_factor(email: str) -> None:
     """
     with db.transaction() as session:
         found = _person(session, email)
-        name = next((str(one.name) for one in association_of_page()), "Klubba")
+        name = next((str(one.name) for one in ui.association_of_page()), "Klubba")
         try:
             services.reset_second_factor(
                 session, actor=None, person_id=found.id, association_name=name
@@ -70,4 +68,4 @@ def _addresses(person: queries.PersonRow) -> set[str]:
 
 
 def _link(token: str) -> str:
-    return full_address(f"/inbjudan/{token}")
+    return settings.full_address(f"/inbjudan/{token}")

@@ -5,8 +5,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Invitation, User
-from app.kernel import clock
-from app.kernel.outbox import queue_mail
+from app.kernel import clock, outbox
 from app.kernel.words import day_words
 
 _INVITATION = """Hej {name}
@@ -30,7 +29,7 @@ Väntade du dig inte brevet behöver du inte göra något.
 def _send(
     session: Session, about: User | Invitation, to: str, heading: str, text: str, **words: str
 ) -> None:
-    queue_mail(
+    outbox.queue_mail(
         session,
         recipient=to,
         heading=heading,

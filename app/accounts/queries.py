@@ -12,15 +12,8 @@ from typing import Any
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.accounts.domain import (
-    ABSOLUTE_LIFE,
-    HELP_ACTIONS,
-    IDLE_LIFE,
-    PENDING_LIFE,
-    LoginFactor,
-    fold_email,
-    hash_token,
-)
+from app.accounts import domain
+from app.accounts.domain import LoginFactor
 from app.accounts.models import (
     Invitation,
     LoginAttempt,
@@ -171,7 +164,7 @@ def others_at(session: Session, email: str, person_id: int) -> bool:
 
 def user_by_email(session: Session, email: str) -> User | None:
     """Return the login with this e-mail address, open or closed, with its person."""
-    statement = select(User).where(User.email == fold_email(email))
+    statement = select(User).where(User.email == domain.fold_email(email))
     return session.scalar(statement.options(joinedload(User.person)))
 
 
@@ -185,7 +178,11 @@ def user(session: Session, user_id: int) -> User:
 
 def open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
     """Return who is behind a token, in one statement; None when it is unknown or has lapsed."""
-    behind = _behind(token_hash=hash_token(token), opened=now - ABSOLUTE_LIFE, seen=now - IDLE_LIFE)
+    behind = _behind(
+        token_hash=domain.hash_token(token),
+        opened=now - domain.ABSOLUTE_LIFE,
+        seen=now - domain.IDLE_LIFE,
+    )
     return db.read_one(session, OpenSession, behind)
 
 
@@ -215,7 +212,7 @@ def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
 def user_behind(session: Session, token: str) -> int | None:
     """Return whose token this is or was, even when it has lapsed."""
     return session.scalar(
-        select(LoginSession.user_id).where(LoginSession.token_hash == hash_token(token))
+        select(LoginSession.user_id).where(LoginSession.token_hash == domain.hash_token(token))
     )
 
 
@@ -226,8 +223,8 @@ def open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[
         .where(
             LoginSession.user_id == user_id,
             LoginSession.revoked_at.is_(None),
-            LoginSession.created_at > now - ABSOLUTE_LIFE,
-            LoginSession.last_seen_at > now - IDLE_LIFE,
+            LoginSession.created_at > now - domain.ABSOLUTE_LIFE,
+            LoginSession.last_seen_at > now - domain.IDLE_LIFE,
         )
         .order_by(LoginSession.last_seen_at.desc(), LoginSession.id.desc())
     ).all()
@@ -261,7 +258,7 @@ def invitation(session: Session, token: str) -> Invitation | None:
     """
     return session.scalar(
         select(Invitation)
-        .where(Invitation.token_hash == hash_token(token))
+        .where(Invitation.token_hash == domain.hash_token(token))
         .options(joinedload(Invitation.user).joinedload(User.person))
         .with_for_update(of=Invitation)
     )
@@ -333,7 +330,7 @@ def help_given(session: Session, user: User, *, since: datetime) -> list[AuditEn
         .where(
             AuditEntry.subject_type == Person.__tablename__,
             AuditEntry.subject_id == user.person_id,
-            AuditEntry.action.in_(HELP_ACTIONS),
+            AuditEntry.action.in_(domain.HELP_ACTIONS),
             AuditEntry.user_id.is_distinct_from(user.id),
             AuditEntry.at > since,
         )
@@ -354,9 +351,9 @@ def pending_login(session: Session, token: str, *, now: datetime) -> PendingLogi
         select(PendingLogin)
         .join(User)
         .where(
-            PendingLogin.token_hash == hash_token(token),
+            PendingLogin.token_hash == domain.hash_token(token),
             PendingLogin.consumed_at.is_(None),
-            PendingLogin.created_at > now - PENDING_LIFE,
+            PendingLogin.created_at > now - domain.PENDING_LIFE,
             User.closed_at.is_(None),
         )
         .options(joinedload(PendingLogin.user).joinedload(User.person))

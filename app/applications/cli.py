@@ -9,8 +9,7 @@ from flask import Flask
 from flask.cli import AppGroup
 
 from app.applications import exchange
-from app.kernel import db
-from app.kernel.cli import importing
+from app.kernel import cli, db
 from app.kernel.errors import DomainError, NotFound, sentence
 
 commands = AppGroup("application", help="Whole applications (docs/application.schema.json).")
@@ -34,7 +33,7 @@ def export(name: str) -> None:
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
     """Read an application from FILE ("-" is standard input); all of it or nothing."""
-    with importing() as session:
+    with cli.importing() as session:
         made = exchange.import_application(session, actor=None, content=file)
         name = made.name
     click.echo(f"Ansökan {name} är inläst.")

@@ -16,44 +16,19 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
+from app.applications import models
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import AMOUNTS, CHANGE, applied_by_year
 from app.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, Section, Sort
 from app.applications.domain.tailoring import MORE, OWN_NAME, every_section, read
-from app.applications.models import (
-    Agreement,
-    AgreementPayment,
-    AgreementReport,
-    Application,
-    ApplicationDecision,
-    ApplicationFile,
-    ApplicationPlace,
-    ApplicationSection,
-    AppliedYear,
-    Call,
-    Collaborator,
-    CompletionPoint,
-    CompletionRequest,
-    DecisionLetter,
-    GrantLine,
-    GroupMeeting,
-    Opinion,
-    Preparation,
-    Question,
-    RecordedDecision,
-    SectionComment,
-    Submission,
-)
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel import exchange, history
+from app.kernel import exchange, history, searching, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.exchange import Format, Inline, Left, Link, Part, Reading, Writing
 from app.kernel.exchange.table import Json, Survey, closed
 from app.kernel.json_files import Problem
-from app.kernel.searching import contains
-from app.kernel.texts import folded
 from app.registry import queries as registry_queries
 from app.registry import services
 from app.registry.exchange import BODY, MEMBER, ONE_CASE, RECORD, SINGLE_FILES, SOMEBODY, read_row
@@ -121,7 +96,7 @@ class _Earlier(Link):
 
     def written(self, file: Writing, own: Any) -> str:
         """Return the number."""
-        number = select(Case.number).join(Application).where(Application.id == own)
+        number = select(Case.number).join(models.Application).where(models.Application.id == own)
         return file.session.scalars(number).one()
 
     def missing(self, file: Survey, given: Any) -> str | None:
@@ -135,7 +110,7 @@ class _Earlier(Link):
 
 
 def _by_number(number: str) -> Any:
-    return select(Application.id).join(Case).where(Case.number == number)
+    return select(models.Application.id).join(Case).where(Case.number == number)
 
 
 class _Record(Inline):
@@ -167,66 +142,78 @@ APPLICATION = Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=Part(model=Application, left=_NOT_MOVED),
+    root=Part(model=models.Application, left=_NOT_MOVED),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
         "recorded_decisions": Part(
-            model=RecordedDecision, parent="case_id", through="case_id", first=True
+            model=models.RecordedDecision, parent="case_id", through="case_id", first=True
         ),
         "sections": Part(
-            model=ApplicationSection, parent="application_id", keyed="key", shape=answers
+            model=models.ApplicationSection, parent="application_id", keyed="key", shape=answers
         ),
-        "applied_years": Part(model=AppliedYear, parent="application_id", order=("year",)),
-        "places": Part(model=ApplicationPlace, parent="application_id", order=("municipality",)),
-        "collaborators": Part(model=Collaborator, parent="application_id"),
-        "comments": Part(model=SectionComment, parent="application_id"),
-        "files": Part(model=ApplicationFile, parent="application_id"),
-        "submissions": Part(model=Submission, parent="application_id", order=("number",)),
+        "applied_years": Part(model=models.AppliedYear, parent="application_id", order=("year",)),
+        "places": Part(
+            model=models.ApplicationPlace, parent="application_id", order=("municipality",)
+        ),
+        "collaborators": Part(model=models.Collaborator, parent="application_id"),
+        "comments": Part(model=models.SectionComment, parent="application_id"),
+        "files": Part(model=models.ApplicationFile, parent="application_id"),
+        "submissions": Part(model=models.Submission, parent="application_id", order=("number",)),
         "completions": Part(
-            model=CompletionRequest,
-            parent="application_id",
-            order=("number",),
-            parts={"points": Part(model=CompletionPoint, parent="request_id", order=("position",))},
-        ),
-        "questions": Part(model=Question, parent="application_id"),
-        "preparations": Part(
-            model=Preparation,
+            model=models.CompletionRequest,
             parent="application_id",
             order=("number",),
             parts={
-                "opinions": Part(model=Opinion, parent="preparation_id", order=("position", "id"))
+                "points": Part(
+                    model=models.CompletionPoint, parent="request_id", order=("position",)
+                )
+            },
+        ),
+        "questions": Part(model=models.Question, parent="application_id"),
+        "preparations": Part(
+            model=models.Preparation,
+            parent="application_id",
+            order=("number",),
+            parts={
+                "opinions": Part(
+                    model=models.Opinion, parent="preparation_id", order=("position", "id")
+                )
             },
         ),
         "decisions": Part(
-            model=ApplicationDecision,
+            model=models.ApplicationDecision,
             parent="application_id",
             order=("round", "stage"),
             left=_NOT_MOVED,
             parts={
-                "lines": Part(model=GrantLine, parent="decision_id", order=("year", "position")),
-                "letters": Part(model=DecisionLetter, parent="decision_id"),
+                "lines": Part(
+                    model=models.GrantLine, parent="decision_id", order=("year", "position")
+                ),
+                "letters": Part(model=models.DecisionLetter, parent="decision_id"),
             },
         ),
         "agreements": Part(
-            model=Agreement,
+            model=models.Agreement,
             left=_NOT_MOVED,
             parent="application_id",
             order=("number",),
             parts={
-                "reports": Part(model=AgreementReport, parent="agreement_id", order=("due_on",)),
+                "reports": Part(
+                    model=models.AgreementReport, parent="agreement_id", order=("due_on",)
+                ),
                 "payments": Part(
-                    model=AgreementPayment, parent="agreement_id", order=("due_on", "id")
+                    model=models.AgreementPayment, parent="agreement_id", order=("due_on", "id")
                 ),
             },
         ),
     },
     links={
-        Application: _Earlier(),
+        models.Application: _Earlier(),
         Body: BODY,
-        Call: Inline(Part(model=Call), same=("title", "opens_on")),
+        models.Call: Inline(Part(model=models.Call), same=("title", "opens_on")),
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
-        GroupMeeting: Inline(Part(model=GroupMeeting), same=("body_id", "held_on")),
+        models.GroupMeeting: Inline(Part(model=models.GroupMeeting), same=("body_id", "held_on")),
         MemberOrganisation: MEMBER,
         Person: SOMEBODY,
         Record: _Record(RECORD, same=()),
@@ -255,14 +242,16 @@ def export_application(session: Session, name: str) -> bytes:
     return exchange.write(session, APPLICATION, _named(session, name))
 
 
-def _named(session: Session, name: str) -> Application:
-    wanted = folded(name).casefold()
-    made_here = select(Application).where(~Application.moved_in)
-    numbered = made_here.join(Case).where(contains(session, name, Case.number))
+def _named(session: Session, name: str) -> models.Application:
+    wanted = texts.folded(name).casefold()
+    made_here = select(models.Application).where(~models.Application.moved_in)
+    numbered = made_here.join(Case).where(searching.contains(session, name, Case.number))
     for one in session.scalars(numbered):
-        if one.case and folded(one.case.number).casefold() == wanted:
+        if one.case and texts.folded(one.case.number).casefold() == wanted:
             return one
-    rows = session.scalars(made_here.where(Application.name == name).order_by(Application.id)).all()
+    rows = session.scalars(
+        made_here.where(models.Application.name == name).order_by(models.Application.id)
+    ).all()
     if not rows:
         raise NotFound
     if len(rows) > 1:
@@ -273,7 +262,7 @@ def _named(session: Session, name: str) -> Application:
 
 def import_application(
     session: Session, *, actor: Actor | None, content: bytes | BinaryIO
-) -> Application:
+) -> models.Application:
     """Make the application that a file holds, with the people and files that are missing here.
 
     Never commits: the caller's transaction keeps all of it or nothing.
@@ -288,7 +277,7 @@ def import_application(
         rules=(_form, _head),
         here=lambda found: _taken(session, found),
     )
-    made: Application = exchange.Reading(session, actor, APPLICATION, document).run()
+    made: models.Application = exchange.Reading(session, actor, APPLICATION, document).run()
     history.note(
         session,
         actor=actor,

@@ -12,9 +12,7 @@ from app.applications import queries
 from app.applications.domain.changing import Topic
 from app.applications.models import Application, SignUp
 from app.association import queries as association_queries
-from app.kernel import clock
-from app.kernel.outbox import queue_mail
-from app.kernel.settings import full_address
+from app.kernel import clock, outbox, settings
 from app.kernel.words import day_words
 from app.release import queries as release
 
@@ -126,13 +124,13 @@ def mail(
         attachments, attached = [], _READ_INSIDE
     text = "\n\n".join(filter(None, [text, attached, last]))
     association = association_queries.find_association(session)
-    no_login = _NO_LOGIN if full_address(f"/ansokningar/{application.id}") in text else ""
+    no_login = _NO_LOGIN if settings.full_address(f"/ansokningar/{application.id}") in text else ""
     seen: set[str] = set()
     for one in recipients(session, application) if to is None else to:
         if not one.email or one.email.lower() in seen:
             continue
         seen.add(one.email.lower())
-        queue_mail(
+        outbox.queue_mail(
             session,
             recipient=one.email,
             heading=heading,
@@ -178,7 +176,7 @@ def send_sign_up(session: Session, asked: SignUp, *, name: str, link: str, known
         if known
         else f"Öppna adressen nedan för att börja på er ansökan till {title}."
     )
-    queue_mail(
+    outbox.queue_mail(
         session,
         recipient=asked.email,
         heading=f"Börja på er ansökan: {title}",

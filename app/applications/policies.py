@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from app.applications.domain import Access, Part
-from app.applications.domain.states import BOARD_SEES
+from app.applications.domain import Access, Part, states
 from app.kernel.actor import (
     Actor,
     Role,
@@ -63,7 +62,7 @@ def handed_in(_actor: Actor | None, obj: object | None) -> bool:
 
 def before_the_board(_actor: Actor | None, obj: object | None) -> bool:
     """Hold for an application that has reached the board."""
-    return not isinstance(obj, Access) or obj.state in BOARD_SEES
+    return not isinstance(obj, Access) or obj.state in states.BOARD_SEES
 
 
 def in_its_group(actor: Actor | None, obj: object | None) -> bool:

@@ -15,16 +15,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from lxml import etree
 
-from app.archive.domain import (
-    ActFacts,
-    AgentFacts,
-    AggregationFacts,
-    FileFacts,
-    MarkFacts,
-    PackageFacts,
-    RecordFacts,
-    written,
-)
+from app.archive import domain
 from app.config import ROOT
 from app.kernel import ui
 
@@ -33,7 +24,7 @@ REPRESENTATION = "representations/rep1/"
 SYSTEM = "Klubba"
 
 
-def erms(package: PackageFacts) -> bytes:
+def erms(package: domain.PackageFacts) -> bytes:
     """Return the metadata of every meeting and document of the year."""
     root = etree.fromstring(f'<erms xmlns="{NAMESPACE}"/>')
     _control(_sub(root, "control"), package)
@@ -54,7 +45,7 @@ def _sub(parent: Any, name: str, text: str = "", /, **attributes: str) -> Any:
     return made
 
 
-def _control(control: Any, package: PackageFacts) -> None:
+def _control(control: Any, package: domain.PackageFacts) -> None:
     _sub(control, "identification", package.name, identificationType="package")
     kept = _sub(control, "maintenanceInformation")
     _sub(kept, "maintenanceStatus", value="new")
@@ -67,10 +58,10 @@ def _control(control: Any, package: PackageFacts) -> None:
     event = _sub(_sub(kept, "maintenanceHistory"), "maintenanceEvent")
     _sub(event, "eventType", value="created")
     _sub(event, "eventDateTime", package.moment)
-    _agent(event, AgentFacts("creator", SYSTEM))
+    _agent(event, domain.AgentFacts("creator", SYSTEM))
 
 
-def _aggregation(parent: Any, one: AggregationFacts) -> None:
+def _aggregation(parent: Any, one: domain.AggregationFacts) -> None:
     made = _sub(parent, "aggregation", systemIdentifier=one.identifier, aggregationType="caseFile")
     _sub(made, "objectId", one.identifier)
     if one.case_number:
@@ -78,13 +69,13 @@ def _aggregation(parent: Any, one: AggregationFacts) -> None:
     _sub(made, "title", one.title)
     _sub(made, "status", value="closed")
     _marks(made, one.marks)
-    _agents(made, [AgentFacts("responsible_person", one.body_name, "organ")])
+    _agents(made, [domain.AgentFacts("responsible_person", one.body_name, "organ")])
     _dates(made, [("decision_date", one.held_on)])
     for record in one.records:
         _record(made, one, record)
 
 
-def _record(parent: Any, owner: AggregationFacts, one: RecordFacts) -> None:
+def _record(parent: Any, owner: domain.AggregationFacts, one: domain.RecordFacts) -> None:
     made = _sub(
         parent,
         "record",
@@ -108,7 +99,7 @@ def _record(parent: Any, owner: AggregationFacts, one: RecordFacts) -> None:
     _marks(made, owner.marks)
     _agents(made, one.agents)
     dates = _sub(made, "dates")
-    _sub(dates, "date", written(one.created), dateType="created")
+    _sub(dates, "date", domain.written(one.created), dateType="created")
     _sub(dates, "date", _midnight(one.decided_on), dateType="decision_date")
     for act in one.acts:
         _act(made, act)
@@ -120,14 +111,14 @@ def _record(parent: Any, owner: AggregationFacts, one: RecordFacts) -> None:
         _appendix(more, file)
 
 
-def _marks(parent: Any, marks: Iterable[MarkFacts]) -> None:
+def _marks(parent: Any, marks: Iterable[domain.MarkFacts]) -> None:
     for mark in marks:
         made = _sub(parent, "restriction", restrictionType="confidential")
         _sub(made, "explanatoryText", mark.explanation)
         _sub(made, "regulation", mark.regulation)
 
 
-def _agents(parent: Any, agents: Iterable[AgentFacts]) -> None:
+def _agents(parent: Any, agents: Iterable[domain.AgentFacts]) -> None:
     wanted = list(agents)
     if wanted:
         made = _sub(parent, "agents")
@@ -135,7 +126,7 @@ def _agents(parent: Any, agents: Iterable[AgentFacts]) -> None:
             _agent(made, agent)
 
 
-def _agent(parent: Any, agent: AgentFacts) -> None:
+def _agent(parent: Any, agent: domain.AgentFacts) -> None:
     made = _sub(parent, "agent", agentType=agent.kind)
     _sub(made, "name", agent.name)
     if agent.role:
@@ -148,7 +139,7 @@ def _dates(parent: Any, days: Iterable[tuple[str, date]]) -> None:
         _sub(made, "date", _midnight(day), dateType=kind)
 
 
-def _act(parent: Any, act: ActFacts) -> None:
+def _act(parent: Any, act: domain.ActFacts) -> None:
     made = _sub(parent, "action")
     _sub(made, "actionText", act.text)
     _sub(made, "actionType", act.kind)
@@ -166,7 +157,7 @@ def _notes(parent: Any, notes: Iterable[str]) -> None:
             _sub(made, "note", note)
 
 
-def _appendix(parent: Any, file: FileFacts) -> None:
+def _appendix(parent: Any, file: domain.FileFacts) -> None:
     _sub(
         parent,
         "appendix",
@@ -203,7 +194,7 @@ class Entry:
 
 
 def package_mets(
-    package: PackageFacts,
+    package: domain.PackageFacts,
     *,
     version: str,
     erms: Entry,
@@ -229,7 +220,9 @@ def package_mets(
     return _written(root)
 
 
-def representation_mets(package: PackageFacts, *, version: str, data: Iterable[Entry]) -> bytes:
+def representation_mets(
+    package: domain.PackageFacts, *, version: str, data: Iterable[Entry]
+) -> bytes:
     """Return the METS file of the representation, with every document."""
     root = _root("rep1", f"Handlingarna i {package.name}")
     _header(root, package, version)
@@ -252,7 +245,7 @@ def _root(name: str, label: str) -> Any:
     return root
 
 
-def _header(root: Any, package: PackageFacts, version: str) -> None:
+def _header(root: Any, package: domain.PackageFacts, version: str) -> None:
     header = _mets_sub(
         root,
         "metsHdr",
@@ -360,7 +353,7 @@ def _environment() -> Environment:
     return made
 
 
-def index(package: PackageFacts) -> bytes:
+def index(package: domain.PackageFacts) -> bytes:
     """Return the front page; its links are relative to the package's root."""
     template = _environment().get_template(PAGE)
     page = template.render(package=package, months=package.months, representation=REPRESENTATION)
@@ -372,7 +365,7 @@ def style() -> bytes:
     return (ROOT / "templates" / STYLE).read_bytes()
 
 
-def about(package: PackageFacts) -> bytes:
+def about(package: domain.PackageFacts) -> bytes:
     """Return the text that tells an archivist what the package is and how it was made."""
     template = _environment().get_template("archive/package/about.txt")
     return template.render(package=package).encode()

@@ -7,8 +7,7 @@ from datetime import date, timedelta
 from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.archive import queries
-from app.archive.domain import MEND, READ_TRUST
+from app.archive import domain, queries
 from app.kernel import audit, clock, db
 from app.kernel.actor import Actor
 from app.kernel.audit import AuditCheck
@@ -24,7 +23,7 @@ _GROUP = 8  # letters of a SHA-256 that are read together
 
 
 @pages.get("")
-@requires(READ_TRUST)
+@requires(domain.READ_TRUST)
 def index() -> Answer:
     """Show the last verification, the newest seal, and the packages that have been made."""
     session = db.session()
@@ -50,7 +49,7 @@ def _groups(sha256: str) -> list[str]:
 
 def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return one task, late from the start, when the last verification found something."""
-    if not actor.may(MEND):
+    if not actor.may(domain.MEND):
         return []
     last = audit.last_findings(session)
     if last is None or not last.findings:

@@ -15,17 +15,8 @@ from wtforms.widgets import TelInput, URLInput
 
 from app.accounts.queries import PersonRow
 from app.accounts.services import PersonFacts
-from app.association.domain import (
-    BODY_WORDS,
-    LOGIN_FACTOR_WORDS,
-    PARTY_WORDS,
-    ROLE_WORDS,
-    SETTING_NAMES,
-    BodyKind,
-    Charter,
-    PartyType,
-    as_kept,
-)
+from app.association import domain
+from app.association.domain import BodyKind, Charter, PartyType
 from app.association.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
 from app.association.domain.settings import CALLED
 from app.association.models import MemberOrganisation
@@ -92,7 +83,7 @@ class MemberForm(Form):
 
     name = Text("Namn", "Fyll i medlemmens namn.", limit=200)
     party_type = _one_of(
-        "Slag av medlem", "Välj vilket slag av medlem det är.", PartyType, PARTY_WORDS
+        "Slag av medlem", "Välj vilket slag av medlem det är.", PartyType, domain.PARTY_WORDS
     )
 
 
@@ -115,7 +106,7 @@ class NewBodyForm(BoardForm):
         "Slag av organ",
         "Välj vilket slag av organ det är.",
         BodyKind,
-        {kind: word for kind, word in BODY_WORDS.items() if kind is not BodyKind.BOARD},
+        {kind: word for kind, word in domain.BODY_WORDS.items() if kind is not BodyKind.BOARD},
     )
 
 
@@ -177,7 +168,7 @@ class AssignmentForm(Form):
         self.member_organisation_id.choices = {"": self.nobody} | {
             str(m.id): m.name for m in members
         }
-        self.role.choices = {role.value: ROLE_WORDS[role].capitalize() for role in roles}
+        self.role.choices = {role.value: domain.ROLE_WORDS[role].capitalize() for role in roles}
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Return what was typed, as the services want it."""
@@ -497,7 +488,7 @@ class SettingsForm(Form):
     )
     login_second_factor = RadioField(
         CALLED["login_second_factor"],
-        choices=dict(LOGIN_FACTOR_WORDS),
+        choices=dict(domain.LOGIN_FACTOR_WORDS),
         description=(
             "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift "
             "behövs den alltid."
@@ -542,9 +533,9 @@ class SettingsForm(Form):
 
     def to_charter(self) -> Charter:
         """Return what was typed, as the services want it."""
-        typed: dict[str, Any] = {n: self[n].data for n in SETTING_NAMES}
+        typed: dict[str, Any] = {n: self[n].data for n in domain.SETTING_NAMES}
         values: dict[str, Any] = {n: "" if data is None else data for n, data in typed.items()}
-        return as_kept(Charter(**values))
+        return domain.as_kept(Charter(**values))
 
 
 class PapersForm(Form):

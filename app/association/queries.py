@@ -26,17 +26,8 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.accounts.domain import LoginFactor
 from app.accounts.models import Person, User
-from app.association.domain import (
-    BODY_ROLES,
-    ROLE_WORDS,
-    SETTING_NAMES,
-    BodyKind,
-    BodyPattern,
-    Charter,
-    PartyType,
-    SeatFacts,
-    in_text,
-)
+from app.association import domain
+from app.association.domain import BodyKind, BodyPattern, Charter, PartyType, SeatFacts
 from app.association.models import (
     Association,
     Body,
@@ -80,7 +71,7 @@ class SeatRow(SeatFacts):
     @property
     def role_word(self) -> str:
         """Return the role in Swedish: "vice ordförande"."""
-        return ROLE_WORDS[self.role]
+        return domain.ROLE_WORDS[self.role]
 
 
 _RANK = {
@@ -238,7 +229,7 @@ def seats_in(session: Session, *, body_id: int) -> list[SeatRow]:
 
 def seats_outside_bodies(session: Session) -> list[SeatRow]:
     """Return the office's, auditors' and applicants' assignments, past and coming ones too."""
-    return _rows(session, Seat.role.not_in(sorted(BODY_ROLES)))
+    return _rows(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
 
 
 def seats_held_by(session: Session, person_id: int) -> list[SeatRow]:
@@ -263,7 +254,7 @@ def term_words(session: Session, person_id: int, day: date) -> str:
 
 
 def _term(which: str, verb: str, day: date, seat: SeatRow) -> str:
-    where = f" i {in_text(seat.body_name)}" if seat.body_name else ""
+    where = f" i {domain.in_text(seat.body_name)}" if seat.body_name else ""
     return f"{which} uppdrag som {seat.role_word}{where} {verb} den {day_words(day)}."
 
 
@@ -348,7 +339,9 @@ def charter(session: Session) -> Charter:
 def _charter(session: Session) -> Charter:
     """Return the defaults with what is stored."""
     stored = db.rows(session, _settings()).all()
-    values = {row.name: row.value for row in stored if not row.id and row.name in SETTING_NAMES}
+    values = {
+        row.name: row.value for row in stored if not row.id and row.name in domain.SETTING_NAMES
+    }
     own = [BodyPattern(row.body_id, row.from_year, row.name, row.id) for row in stored if row.id]
     patterns = sorted(own, key=lambda one: (one.body_id, one.from_year))
     return Charter(**values, paragraph_patterns=tuple(patterns))

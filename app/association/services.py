@@ -11,37 +11,10 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.accounts.services import PersonFacts, create_first_login, create_person
-from app.association import queries
-from app.association.domain import (
-    ROLE_WORDS,
-    ROLES_IN,
-    ROLES_OUTSIDE,
-    BodyKind,
-    BodyPattern,
-    Charter,
-    PartyType,
-    SeatFacts,
-    check_charter,
-    check_paragraph_pattern,
-    check_seat,
-    differing,
-    filled,
-    organisation_number,
-    pattern_for,
-    renumbered,
-)
+from app.association import domain, models, queries
+from app.association.domain import organisation_number, settings
 from app.association.domain.charter import Series, fields_in
 from app.association.domain.numbers import Numbered, NumberSeries, check_next
-from app.association.domain.settings import changes
-from app.association.models import (
-    Association,
-    Body,
-    MemberOrganisation,
-    NoticeBoard,
-    ParagraphPattern,
-    Seat,
-    Setting,
-)
 from app.kernel import clock, counters, editing, history
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.db import Base
@@ -53,7 +26,7 @@ _note = history.Noting("association")
 
 def _free(
     session: Session,
-    kind: type[MemberOrganisation | Body | NoticeBoard],
+    kind: type[models.MemberOrganisation | models.Body | models.NoticeBoard],
     name: str,
     code: str,
     row_id: int | None = None,
@@ -72,12 +45,12 @@ def _change(row: Base, values: Mapping[str, object]) -> dict[str, str]:
 
 
 def add_member(
-    session: Session, *, actor: Actor | None, name: str, party_type: PartyType
-) -> MemberOrganisation:
+    session: Session, *, actor: Actor | None, name: str, party_type: domain.PartyType
+) -> models.MemberOrganisation:
     """Add a member organisation, last in lists; raises DomainError when it is there already."""
-    _free(session, MemberOrganisation, name, "association.member_exists")
+    _free(session, models.MemberOrganisation, name, "association.member_exists")
     position = queries.last_position(session) + 1
-    member = MemberOrganisation(name=name, party_type=party_type, position=position)
+    member = models.MemberOrganisation(name=name, party_type=party_type, position=position)
     session.add(member)
     _note(session, actor, member, "add_member", f"lade till medlemmen {name}")
     return member
@@ -89,12 +62,12 @@ def edit_member(
     actor: Actor,
     member_id: int,
     name: str,
-    party_type: PartyType,
+    party_type: domain.PartyType,
     left_on: date | None,
 ) -> None:
     """Change a member organisation; with a last day it stays in what has been."""
-    member = queries.one(session, MemberOrganisation, member_id)
-    _free(session, MemberOrganisation, name, "association.member_exists", member_id)
+    member = queries.one(session, models.MemberOrganisation, member_id)
+    _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
     before = _change(member, {"name": name, "party_type": party_type, "left_on": left_on})
     _note(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
@@ -109,12 +82,14 @@ def order_members(session: Session, *, actor: Actor, order: Sequence[int]) -> No
     _note(session, actor, association, "order_members", "ändrade medlemmarnas ordning")
 
 
-def add_body(session: Session, *, actor: Actor | None, name: str, kind: BodyKind) -> Body:
+def add_body(
+    session: Session, *, actor: Actor | None, name: str, kind: domain.BodyKind
+) -> models.Body:
     """Add a body; raises DomainError for a name that is taken or a second board."""
-    _free(session, Body, name, "association.body_exists")
-    if kind is BodyKind.BOARD and any(b.kind is kind for b in queries.bodies(session)):
+    _free(session, models.Body, name, "association.body_exists")
+    if kind is domain.BodyKind.BOARD and any(b.kind is kind for b in queries.bodies(session)):
         raise DomainError("association.one_board", field="kind")
-    body = Body(name=name, kind=kind)
+    body = models.Body(name=name, kind=kind)
     session.add(body)
     _note(session, actor, body, "add_body", f"lade till {name}")
     return body
@@ -126,7 +101,7 @@ def edit_body(
     actor: Actor,
     body_id: int,
     name: str,
-    kind: BodyKind,
+    kind: domain.BodyKind,
     ended_on: date | None,
 ) -> None:
     """Change a body; the board remains the board.
@@ -135,10 +110,10 @@ def edit_body(
         DomainError: a name that is taken; a board that would end, or become or cease to be one.
     """
     body = queries.body(session, body_id)
-    _free(session, Body, name, "association.body_exists", body_id)
-    if body.kind is BodyKind.BOARD and (kind is not body.kind or ended_on is not None):
+    _free(session, models.Body, name, "association.body_exists", body_id)
+    if body.kind is domain.BodyKind.BOARD and (kind is not body.kind or ended_on is not None):
         raise DomainError("association.board_kept")
-    if body.kind is not BodyKind.BOARD and kind is BodyKind.BOARD:
+    if body.kind is not domain.BodyKind.BOARD and kind is domain.BodyKind.BOARD:
         raise DomainError("association.one_board", field="kind")
     before = _change(body, {"name": name, "kind": kind, "ended_on": ended_on})
     _note(session, actor, body, "edit_body", f"ändrade {name}", before=before)
@@ -148,8 +123,8 @@ def add_notice_board(
     session: Session, *, actor: Actor | None, name: str, place: str, digital: bool
 ) -> None:
     """Add a board on which the association announces, as its charter says (rule F7)."""
-    _free(session, NoticeBoard, name, "association.notice_board_exists")
-    board = NoticeBoard(name=name, place=place, digital=digital)
+    _free(session, models.NoticeBoard, name, "association.notice_board_exists")
+    board = models.NoticeBoard(name=name, place=place, digital=digital)
     session.add(board)
     _note(session, actor, board, "add_notice_board", f"lade till anslagstavlan {name}")
 
@@ -165,13 +140,13 @@ def edit_notice_board(
     ended_on: date | None,
 ) -> None:
     """Change a notice board; with a last day nothing more is posted on it (rule F7)."""
-    board = queries.one(session, NoticeBoard, board_id)
-    _free(session, NoticeBoard, name, "association.notice_board_exists", board_id)
+    board = queries.one(session, models.NoticeBoard, board_id)
+    _free(session, models.NoticeBoard, name, "association.notice_board_exists", board_id)
     _change(board, {"name": name, "place": place, "digital": digital, "ended_on": ended_on})
     _note(session, actor, board, "edit_notice_board", f"ändrade anslagstavlan {name}")
 
 
-seat_used: Hook[[Session, Seat], bool] = Hook("association.seat_used")
+seat_used: Hook[[Session, models.Seat], bool] = Hook("association.seat_used")
 """Answers whether somebody has been called to a meeting, or been at it, by a seat."""
 
 
@@ -189,7 +164,7 @@ class SeatValues:
     order_of_call: int = 0
 
 
-def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> Seat:
+def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> models.Seat:
     """Give a person a seat (rules F9, F11, SUB).
 
     Raises:
@@ -197,7 +172,7 @@ def add_seat(session: Session, *, actor: Actor | None, values: SeatValues) -> Se
             seat in the board, the person sits there already, or the chair is taken.
     """
     name = _check(session, values, seat_id=None)
-    seat = Seat(**asdict(values))
+    seat = models.Seat(**asdict(values))
     session.add(seat)
     sentence = f"gjorde {name} till {_words(session, values)} från {values.valid_from}"
     _note(session, actor, seat, "add_seat", sentence)
@@ -210,7 +185,9 @@ def person_for(session: Session, *, actor: Actor | None, facts: PersonFacts) -> 
     return known.id if known else create_person(session, actor=actor, facts=facts).id
 
 
-def add_newcomer(session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues) -> Seat:
+def add_newcomer(
+    session: Session, *, actor: Actor, facts: PersonFacts, values: SeatValues
+) -> models.Seat:
     """Add a person together with a seat; raises DomainError as ``add_seat`` does."""
     person_id = person_for(session, actor=actor, facts=facts)
     return add_seat(session, actor=actor, values=replace(values, person_id=person_id))
@@ -222,7 +199,7 @@ def edit_seat(session: Session, *, actor: Actor, seat_id: int, values: SeatValue
     Raises:
         DomainError: as for ``add_seat``, and when nobody would be left at the office.
     """
-    seat = queries.one(session, Seat, seat_id)
+    seat = queries.one(session, models.Seat, seat_id)
     name = _check(session, values, seat_id=seat_id)
     of_office = seat.role in OFFICE
     before = _change(seat, asdict(values))
@@ -239,7 +216,7 @@ def _keep_office(session: Session, field: str | None = None) -> None:
         raise DomainError("association.nobody_left", field=field)
 
 
-def _is_used(session: Session, seat: Seat) -> bool:
+def _is_used(session: Session, seat: models.Seat) -> bool:
     acted = seat.body_id is None and queries.acted_in(session, seat)
     return acted or any(seat_used(session, seat))
 
@@ -251,7 +228,7 @@ def used_seats(session: Session, seat_ids: Sequence[int]) -> list[str]:
     """
     office = queries.office_at(session, clock.today())
     anyway = {one.person_id for one in office if one.id not in seat_ids}
-    seats = (seat for one in seat_ids if (seat := session.get(Seat, one)))
+    seats = (seat for one in seat_ids if (seat := session.get(models.Seat, one)))
     needed = (seat for seat in seats if seat.body_id or seat.person_id not in anyway)
     return [seat.person.name for seat in needed if _is_used(session, seat)]
 
@@ -262,7 +239,7 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
     Raises:
         DomainError: ``association.seat_used``, or nobody would be left at the office.
     """
-    seat = queries.one(session, Seat, seat_id)
+    seat = queries.one(session, models.Seat, seat_id)
     name = seat.person.name
     if _is_used(session, seat):
         raise DomainError("association.seat_used", name=name)
@@ -276,7 +253,7 @@ def remove_seat(session: Session, *, actor: Actor, seat_id: int) -> None:
 
 
 def _words(session: Session, values: SeatValues) -> str:
-    role = ROLE_WORDS[values.role]
+    role = domain.ROLE_WORDS[values.role]
     return f"{role} i {queries.body(session, values.body_id).name}" if values.body_id else role
 
 
@@ -286,14 +263,14 @@ def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
     if values.body_id is None:
         others = queries.seats_outside_bodies(session)
         others = [row for row in others if row.role is values.role]
-        _role_exists(values.role, ROLES_OUTSIDE, "förbundet")
+        _role_exists(values.role, domain.ROLES_OUTSIDE, "förbundet")
     else:
         body = queries.body(session, values.body_id)
         others = queries.seats_in(session, body_id=body.id)
-        _role_exists(values.role, ROLES_IN[body.kind], body.name)
-        if body.kind is BodyKind.BOARD and values.member_organisation_id is None:
+        _role_exists(values.role, domain.ROLES_IN[body.kind], body.name)
+        if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")
-    new = SeatFacts(
+    new = domain.SeatFacts(
         person_id=person.id,
         name=person.name,
         role=values.role,
@@ -302,7 +279,7 @@ def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
         valid_from=values.valid_from,
         valid_to=values.valid_to,
     )
-    check_seat(new, [row for row in others if row.id != seat_id])
+    domain.check_seat(new, [row for row in others if row.id != seat_id])
     return person.name
 
 
@@ -324,7 +301,7 @@ def given(session: Session) -> list[Series]:
 
 def add_paragraph_pattern(
     session: Session, *, actor: Actor, body_id: int, from_year: int, pattern: str
-) -> ParagraphPattern:
+) -> models.ParagraphPattern:
     """Let a body number its §§ in its own way from a year on (rule NUM).
 
     Raises:
@@ -332,7 +309,7 @@ def add_paragraph_pattern(
             ``association.year_out_of_range``, ``association.pattern_exists``,
             ``association.numbers_given``.
     """
-    check_paragraph_pattern(pattern)
+    domain.check_paragraph_pattern(pattern)
     if not FIRST_YEAR <= from_year <= LAST_YEAR:
         raise DomainError(
             "association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR
@@ -342,8 +319,8 @@ def add_paragraph_pattern(
         raise DomainError(
             "association.pattern_exists", field="from_year", body=body.name, year=from_year
         )
-    new = BodyPattern(body_id, from_year, pattern)
-    if found := renumbered(stored, [*stored, new], given(session)):
+    new = domain.BodyPattern(body_id, from_year, pattern)
+    if found := domain.renumbered(stored, [*stored, new], given(session)):
         year = found[-1][1]
         raise DomainError(
             "association.numbers_given",
@@ -352,7 +329,7 @@ def add_paragraph_pattern(
             year=year,
             first=year + 1,
         )
-    made = ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
+    made = models.ParagraphPattern(body_id=body_id, from_year=from_year, pattern=pattern)
     session.add(made)
     sentence = f"lade till {_numbering_words(made)} för {body.name}"
     _note(session, actor, made, "add_pattern", sentence, body_id=body_id, pattern=pattern)
@@ -365,10 +342,10 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
     Raises:
         DomainError: ``association.pattern_in_use``.
     """
-    found = queries.one(session, ParagraphPattern, pattern_id)
+    found = queries.one(session, models.ParagraphPattern, pattern_id)
     body, stored = queries.body(session, found.body_id), queries.charter(session).paragraph_patterns
     left = [one for one in stored if one.id != found.id]
-    if used := renumbered(stored, left, given(session)):
+    if used := domain.renumbered(stored, left, given(session)):
         raise DomainError("association.pattern_in_use", body=body.name, year=used[0][1])
     sentence = f"tog bort {_numbering_words(found)} för {body.name}"
     facts = {"body_id": body.id, "pattern": found.pattern}
@@ -376,7 +353,7 @@ def remove_paragraph_pattern(session: Session, *, actor: Actor, pattern_id: int)
     session.delete(found)
 
 
-def keep_own_pattern(session: Session, charter: Charter) -> None:
+def keep_own_pattern(session: Session, charter: domain.Charter) -> None:
     """Refuse another pattern of the association's own where §§ have got numbers by it (NUM).
 
     Raises:
@@ -386,7 +363,9 @@ def keep_own_pattern(session: Session, charter: Charter) -> None:
     readable = fields_in(now.paragraph_pattern) is not None
     if charter.paragraph_pattern == now.paragraph_pattern or not readable:
         return
-    used = [one for one in given(session) if pattern_for(now.paragraph_patterns, *one) is None]
+    used = [
+        one for one in given(session) if domain.pattern_for(now.paragraph_patterns, *one) is None
+    ]
     if used:
         raise DomainError(
             "association.own_pattern_in_use",
@@ -396,8 +375,8 @@ def keep_own_pattern(session: Session, charter: Charter) -> None:
         )
 
 
-def _numbering_words(row: ParagraphPattern) -> str:
-    return f"mönstret {filled(row.pattern, '1', row.from_year)} från {row.from_year}"
+def _numbering_words(row: models.ParagraphPattern) -> str:
+    return f"mönstret {domain.filled(row.pattern, '1', row.from_year)} från {row.from_year}"
 
 
 number_series: Hook[[Session, int], Sequence[NumberSeries]] = Hook("association.number_series")
@@ -430,7 +409,7 @@ def set_next_numbers(
             _note(session, actor, association, "next_number", sentence, **facts)
 
 
-settings_changing: Hook[[Charter], None] = Hook("association.settings_changing")
+settings_changing: Hook[[domain.Charter], None] = Hook("association.settings_changing")
 """Called before settings are kept, so that those who live by one can refuse it (DomainError)."""
 
 
@@ -464,12 +443,12 @@ def set_up(
     session: Session,
     *,
     facts: AssociationFacts,
-    members: Sequence[tuple[str, PartyType]],
+    members: Sequence[tuple[str, domain.PartyType]],
     board_name: str,
     director: PersonFacts,
     password: str,
     next_numbers: Mapping[Numbered, int] | None = None,
-) -> Association:
+) -> models.Association:
     """Make the association, its members, its board and the director's login, all or nothing.
 
     A digital notice board is made too (rule F7). ``next_numbers`` are this year's.
@@ -480,14 +459,14 @@ def set_up(
     """
     if queries.find_association(session) is not None:
         raise DomainError("association.exists")
-    association = Association(**asdict(_checked(facts)))
+    association = models.Association(**asdict(_checked(facts)))
     session.add(association)
     user = create_first_login(session, facts=director, password=password)
     actor = Actor(user.id, user.person_id, director.name)
     _note(session, actor, association, "set_up", f"lade upp {facts.name}")
     for name, party_type in members:
         add_member(session, actor=actor, name=name, party_type=party_type)
-    add_body(session, actor=actor, name=board_name, kind=BodyKind.BOARD)
+    add_body(session, actor=actor, name=board_name, kind=domain.BodyKind.BOARD)
     add_notice_board(
         session,
         actor=actor,
@@ -523,23 +502,26 @@ def edit_association(
         _note(session, actor, association, "edit", "ändrade förbundets uppgifter", **earlier)
 
 
-def change_settings(session: Session, *, actor: Actor | None, charter: Charter) -> None:
+def change_settings(session: Session, *, actor: Actor | None, charter: domain.Charter) -> None:
     """Keep what the charter and the rules of procedure decide; only what differs is stored.
 
     Raises:
         DomainError: a setting that nothing could work with; names its field.
     """
-    check_charter(charter)
+    domain.check_charter(charter)
     keep_own_pattern(session, charter)
     settings_changing(charter)
-    wanted, told = differing(charter), list(changes(queries.charter(session), charter))
+    wanted, told = (
+        domain.differing(charter),
+        list(settings.changes(queries.charter(session), charter)),
+    )
     if not told:
         return
     for row in queries.stored_settings(session):
         if row.name not in wanted:
             session.delete(row)
     for name, value in wanted.items():
-        session.merge(Setting(name=name, value=value, changed_at=clock.now()))
+        session.merge(models.Setting(name=name, value=value, changed_at=clock.now()))
     association = queries.get_association(session)
     for sentence, replaced in told:
         _note(session, actor, association, "settings", sentence, replaced=replaced)

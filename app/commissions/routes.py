@@ -10,17 +10,9 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.association import queries as association
-from app.commissions import queries, services
+from app.commissions import domain, queries, services
 from app.commissions.documents import list_context
-from app.commissions.domain import (
-    READ_COMMISSION,
-    REPORT_COMMISSION,
-    SEE_COMMISSIONS,
-    STATE_MARKS,
-    STATE_WORDS,
-    CommissionRow,
-    CommissionState,
-)
+from app.commissions.domain import CommissionRow, CommissionState
 from app.commissions.forms import CommissionForm, ReportForm
 from app.documents import services as documents
 from app.documents.domain import DOCX
@@ -51,11 +43,15 @@ _BOTH = ["GET", "POST"]
 
 
 @pages.get("/uppdrag")
-@requires(SEE_COMMISSIONS)
+@requires(domain.SEE_COMMISSIONS)
 def index() -> Answer:
     """List the commissions: those left, the late ones, the reported; one person's or all."""
     today = clock.today()
-    every = [row for row in queries.commissions(db.session()) if acting().may(READ_COMMISSION, row)]
+    every = [
+        row
+        for row in queries.commissions(db.session())
+        if acting().may(domain.READ_COMMISSION, row)
+    ]
     chosen = request.args.get("visa", _LEFT)
     person = request.args.get("person", "")
     rows = [row for row in every if _shown(row.state(today), chosen) and person in {"", row.whom}]
@@ -68,8 +64,8 @@ def index() -> Answer:
         people=sorted({row.whom for row in every}),
         person=person,
         states={row.id: row.state(today) for row in rows},
-        words=STATE_WORDS,
-        marks=STATE_MARKS,
+        words=domain.STATE_WORDS,
+        marks=domain.STATE_MARKS,
         late=sum(row.state(today) is CommissionState.LATE for row in every),
     )
 
@@ -83,12 +79,14 @@ def _shown(state: CommissionState, chosen: str) -> bool:
 
 
 @pages.get("/uppdrag/uppdragslista.docx")
-@requires(SEE_COMMISSIONS)
+@requires(domain.SEE_COMMISSIONS)
 def word() -> Answer:
     """Give the list as a Word document."""
     session, today = db.session(), clock.today()
     head = association.get_association(session)
-    rows = [row for row in queries.commissions(session) if acting().may(READ_COMMISSION, row)]
+    rows = [
+        row for row in queries.commissions(session) if acting().may(domain.READ_COMMISSION, row)
+    ]
     body = association.board(session).name
     rendered = documents.fill(
         session, UPPDRAGSLISTA, list_context(rows, head, body=body, today=today)
@@ -106,17 +104,17 @@ def _opened(commission_id: int, needed: Permission) -> CommissionRow:
 
 
 @pages.get("/uppdrag/<int:commission_id>")
-@requires(READ_COMMISSION)
+@requires(domain.READ_COMMISSION)
 def commission(commission_id: int) -> Answer:
     """Show one commission, with the form to report it."""
-    return _page(_opened(commission_id, READ_COMMISSION), ReportForm.of(clock.today()))
+    return _page(_opened(commission_id, domain.READ_COMMISSION), ReportForm.of(clock.today()))
 
 
 @pages.post("/uppdrag/<int:commission_id>")
-@requires(REPORT_COMMISSION)
+@requires(domain.REPORT_COMMISSION)
 def report(commission_id: int) -> Answer:
     """Tell what was done."""
-    row = _opened(commission_id, REPORT_COMMISSION)
+    row = _opened(commission_id, domain.REPORT_COMMISSION)
     form = ReportForm.of(clock.today())
     if form.validate_on_submit() and form.does(
         services.report,
@@ -143,11 +141,11 @@ def _page(row: CommissionRow, form: ReportForm) -> Answer:
         row=row,
         heading=capfirst(row.what),
         state=state,
-        word=STATE_WORDS[state],
-        mark=STATE_MARKS[state],
-        reports=row.stands and row.reported_on is None and actor.may(REPORT_COMMISSION, row),
+        word=domain.STATE_WORDS[state],
+        mark=domain.STATE_MARKS[state],
+        reports=row.stands and row.reported_on is None and actor.may(domain.REPORT_COMMISSION, row),
         removes=not row.stands and actor.may(WRITE_MINUTES, meeting),
-        sees_list=actor.may(SEE_COMMISSIONS),
+        sees_list=actor.may(domain.SEE_COMMISSIONS),
         minutes_href=url_for("minutes.read", day=row.meeting_on)
         if actor.may(READ_MINUTES, meeting)
         else "",
@@ -159,7 +157,7 @@ def _page(row: CommissionRow, form: ReportForm) -> Answer:
 @requires(WRITE_MINUTES)
 def take_back(commission_id: int) -> Answer:
     """Remove a commission while its § is being written."""
-    row = _opened(commission_id, READ_COMMISSION)
+    row = _opened(commission_id, domain.READ_COMMISSION)
     authorize(WRITE_MINUTES, meetings.meeting_on(db.session(), row.meeting_on))
     with db.transaction() as session:
         services.take_back(session, actor=acting(), commission_id=row.id)

@@ -9,14 +9,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
-from app.commissions import queries
-from app.commissions.domain import (
-    CommissionRow,
-    commission_clause,
-    not_given,
-    task_words,
-    took_report,
-)
+from app.commissions import domain, queries
+from app.commissions.domain import CommissionRow
 from app.commissions.models import Commission
 from app.kernel import clock, history
 from app.kernel.actor import Actor
@@ -57,7 +51,7 @@ def give(
         DomainError: ``commission.no_what`` on ``what``, ``commission.no_one`` on ``to_words``,
             ``commission.due_passed`` on ``due_on``; ``minutes.not_open``.
     """
-    task, whom = task_words(what), _whom(session, to_words, person_id)
+    task, whom = domain.task_words(what), _whom(session, to_words, person_id)
     if not task:
         raise DomainError("commission.no_what", field="what")
     if not whom:
@@ -70,7 +64,7 @@ def give(
         actor=actor,
         meeting=meeting,
         paragraph_id=paragraph_id,
-        clause=commission_clause(whom, task, due_on),
+        clause=domain.commission_clause(whom, task, due_on),
     )
     made = Commission(
         paragraph_id=paragraph.id,
@@ -113,7 +107,7 @@ def take_back(session: Session, *, actor: Actor, commission_id: int) -> None:
         actor=actor,
         meeting=meetings.meeting(session, paragraph.meeting_id),
         paragraph_id=paragraph.id,
-        clause=commission_clause(row.to_words, row.what, row.due_on),
+        clause=domain.commission_clause(row.to_words, row.what, row.due_on),
     )
     sentence = f"tog bort uppdraget till {row.to_words} att {row.what}"
     _note(session, actor, paragraph, "taken_back", sentence)
@@ -127,7 +121,7 @@ def forget_not_given(session: Session, _actor: Actor | None, attested: AttestedM
     for one in facts.paragraphs:
         if attested.paragraph_id not in (None, one.id):
             continue
-        for row in not_given(queries.given_at(session, one.id), one.clauses):
+        for row in domain.not_given(queries.given_at(session, one.id), one.clauses):
             sentence = f"tog bort uppdraget att {row.what}, som inte står i beslutet"
             paragraph = minutes_queries.paragraph(session, one.id)
             _note(session, None, paragraph, "not_given", sentence)
@@ -237,7 +231,7 @@ def report_treated(session: Session, _actor: Actor | None, attested: AttestedMin
     for one in minutes_queries.minutes_whole(session, attested.meeting_id).paragraphs:
         if attested.paragraph_id not in (None, one.id) or one.agenda_item_id is None:
             continue
-        if not treated(one, one.heading) or not took_report(one.clauses):
+        if not treated(one, one.heading) or not domain.took_report(one.clauses):
             continue
         for commission_id in _brought_up(session, one.agenda_item_id):
             made = queries.entity(session, commission_id)

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
+from app.accounts import domain
 from app.accounts import queries as accounts
-from app.accounts.domain import assurance_words
 from app.association import queries as association
 from app.association.domain import Charter
 from app.correction import queries, services
@@ -20,12 +20,11 @@ from app.correction.forms import CorrectionForm, SignCorrectionForm, wanted
 from app.correction.models import Correction
 from app.correction.policies import MAKE_CORRECTIONS, READ_CORRECTIONS
 from app.documents import services as documents
-from app.kernel import db
+from app.kernel import db, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.ui import swedish_date
 from app.kernel.web import Answer, download, download_stored, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
@@ -84,7 +83,7 @@ def index(day: date) -> Answer:
                 "href": url_for("correction.correction", day=day, number=row.number),
                 "text": f"{title(row.number)} av {label(pattern, row.paragraph_number, day.year)}",
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
-                "when": swedish_date(row.made_at),
+                "when": ui.swedish_date(row.made_at),
             }
             for row in queries.of_meeting(session, meeting.id)
         ],
@@ -203,7 +202,7 @@ def correction(day: date, number: int) -> Answer:
         made=made,
         meeting=made.meeting,
         d=context,
-        strong=assurance_words(made.assurance),
+        strong=domain.assurance_words(made.assurance),
         sealed=sealing.export_of(db.session(), made.file_version_id, sealed=True),
         href=_paragraph_address(made),
     )

@@ -12,11 +12,7 @@ from app.accounts import services as accounts
 from app.association import queries as association
 from app.association.domain import ROLE_WORDS
 from app.correction import queries
-from app.correction.documents import (
-    correction_context,
-    correction_filename,
-    correction_properties,
-)
+from app.correction.documents import correction_context, correction_filename, correction_properties
 from app.correction.domain import Wanted, check, sentence, title
 from app.correction.models import Correction
 from app.documents import services as documents

@@ -6,8 +6,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
-from app.applications.domain import Outcome
-from app.applications.domain.states import GRANTED
+from app.applications.domain import Outcome, states
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
 from app.kernel.words import capfirst
@@ -40,7 +39,7 @@ class Award(NamedTuple):
     def headline(self) -> str:
         """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where nothing is told."""
         to = f" till {self.change.lower()}" if self.change else ""
-        if self.outcome not in GRANTED:
+        if self.outcome not in states.GRANTED:
             return f"{self.name} får nej{to}"
         if self.granted_ore <= 0:
             partly = "delvis " if self.outcome is Outcome.GRANTED_IN_PART else ""

@@ -13,9 +13,8 @@ from typing import NamedTuple
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome
+from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome, states
 from app.applications.domain.changing import TOPIC_WORDS, Topic
-from app.applications.domain.states import GRANTED
 from app.applications.models import Application, Submission
 from app.applications.queries.applications import TOPIC
 from app.applications.queries.deciding import goes_on_from_marked
@@ -24,8 +23,7 @@ from app.decisions.domain import Award
 from app.decisions.models import Subscription
 from app.disclosure.models import PublishedVersion
 from app.disclosure.queries import shown
-from app.kernel import db
-from app.kernel.finding import without_numbers
+from app.kernel import db, finding
 from app.kernel.outbox import OutboxMessage
 from app.meetings.models import Meeting
 from app.minutes.models import MinutesVersion, Paragraph
@@ -58,12 +56,12 @@ class AwardRow(NamedTuple):
     def award(self) -> Award:
         """Return what everybody may be told of it."""
         return Award(
-            without_numbers(self.name),
-            without_numbers(self.former_owner or self.organisation),
+            finding.without_numbers(self.name),
+            finding.without_numbers(self.former_owner or self.organisation),
             self.outcome,
             self.granted_ore,
             self.applied_ore,
-            without_numbers(self.summary or "") if self.outcome in GRANTED else "",
+            finding.without_numbers(self.summary or "") if self.outcome in states.GRANTED else "",
             self.change,
         )
 
@@ -80,7 +78,7 @@ class AwardRow(NamedTuple):
 
         Minutes that have been published decide what is told, also when they were taken away.
         """
-        return not self.published and self.outcome in GRANTED and bool(self.award.headline)
+        return not self.published and self.outcome in states.GRANTED and bool(self.award.headline)
 
 
 def awards(

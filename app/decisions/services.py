@@ -13,13 +13,11 @@ from sqlalchemy.orm import Session
 
 from app.accounts.domain import fold_email
 from app.association import queries as association
-from app.decisions import notifications, queries
-from app.decisions.domain import ASKED_PER_PLACE, ASKING_LASTS, ASKING_WINDOW
+from app.decisions import domain, notifications, queries
 from app.decisions.models import Subscription
-from app.kernel import clock, outbox
+from app.kernel import clock, outbox, settings
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook
-from app.kernel.settings import full_address
 from app.publication import queries as publication
 from app.publication.domain import DecisionLine
 from app.publication.services import board_address
@@ -42,8 +40,8 @@ def ask(session: Session, *, email: str, place: str) -> None:
     if not association.charter(session).decisions_by_mail:
         raise DomainError("decisions.by_mail_off")
     now = clock.now()
-    since = now - ASKING_WINDOW
-    if queries.asked_since(session, since, place=place) >= ASKED_PER_PLACE:
+    since = now - domain.ASKING_WINDOW
+    if queries.asked_since(session, since, place=place) >= domain.ASKED_PER_PLACE:
         raise DomainError("decisions.asked_too_often")
     folded = fold_email(email)
     found = queries.subscription_of(session, folded)
@@ -60,7 +58,7 @@ def ask(session: Session, *, email: str, place: str) -> None:
 
 
 def _link(subscription: Subscription) -> str:
-    return full_address(PATH.format(key=subscription.key))
+    return settings.full_address(PATH.format(key=subscription.key))
 
 
 def confirm(session: Session, *, key: str) -> None:
@@ -95,7 +93,7 @@ def tidy(session: Session) -> None:
     When the association no longer sends decisions by mail, all of them.
     """
     wanted = association.charter(session).decisions_by_mail
-    for one in queries.lapsed(session, clock.now() - ASKING_LASTS if wanted else None):
+    for one in queries.lapsed(session, clock.now() - domain.ASKING_LASTS if wanted else None):
         session.delete(one)
     _forget_letters(session)
 

@@ -10,16 +10,8 @@ from wtforms.validators import InputRequired, Optional
 
 from app.accounts.queries import PersonRow
 from app.delegation.domain import KIND_WORDS, DecisionKind
-from app.kernel.forms import (
-    ClauseForm,
-    Day,
-    LongText,
-    RunningText,
-    Text,
-    ValidationError,
-    chosen_id,
-    clause_rows,
-)
+from app.kernel import forms
+from app.kernel.forms import ClauseForm, Day, LongText, RunningText, Text, ValidationError
 
 if TYPE_CHECKING:
     from app.registry.models import Case
@@ -37,7 +29,7 @@ class DecisionForm(ClauseForm):
     )
     decided_on = Day("Beslutsdag", "Fyll i vilken dag beslutet fattades.")
     decided_by_id = SelectField(
-        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=chosen_id
+        "Beslutsfattare", [InputRequired("Välj vem som har beslutat.")], coerce=forms.chosen_id
     )
     heading = Text("Vad beslutet gäller", "Fyll i vad beslutet gäller.")
     ground = Text(
@@ -53,8 +45,8 @@ class DecisionForm(ClauseForm):
         description="Behövs i ett brådskande beslut.",
     )
     background = RunningText("Bakgrund")
-    clauses = clause_rows()
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=chosen_id)
+    clauses = forms.clause_rows()
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.chosen_id)
 
     def offer(self, people: Iterable[PersonRow], cases: Iterable[Case]) -> None:
         """Let these people and cases be chosen; what the kind asks for is not told as optional."""

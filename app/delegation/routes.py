@@ -9,20 +9,13 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
-from app.delegation import queries, services
-from app.delegation.domain import (
-    KIND_HELP,
-    KIND_WORDS,
-    READ_DELEGATED,
-    REGISTER_DELEGATED,
-    DecisionKind,
-)
+from app.delegation import domain, queries, services
+from app.delegation.domain import DecisionKind
 from app.delegation.forms import DecisionForm
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.ui import swedish_date
 from app.kernel.web import Answer, download_stored, see_done
 from app.kernel.words import counted
 from app.meetings import queries as meetings
@@ -38,7 +31,7 @@ pages = Blueprint("delegation", __name__, url_prefix="/delegationsbeslut")
 
 
 @pages.get("")
-@requires(READ_DELEGATED)
+@requires(domain.READ_DELEGATED)
 def index() -> Answer:
     """List a year's decisions; what nobody has notified yet stands out (rules F17/K16)."""
     session = db.session()
@@ -54,13 +47,13 @@ def index() -> Answer:
         year=year,
         years=years,
         kind=kind,
-        kinds=KIND_WORDS,
-        may_register=acting().may(REGISTER_DELEGATED),
+        kinds=domain.KIND_WORDS,
+        may_register=acting().may(domain.REGISTER_DELEGATED),
     )
 
 
 @pages.route("/nytt", methods=["GET", "POST"])
-@requires(REGISTER_DELEGATED)
+@requires(domain.REGISTER_DELEGATED)
 def new() -> Answer:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
@@ -74,11 +67,11 @@ def new() -> Answer:
     ):
         told = f"{made.label} är registrerat och väntar på att anmälas."
         return see_done(told, "delegation.decision", decision_id=made.id)
-    return form.rendered("delegation/new.html", kind_help=KIND_HELP)
+    return form.rendered("delegation/new.html", kind_help=domain.KIND_HELP)
 
 
 @pages.get("/<int:decision_id>")
-@requires(READ_DELEGATED)
+@requires(domain.READ_DELEGATED)
 def decision(decision_id: int) -> Answer:
     """Show one decision as it was written, and where it was notified."""
     session = db.session()
@@ -88,12 +81,12 @@ def decision(decision_id: int) -> Answer:
         decision=found,
         context=found.file_version.data,
         entries=history.events(session, found),
-        may_register=acting().may(REGISTER_DELEGATED),
+        may_register=acting().may(domain.REGISTER_DELEGATED),
     )
 
 
 @pages.get("/<int:decision_id>/beslut.docx")
-@requires(READ_DELEGATED)
+@requires(domain.READ_DELEGATED)
 def decision_file(decision_id: int) -> Answer:
     """Give the Word document, byte by byte as it was registered."""
     file = queries.decision(db.session(), decision_id).file_version
@@ -102,7 +95,7 @@ def decision_file(decision_id: int) -> Answer:
 
 def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return the decisions that wait to be put on an agenda, for the office (rules F17/K16)."""
-    found = queries.to_take_up(session) if actor.may(REGISTER_DELEGATED) else ()
+    found = queries.to_take_up(session) if actor.may(domain.REGISTER_DELEGATED) else ()
     ahead = meetings.meetings_with_open_agenda(session, today) if found else ()
     # The next meeting of each body: the first of them stays.
     days = {one.body_id: one.held_on for one in reversed(ahead)}
@@ -126,7 +119,7 @@ def _task(made: DelegatedDecision, day: date | None) -> Task:
 
 def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Warn on the meeting's page about decisions that stand on no agenda (F17/K16, PC)."""
-    if meeting.state not in AGENDA_OPEN or not actor.may(REGISTER_DELEGATED):
+    if meeting.state not in AGENDA_OPEN or not actor.may(domain.REGISTER_DELEGATED):
         return Panel()
     rows = meetings.waiting(session, body_id=meeting.body_id, day=meeting.day)
     number = sum(1 for row in rows if row.reason is WaitingReason.NOTIFICATION)
@@ -140,13 +133,13 @@ def notification_panel(session: Session, meeting: Meeting, actor: Actor) -> Pane
 
 def decisions_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the decisions outside meetings in a case, for the case's page."""
-    if not actor.may(READ_DELEGATED):
+    if not actor.may(domain.READ_DELEGATED):
         return CasePanel()
     links = tuple(
         PanelLink(
             text=one.label,
             href=url_for("delegation.decision", decision_id=one.id),
-            note=f"{one.heading}, {swedish_date(one.decided_on)}",
+            note=f"{one.heading}, {ui.swedish_date(one.decided_on)}",
         )
         for one in queries.of_case(session, case.id)
     )

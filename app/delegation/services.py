@@ -16,27 +16,16 @@ from app.accounts import queries as accounts
 from app.association import queries as association_queries
 from app.association.domain import BodyKind, whose
 from app.association.domain.numbers import Numbered, NumberSeries
-from app.delegation import queries
+from app.delegation import domain, queries
 from app.delegation.documents import decision_context
-from app.delegation.domain import (
-    KIND_WORDS,
-    SOURCE,
-    DecisionFacts,
-    DecisionKind,
-    check_decision,
-    ground_words,
-    label,
-    series,
-)
+from app.delegation.domain import DecisionFacts, DecisionKind, label
 from app.delegation.models import DelegatedDecision
 from app.documents import services as documents
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
-from app.kernel import clock, counters, history
+from app.kernel import clock, counters, history, texts, ui
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
-from app.kernel.texts import att_clauses
-from app.kernel.ui import long_date
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
@@ -92,9 +81,9 @@ def register_decision(
             ``decided_by_id`` for an urgent decision by somebody outside the board.
         NotFound: when there is no such person or case.
     """
-    wanted, ground = att_clauses(clauses), ground_words(kind, ground, decided_on)
+    wanted, ground = texts.att_clauses(clauses), domain.ground_words(kind, ground, decided_on)
     facts = DecisionFacts(kind, decided_on, heading, wanted, ground, urgency)
-    check_decision(facts, today=clock.today())
+    domain.check_decision(facts, today=clock.today())
     body = association_queries.board(session)
     made = DelegatedDecision(
         kind=kind,
@@ -117,14 +106,14 @@ def register_decision(
         else registry.open_case(session, actor=actor, heading=heading)
     )
     made.case_id = case.id
-    made.number = counters.take(session, series(kind, made.year))
+    made.number = counters.take(session, domain.series(kind, made.year))
     context = decision_context(session, made, case_number=case.number, body_name=body.name)
     made.file_version_id = write(session, actor, DELEGATIONSBESLUT, context).id
     session.add(made)
     session.flush()
     _note(session, actor, made, "registered", f"registrerade {made.label}, {made.heading}")
     told = f"beslutat den {decided_on.isoformat()} av {made.decided_by}"
-    register_and_notify(session, actor, made, decided_on, told=told, source=SOURCE)
+    register_and_notify(session, actor, made, decided_on, told=told, source=domain.SOURCE)
     return made
 
 
@@ -202,7 +191,7 @@ def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) ->
     """Let the board be told at its next meeting what a committee has decided for it (F17/K16)."""
     if meetings.meeting(session, attested.meeting_id).body.kind is not BodyKind.COMMITTEE:
         return
-    day = long_date(attested.meeting_on)
+    day = ui.long_date(attested.meeting_on)
     heading = f"{whose(attested.body_name)} protokoll den {day}, {attested.paragraphs}"
     board, source = association_queries.board(session), f"{_COMMITTEE}{attested.version_id}"
     _wait(session, actor, board.id, heading, attested.case_id, source)
@@ -210,7 +199,7 @@ def pass_on(session: Session, actor: Actor | None, attested: AttestedMinutes) ->
 
 def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark what the attested §§ have notified; what they have not treated waits again (F17/K16)."""
-    mark_notified(session, actor, attested, _note, SOURCE, queries.decision)
+    mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
     mark_notified(session, actor, attested, _note, _COMMITTEE, lambda *_: None)
 
 
@@ -245,10 +234,10 @@ def decision_series(_session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, one for each kind of decision (rule NUM)."""
     return [
         NumberSeries(
-            series(kind, year),
+            domain.series(kind, year),
             Numbered.OUTSIDE,
             f"Nästa {word.lower()}",
             partial(label, kind, year=year),
         )
-        for kind, word in KIND_WORDS.items()
+        for kind, word in domain.KIND_WORDS.items()
     ]

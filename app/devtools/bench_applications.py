@@ -6,15 +6,8 @@ from collections.abc import Iterable
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Any
 
+from app.applications import models
 from app.applications.domain import ApplicationState, DecisionKind, Direction, Kind, Outcome, Stage
-from app.applications.models import (
-    Application,
-    ApplicationDecision,
-    ApplicationPlace,
-    AppliedYear,
-    GrantLine,
-    RecordedDecision,
-)
 from app.kernel.db import Base
 
 APPLICATIONS = 40
@@ -32,15 +25,15 @@ def applications_of_year(
     records = [first_record + n for n in numbers]  # the first record of each case
     decided = [n for n in numbers if not _pending(start, n)]
     return [
-        (RecordedDecision, [_recorded(first_case + n, records[n], start) for n in decided]),
+        (models.RecordedDecision, [_recorded(first_case + n, records[n], start) for n in decided]),
         (
-            Application,
+            models.Application,
             [_application(start, n, first + n, first_case + n, records) for n in numbers],
         ),
-        (AppliedYear, list(_years(start, first))),
-        (ApplicationPlace, list(_places(first))),
-        (ApplicationDecision, [_decision(start, n, first + n, records[n]) for n in decided]),
-        (GrantLine, [_line(start, first + n) for n in decided if n % 4]),
+        (models.AppliedYear, list(_years(start, first))),
+        (models.ApplicationPlace, list(_places(first))),
+        (models.ApplicationDecision, [_decision(start, n, first + n, records[n]) for n in decided]),
+        (models.GrantLine, [_line(start, first + n) for n in decided if n % 4]),
     ]
 
 

@@ -17,9 +17,7 @@ from typing import Any
 from lxml import etree
 
 from app.devtools.bench_data import DOCUMENT_BUDGET, Row, median_ms
-from app.documents.engine import Properties, render
-from app.documents.engine.fill import marked
-from app.documents.engine.package import open_parts, written
+from app.documents.engine import Properties, fill, package, render
 from app.documents.engine.vocabulary import Place
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
 from app.documents.services import TEMPLATES, sample
@@ -117,11 +115,11 @@ def as_dicts(value: Any) -> Any:
 
 def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
     """The same template in the language of docxtpl."""
-    parts = open_parts(template)
-    xml = marked(template, kind.vocabulary.shape)
+    parts = package.open_parts(template)
+    xml = fill.marked(template, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists
     changed = {name: _in_jinja(text, lists).encode() for name, text in xml.items()}
-    return written(parts, changed, _ABOUT)
+    return package.written(parts, changed, _ABOUT)
 
 
 def _in_jinja(xml: str, lists: frozenset[str]) -> str:

@@ -16,10 +16,9 @@ from sqlalchemy.orm import Session, aliased, joinedload
 from app.correction.models import Correction
 from app.disclosure.domain import Decision, Passage
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
-from app.kernel import db, searching
+from app.kernel import db, lemmas, searching
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
-from app.kernel.lemmas import stem
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes.models import MinutesVersion, Paragraph
@@ -136,7 +135,7 @@ def search(session: Session, typed: str, today: date) -> list[Hit]:
     """
     number = registry.sought(session, " ".join(typed.split()))
     texts = (PublishedParagraph.text, PublishedParagraph.label)
-    words = map(stem, searching.words(number))
+    words = map(lemmas.stem, searching.words(number))
     holds_every_word = and_(*(searching.contains_anyhow(session, word, *texts) for word in words))
     of_day = and_(
         PublishedVersion.meeting_on == searching.day_in(number),

@@ -21,34 +21,19 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.association.domain import whose
-from app.disclosure import queries, services
-from app.disclosure.domain import (
-    KIND_WORDS,
-    Decision,
-    Finding,
-    Kind,
-    Verdict,
-    anchor,
-    highlighted,
-    mark_of,
-    matters,
-    reasons_for_masks,
-    where,
-)
+from app.disclosure import domain, queries, services
+from app.disclosure.domain import Decision, Finding, Kind, Verdict
 from app.disclosure.forms import ActForm, HandForm, PublishForm, UnpublishForm, VerdictForm
 from app.disclosure.models import PublishedVersion
 from app.disclosure.policies import PUBLISH_MINUTES
 from app.documents import services as documents
 from app.documents.domain import PDF
-from app.kernel import clock, db, history, searching
+from app.kernel import clock, db, history, lemmas, searching, texts, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.lemmas import stem
-from app.kernel.texts import searched
-from app.kernel.ui import long_date
 from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLink
@@ -71,7 +56,7 @@ _MASK = re.compile(r"\[maskat: [^\]<>]+\]")
 def minutes_markup(data: Mapping[str, Any]) -> Markup:
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("disclosure/_minutes.html")
-    text = template.render(d=data, anchor=anchor, reasons=reasons_for_masks(data))
+    text = template.render(d=data, anchor=domain.anchor, reasons=domain.reasons_for_masks(data))
     marked = _MASK.sub(lambda found: f'<span class="masked">{found[0]}</span>', text)
     return Markup(marked)  # noqa: S704 -- the template escapes
 
@@ -91,7 +76,7 @@ _GONE = 410
 @requires(PUBLIC)
 def index() -> Answer:
     """Show the newest year, or the §§ that hold what somebody searches for."""
-    wanted = " ".join(searched(request.args.get("sok")).split())
+    wanted = " ".join(texts.searched(request.args.get("sok")).split())
     if wanted:
         return _found(wanted)
     years = queries.years(db.session(), clock.today())
@@ -121,7 +106,7 @@ def _year(year: int, years: Sequence[int]) -> Answer:
 
 def _headings(data: Mapping[str, Any]) -> str:
     """Return what was decided in minutes: "Verksamhetsplan och budget, Rapport från LSG"."""
-    return ", ".join(one["rubrik"] for one in data["paragrafer"] if matters(one))
+    return ", ".join(one["rubrik"] for one in data["paragrafer"] if domain.matters(one))
 
 
 def _found(wanted: str) -> Answer:
@@ -134,9 +119,9 @@ def _found(wanted: str) -> Answer:
         marked=[
             way
             for word in searching.words(wanted)
-            for way in dict.fromkeys((*searching.spellings(word), stem(word)))
+            for way in dict.fromkeys((*searching.spellings(word), lemmas.stem(word)))
         ],
-        highlighted=highlighted,
+        highlighted=domain.highlighted,
         title_of=title_of,
     )
 
@@ -214,7 +199,7 @@ def _corrected(one: PublishedVersion) -> list[tuple[str, str, datetime]]:
     session = db.session()
     rows = queries.corrected_since(session, one.minutes_version_id, one.published_at)
     labels = {row["tal"]: row["nummer"] for row in one.data["paragrafer"]}
-    return [(labels[number], anchor(labels[number]), at) for number, at in rows]
+    return [(labels[number], domain.anchor(labels[number]), at) for number, at in rows]
 
 
 def _unlisted(response: Response) -> Response:
@@ -290,7 +275,7 @@ def decide(day: date, mark: str) -> Answer:
 
 def _finding(treatment: Treatment, mark: str) -> Finding:
     for one in treatment.found:
-        if mark_of(one.key) == mark:
+        if domain.mark_of(one.key) == mark:
             return one
     raise NotFound
 
@@ -323,7 +308,7 @@ def undo(day: date, mark: str) -> Answer:
     """Take back a decision."""
     meeting = _meeting(day)
     held = services.gather(db.session(), meeting.id).held
-    key = next((key for key in held if mark_of(key) == mark), None)
+    key = next((key for key in held if domain.mark_of(key) == mark), None)
     if key is None:
         raise NotFound
     form = ActForm()
@@ -349,7 +334,7 @@ def _office_page(
     page = render_template(
         "disclosure/publish.html",
         meeting=meeting,
-        kind_words=KIND_WORDS,
+        kind_words=domain.KIND_WORDS,
         left=[_row(one, forms) for one in treatment.left],
         decided=_decided(treatment),
         total=len(treatment.found),
@@ -372,7 +357,7 @@ def _is_same(published: list[Any], treatment: Treatment) -> bool:
 
 
 def _row(one: Finding, forms: dict[str, Form]) -> dict[str, Any]:
-    mark = mark_of(one.key)
+    mark = domain.mark_of(one.key)
     return {
         "finding": one,
         "mark": mark,
@@ -387,7 +372,7 @@ def _decided(treatment: Treatment) -> list[dict[str, Any]]:
     known = [
         (one.where, treatment.held[one.key]) for one in treatment.found if one.key in treatment.held
     ]
-    by_hand = [(where(treatment.data, one.passage.path), one) for one in treatment.by_hand]
+    by_hand = [(domain.where(treatment.data, one.passage.path), one) for one in treatment.by_hand]
     return [_decision(place, one) for place, one in (*known, *by_hand)]
 
 
@@ -397,7 +382,7 @@ def _decision(place: str, one: Decision) -> dict[str, Any]:
         "decision": one,
         "masked": one.verdict is Verdict.MASK,
         "whole": one.passage.whole,
-        "mark": mark_of(one.key),
+        "mark": domain.mark_of(one.key),
     }
 
 
@@ -500,7 +485,7 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         return CasePanel()
     links = tuple(
         PanelLink(
-            f"{one['nummer']} i protokollet från den {long_date(row.meeting_on)}",
+            f"{one['nummer']} i protokollet från den {ui.long_date(row.meeting_on)}",
             url_for("disclosure.show", day=row.meeting_on),
             note="Markeringen tar inte bort det som redan är publicerat.",
             state="Pröva om den ska maskas",
@@ -521,7 +506,7 @@ def publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         return []
     return [
         Task(
-            f"Publicera {_what(row)} från den {long_date(row.held_on)}",
+            f"Publicera {_what(row)} från den {ui.long_date(row.held_on)}",
             url_for("disclosure.show", day=row.held_on),
         )
         for row in queries.waiting(session, today - _ASKED_FOR)

@@ -12,33 +12,9 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.correction import queries as correction
-from app.disclosure import queries
+from app.disclosure import domain, queries
 from app.disclosure.documents import bare_properties, title_of, without_metadata, word_context
-from app.disclosure.domain import (
-    IN_THE_LOG,
-    Decision,
-    Finding,
-    Kind,
-    Passage,
-    Verdict,
-    anchor,
-    check_provision,
-    check_publishable,
-    check_verdict,
-    check_words,
-    findings,
-    hides_more,
-    in_force,
-    last_day_default,
-    masked,
-    numbers_left,
-    occurrences,
-    plain,
-    public_data,
-    snapshot_sha256,
-    undecided,
-    where,
-)
+from app.disclosure.domain import Decision, Finding, Kind, Passage, Verdict, masked
 from app.disclosure.domain.terms import Data
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents import services as documents
@@ -80,12 +56,12 @@ class Treatment:
     @cached_property
     def sha256(self) -> str:
         """The SHA-256 of what the public would read now."""
-        return snapshot_sha256(self.masked)
+        return domain.snapshot_sha256(self.masked)
 
     @property
     def left(self) -> list[Finding]:
         """The findings that nobody has decided about."""
-        return undecided(self.found, self.held)
+        return domain.undecided(self.found, self.held)
 
     @property
     def by_hand(self) -> list[Decision]:
@@ -111,12 +87,12 @@ def gather(session: Session, meeting_id: int) -> Treatment:
     if version is None or meetings.meeting(session, meeting_id).state not in ATTESTED:
         raise DomainError("disclosure.not_attested")
     frozen = version.file_version.data or {}
-    data = public_data(
+    data = domain.public_data(
         frozen, signed=_signed(version), corrections=_corrections(session, meeting_id)
     )
     marks = queries.marks(session, [data["dnr"], *(one["dnr"] for one in data["paragrafer"])])
-    held = in_force(queries.decisions(session, version.id))
-    return Treatment(version, data, findings(data, marks), held)
+    held = domain.in_force(queries.decisions(session, version.id))
+    return Treatment(version, data, domain.findings(data, marks), held)
 
 
 def _signed(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
@@ -172,7 +148,7 @@ def decide(
     """
     treatment = _locked(session, meeting_id)
     finding = treatment.finding(key)
-    check_verdict(finding, verdict, reason=reason, provision=provision)
+    domain.check_verdict(finding, verdict, reason=reason, provision=provision)
     made = Decision(key, finding.kind, verdict, finding.passage, provision.strip(), reason.strip())
     _write(session, actor, treatment, made, finding.where)
 
@@ -198,14 +174,14 @@ def mask_by_hand(
             ``provision`` when what is secret lacks one, and what :func:`check_words` raises.
     """
     treatment = _locked(session, meeting_id)
-    found = occurrences(treatment.data, place=place, part=part, text=text)
+    found = domain.occurrences(treatment.data, place=place, part=part, text=text)
     if kind is Kind.CONFIDENTIALITY:
-        check_provision(provision)
-    check_words(text.strip(), reason=reason, provision=provision)
+        domain.check_provision(provision)
+    domain.check_words(text.strip(), reason=reason, provision=provision)
     for passage in found:
         key = f"hand:{passage.path}:{passage.start}-{passage.end}"
         made = Decision(key, kind, Verdict.MASK, passage, provision.strip(), reason.strip())
-        _write(session, actor, treatment, made, where(treatment.data, passage.path))
+        _write(session, actor, treatment, made, domain.where(treatment.data, passage.path))
     return len(found)
 
 
@@ -220,7 +196,7 @@ def undo(session: Session, *, actor: Actor, meeting_id: int, key: str) -> None:
     if held is None:
         raise DomainError("disclosure.unknown")
     made = Decision(key, held.kind, Verdict.UNDONE, held.passage)
-    _write(session, actor, treatment, made, where(treatment.data, held.passage.path))
+    _write(session, actor, treatment, made, domain.where(treatment.data, held.passage.path))
 
 
 def _locked(session: Session, meeting_id: int) -> Treatment:
@@ -253,7 +229,7 @@ def _write(
         actor=actor,
         action=f"disclosure.{made.verdict}",
         subject=treatment.version,
-        sentence=_LOGGED[made.verdict].format(what=IN_THE_LOG[made.kind], where=place),
+        sentence=_LOGGED[made.verdict].format(what=domain.IN_THE_LOG[made.kind], where=place),
         kind=made.kind,
         provision=made.provision,
         reason=made.reason,
@@ -271,7 +247,7 @@ ENDED = "Tiden för publiceringen har gått ut."
 
 def default_end(session: Session) -> date | None:
     """Return the day when what is published today is taken away, by the charter; None for never."""
-    return last_day_default(clock.today(), association.charter(session).published_months)
+    return domain.last_day_default(clock.today(), association.charter(session).published_months)
 
 
 def publish(
@@ -289,7 +265,7 @@ def publish(
     """
     meetings.lock_meeting(session, meeting_id)
     treatment = gather(session, meeting_id)
-    check_publishable(treatment.masked, treatment.found, treatment.held)
+    domain.check_publishable(treatment.masked, treatment.found, treatment.held)
     if treatment.sha256 != sha256:
         raise DomainError("disclosure.changed")
     if unpublish_on is not None and unpublish_on <= clock.today():
@@ -299,7 +275,7 @@ def publish(
         raise DomainError("disclosure.same")
     made = _make(session, actor, treatment, earlier, unpublish_on)
     for one in earlier:
-        if one.unpublished_at is None and hides_more(one.data, made.data):
+        if one.unpublished_at is None and domain.hides_more(one.data, made.data):
             _take_away(one, actor, REPLACED.format(number=made.number))
     return made
 
@@ -373,9 +349,9 @@ def _paragraphs(data: Data) -> list[PublishedParagraph]:
         PublishedParagraph(
             position=at,
             label=one["nummer"],
-            anchor=anchor(one["nummer"]),
+            anchor=domain.anchor(one["nummer"]),
             heading=one["rubrik"],
-            text=plain(one),
+            text=domain.plain(one),
         )
         for at, one in enumerate(data["paragrafer"])
     ]
@@ -451,7 +427,7 @@ def _place(one: PublishedVersion) -> str:
 
 
 def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> Iterator[str]:
-    own = snapshot_sha256(one.data)
+    own = domain.snapshot_sha256(one.data)
     if own != one.sha256:
         yield "Texten har ändrats sedan den publicerades."
     if one.id not in logged:
@@ -461,12 +437,12 @@ def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> 
     shown = {row.anchor: row.text for row in one.published_paragraphs}
     if shown != _searched(one):
         yield "Det som sökningen letar i är något annat än det som publicerades."
-    if numbers_left(one.data):
+    if domain.numbers_left(one.data):
         ever = queries.decisions(session, one.minutes_version_id)
         stood = {row.key: row for row in ever if row.verdict is Verdict.STAND}
-        for place in numbers_left(one.data, stood.values()):
+        for place in domain.numbers_left(one.data, stood.values()):
             yield f"Något som liknar ett personnummer står i {place}."
 
 
 def _searched(one: PublishedVersion) -> dict[str, str]:
-    return {anchor(row["nummer"]): plain(row) for row in one.data["paragrafer"]}
+    return {domain.anchor(row["nummer"]): domain.plain(row) for row in one.data["paragrafer"]}

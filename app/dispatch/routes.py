@@ -10,19 +10,8 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.dispatch import queries, services
-from app.dispatch.domain import (
-    MARKS,
-    READ_DISPATCHES,
-    SEND_EXTRACTS,
-    SENTENCES,
-    WAITING,
-    Sent,
-    State,
-    Way,
-    state_of,
-    suggest,
-)
+from app.dispatch import domain, queries, services
+from app.dispatch.domain import Sent, State, Way
 from app.dispatch.forms import AgainForm, PostedForm, SendForm
 from app.dispatch.models import DispatchRecipient
 from app.dispatch.queries import LetterRow
@@ -65,12 +54,12 @@ class Line:
     def mark(self) -> str:
         """Return the shape that goes with the word."""
         sent = self.row.dispatch
-        return letter_of(sent.message).mark if sent and sent.message else MARKS[self.state]
+        return letter_of(sent.message).mark if sent and sent.message else domain.MARKS[self.state]
 
     @property
     def waits(self) -> bool:
         """Say whether somebody at the office has to do something about it."""
-        return self.state in WAITING
+        return self.state in domain.WAITING
 
     @property
     def address(self) -> str:
@@ -119,7 +108,7 @@ def sections(session: Session, meeting: Meeting) -> list[Section]:
 def _line(row: DispatchRecipient, meeting: Meeting, letters: Iterable[LetterRow]) -> Line:
     letter = queries.applicants_letter(row.name, row.paragraph.case_id, meeting.day, letters)
     sent = queries.sent_of(row.dispatch) if row.dispatch else None
-    state = state_of(sent, not_needed=row.not_needed, by_letter=letter is not None)
+    state = domain.state_of(sent, not_needed=row.not_needed, by_letter=letter is not None)
     return Line(row, state, _word(row, state, letter), letter.application_id if letter else None)
 
 
@@ -159,10 +148,10 @@ def open_lines(found: Sequence[Section]) -> list[tuple[str, list[int], list[str]
 
 
 @pages.get("")
-@requires(READ_DISPATCHES)
+@requires(domain.READ_DISPATCHES)
 def index(day: date) -> Answer:
     """Show each § that goes to somebody, with each recipient and how it went."""
-    meeting = attested_meeting(day, READ_DISPATCHES)
+    meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = sections(db.session(), meeting)
     lines = [line for section in found for line in section.lines]
     return render_template(
@@ -171,35 +160,35 @@ def index(day: date) -> Answer:
         sections=found,
         waiting=sum(line.waits for line in lines),
         total=len(lines),
-        sends=acting().may(SEND_EXTRACTS),
+        sends=acting().may(domain.SEND_EXTRACTS),
     )
 
 
 @pages.get("/<int:dispatch_id>/utdrag.docx")
-@requires(READ_DISPATCHES)
+@requires(domain.READ_DISPATCHES)
 def extract_file(day: date, dispatch_id: int) -> Answer:
     """Give the extract as it was sent, to be printed for a letter for instance."""
-    meeting = attested_meeting(day, READ_DISPATCHES)
+    meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     file = found.extract.file_version
     return download_stored(file)
 
 
 @pages.route("/skicka", methods=["GET", "POST"])
-@requires(SEND_EXTRACTS)
+@requires(domain.SEND_EXTRACTS)
 def send(day: date) -> Answer:
     """Ask how each recipient gets the extract, with what the register suggests, and send it.
 
     The §§ stand in the address: ?p=62&p=63.
     """
-    meeting = attested_meeting(day, SEND_EXTRACTS)
+    meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     chosen = [one for one in sections(db.session(), meeting) if _number(one) in _wanted()]
     lines = open_lines(chosen)
     if not lines:
         flash(_nothing(chosen), "info")
         return see_other("dispatch.index", day=day)
     known = queries.known(db.session())
-    found = {name: suggest(name, known) for name, _, _ in lines}
+    found = {name: domain.suggest(name, known) for name, _, _ in lines}
     form = SendForm.of([(name, ids, found[name]) for name, ids, _ in lines])
     if form.validate_on_submit():
         numbers = [_number(one) for one in chosen]
@@ -245,7 +234,7 @@ def _number(section: Section) -> int:
 
 
 def _nothing(chosen: list[Section]) -> str:
-    return SENTENCES["dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"]
+    return domain.SENTENCES["dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"]
 
 
 def _outcome_words(done: Outcome) -> str:
@@ -261,10 +250,10 @@ def _outcome_words(done: Outcome) -> str:
 
 
 @pages.route("/<int:dispatch_id>/igen", methods=["GET", "POST"])
-@requires(SEND_EXTRACTS)
+@requires(domain.SEND_EXTRACTS)
 def again(day: date, dispatch_id: int) -> Answer:
     """Ask before the same extract goes to the same address once more, then send it."""
-    meeting = attested_meeting(day, SEND_EXTRACTS)
+    meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if found.way is not Way.MAIL:
         raise NotFound
@@ -279,16 +268,16 @@ def again(day: date, dispatch_id: int) -> Answer:
         "dispatch/again.html",
         meeting=meeting,
         dispatch=found,
-        arrived=state_of(queries.sent_of(found)) is State.SENT,
+        arrived=domain.state_of(queries.sent_of(found)) is State.SENT,
         form=form,
     )
 
 
 @pages.route("/<int:dispatch_id>/postat", methods=["GET", "POST"])
-@requires(SEND_EXTRACTS)
+@requires(domain.SEND_EXTRACTS)
 def posted(day: date, dispatch_id: int) -> Answer:
     """Register the day when a letter was posted."""
-    meeting = attested_meeting(day, SEND_EXTRACTS)
+    meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if found.way is not Way.LETTER or found.posted_on is not None:
         raise NotFound
@@ -305,10 +294,10 @@ def posted(day: date, dispatch_id: int) -> Answer:
 
 
 @pages.post("/mottagare/<int:recipient_id>/oppna")
-@requires(SEND_EXTRACTS)
+@requires(domain.SEND_EXTRACTS)
 def reopen(day: date, recipient_id: int) -> Answer:
     """Let a recipient be sent to anew, and go to the page that sends."""
-    meeting = attested_meeting(day, SEND_EXTRACTS)
+    meeting = attested_meeting(day, domain.SEND_EXTRACTS)
     with db.transaction() as session:
         number = services.reopen(
             session, actor=acting(), meeting_id=meeting.id, recipient_id=recipient_id
@@ -324,7 +313,7 @@ _WORDS = {
 
 def dispatch_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Return what is left to send after a meeting."""
-    if meeting.state not in ATTESTED or not actor.may(READ_DISPATCHES, meeting):
+    if meeting.state not in ATTESTED or not actor.may(domain.READ_DISPATCHES, meeting):
         return Panel()
     href = url_for("dispatch.index", day=meeting.day)
     left = [one for one in queries.waiting(session) if one.meeting_id == meeting.id]
@@ -339,7 +328,7 @@ def dispatch_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the extracts that were sent about a case."""
-    if not actor.may(READ_DISPATCHES):
+    if not actor.may(domain.READ_DISPATCHES):
         return CasePanel()
     links = []
     for row in queries.about_case(session, case.id):
@@ -347,8 +336,8 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             letter = letter_state(row.sent_at, row.failed_at, row.last_error)
             mark, word = letter.mark, letter.word
         else:
-            state = state_of(Sent(row.way, posted_on=row.posted_on))
-            mark, word = MARKS[state], _WORDS[state]
+            state = domain.state_of(Sent(row.way, posted_on=row.posted_on))
+            mark, word = domain.MARKS[state], _WORDS[state]
         links.append(
             PanelLink(
                 f"{row.recipient}, {row.paragraphs}",
@@ -372,7 +361,7 @@ def dispatch_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 
     What was sent by mail and did not arrive is among the letters to send again.
     """
-    if not actor.may(SEND_EXTRACTS):
+    if not actor.may(domain.SEND_EXTRACTS):
         return []
     left = queries.waiting(session)
     days = dict.fromkeys(one.held_on for one in left if one.way is not Way.MAIL)

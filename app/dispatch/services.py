@@ -13,7 +13,6 @@ from app.association import queries as association
 from app.dispatch import queries
 from app.dispatch.domain import Decided, Letter, State, Way, letter, state_of
 from app.dispatch.models import Dispatch, DispatchRecipient
-from app.dispatch.queries import frozen_rows, sent_of
 from app.kernel import clock, history, outbox, reading
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -88,7 +87,7 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
     paragraphs = queries.numbered(session, minutes.meeting_id)
     wanted = [
         (paragraphs[row["tal"]], row["nummer"], position, name)
-        for row in frozen_rows(version)
+        for row in queries.frozen_rows(version)
         if row["tal"] in paragraphs
         for position, name in enumerate(dict.fromkeys(row.get("expedieras") or ()))
         if minutes.paragraph_id in {None, paragraphs[row["tal"]].id}
@@ -260,7 +259,7 @@ def _letter(
     return letter(
         [
             Decided(row["nummer"], row["rubrik"], row["beslut_inledning"], tuple(row["beslut"]))
-            for row in frozen_rows(version)
+            for row in queries.frozen_rows(version)
             if row["tal"] in numbers
         ],
         association=head.name,
@@ -359,7 +358,7 @@ def send_again(
     message = found.message
     if message is None:
         raise DomainError("dispatch.is_letter")
-    state = state_of(sent_of(found))
+    state = state_of(queries.sent_of(found))
     if state is State.SENT and not sure:
         raise DomainError("dispatch.already_sent", address=message.recipient)
     meeting = meetings.meeting(session, meeting_id)

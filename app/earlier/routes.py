@@ -13,12 +13,11 @@ from app.earlier import queries
 from app.earlier.domain import OWN_CASE, Attendee, ParagraphFacts, span
 from app.earlier.models import EarlierMinutes
 from app.earlier.policies import READ_EARLIER
-from app.kernel import db
+from app.kernel import db, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.ui import short_date
 from app.kernel.web import Answer, download
 from app.registry import queries as register
 from app.registry.domain import READ_REGISTER, CasePanel, DecisionCited
@@ -101,7 +100,7 @@ def listed(session: Session, actor: Actor) -> list[tuple[int, PanelLink]]:
 def _meeting_link(row: queries.MinutesRow) -> PanelLink:
     numbers = span({one for one in (row.first, row.last) if one})
     return PanelLink(
-        f"{row.body_name} {short_date(row.held_on)}",
+        f"{row.body_name} {ui.short_date(row.held_on)}",
         url_for("earlier.read", minutes_id=row.id),
         note=", ".join(filter(None, (numbers, row.place))),
     )
@@ -115,7 +114,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         return CasePanel("Protokoll från tiden före Klubba", (link,))
     links = tuple(
         PanelLink(
-            f"{row.body_name} {short_date(row.held_on)}, § {row.number}",
+            f"{row.body_name} {ui.short_date(row.held_on)}, § {row.number}",
             _place(row),
             note=row.heading,
         )

@@ -8,16 +8,15 @@ from itertools import count
 
 from sqlalchemy.orm import Session
 
+from app.association import domain
 from app.association import queries as association
-from app.association.domain import whose
 from app.documents import services as documents
 from app.earlier import queries
 from app.earlier.domain import MARKED_AS_READ, OWN_CASE, MinutesFacts, masked, span
 from app.earlier.models import EarlierMinutes, EarlierParagraph
-from app.kernel import clock, history
+from app.kernel import clock, finding, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.finding import without_numbers
 from app.kernel.words import capfirst
 from app.registry import queries as register
 from app.registry import services as registry
@@ -60,7 +59,7 @@ def keep(
     """
     _check(facts)
     minutes = _same(session, body_id, facts) or _read_out(session, actor, body_id, facts)
-    _register(session, actor, minutes, facts, without_numbers(filename), content)
+    _register(session, actor, minutes, facts, finding.without_numbers(filename), content)
     return minutes
 
 
@@ -75,7 +74,7 @@ def _read_out(
         session,
         actor=actor,
         number=next(name for name in names if register.find_case(session, name) is None),
-        heading=capfirst(f"{whose(body.name)} sammanträde {facts.held_on}"),
+        heading=capfirst(f"{domain.whose(body.name)} sammanträde {facts.held_on}"),
         opened_on=facts.held_on,
     )
     registry.close_case(session, actor=actor, case_id=case.id)

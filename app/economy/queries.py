@@ -12,35 +12,16 @@ from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.accounts.models import Person, User
 from app.applications import queries as applications
-from app.applications.domain import AgreementState, ApplicationState
-from app.applications.domain.differences import day_words
+from app.applications.domain import AgreementState, ApplicationState, differences
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.queries import changing, deciding
 from app.association import queries as association
 from app.association.queries import SeatRow
 from app.documents.models import FileVersion
-from app.economy.domain import (
-    GIROS,
-    NEXT_STEP,
-    OPEN,
-    PRESIDIUM,
-    REQUEST_MACHINE,
-    WITH_OWNER,
-    Hands,
-    PaymentKind,
-    RequestState,
-)
+from app.economy import domain
+from app.economy.domain import Hands, PaymentKind, RequestState
 from app.economy.domain import account as rules
-from app.economy.domain.account import (
-    Account,
-    Due,
-    Key,
-    Line,
-    Part,
-    due,
-    standing_grants,
-    unpayable,
-)
+from app.economy.domain.account import Account, Due, Key, Line, Part
 from app.economy.models import (
     LineChange,
     Payment,
@@ -143,7 +124,7 @@ def _grants(
 ) -> dict[tuple[int, int], int]:
     """Return what the §§ stand for: more money once it is signed (rule AGR), less at once."""
     decided = [(one, deciding.granted_by_year(session, [one])) for one in (*signed, *unsigned)]
-    return standing_grants(
+    return rules.standing_grants(
         (one, {year: ore for year, ore in years.items() if ore < 0 or one in signed})
         for one, years in decided
     )
@@ -277,7 +258,7 @@ def is_marked(session: Session, row: PaymentRequest) -> bool:
 def due_now(session: Session, found: Initiative, money: Account) -> Due:
     """Return what the agreement's plan lets the owner request today."""
     plan = [(one.due_on, one.ore) for one in followup.planned_payments(session, found)]
-    return due(money, plan, clock.today())
+    return rules.due(money, plan, clock.today())
 
 
 def version(session: Session, found: Initiative) -> int:
@@ -312,7 +293,7 @@ def request(session: Session, found: Initiative, number: int) -> PaymentRequest:
 
 def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
     """Return the request that is being written or dealt with; there is one at most."""
-    return next((one for one in requests(session, found) if one.state in OPEN), None)
+    return next((one for one in requests(session, found) if one.state in domain.OPEN), None)
 
 
 def requests_in(session: Session, states: Collection[RequestState]) -> Sequence[PaymentRequest]:
@@ -331,7 +312,7 @@ def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
         DomainError(
             "payment.report_due",
             report=f"{one.name.lower()}en",
-            day=day_words(one.due_on),
+            day=differences.day_words(one.due_on),
             number=one.number,
         )
         for one in reports.overdue(session, found, clock.today())
@@ -342,10 +323,10 @@ def faults(session: Session, row: PaymentRequest) -> list[DomainError]:
     """Return why a request that is not yet paid does not fit what holds today."""
     found, money = row.initiative, account(session, row.initiative)
     if row.state is RequestState.APPROVED:
-        return unpayable(money.before(row.amounts), row.amounts)
-    if row.state in WITH_OWNER and row.payee != found.owner:
+        return rules.unpayable(money.before(row.amounts), row.amounts)
+    if row.state in domain.WITH_OWNER and row.payee != found.owner:
         return [DomainError("payment.other_owner", owner=found.owner)]
-    return unpayable(money, row.amounts)
+    return rules.unpayable(money, row.amounts)
 
 
 def former_payees(session: Session, row: PaymentRequest) -> list[Person]:
@@ -363,16 +344,16 @@ def hands(session: Session, row: PaymentRequest, person_id: int) -> Hands:
 def presidium(session: Session) -> list[SeatRow]:
     """Return the chair and the vice chairs of the board, not those of a committee."""
     seats = association.seats_at(session, body_id=association.board(session).id, day=clock.today())
-    return [one for one in seats if one.role in PRESIDIUM]
+    return [one for one in seats if one.role in domain.PRESIDIUM]
 
 
 def in_turn(session: Session, row: PaymentRequest) -> list[SeatRow]:
     """Return who is asked to take the next step: the office, or the chairs when it has nobody."""
-    side, step = followup.access(session, row.initiative).owner_side, NEXT_STEP[row.state]
+    side, step = followup.access(session, row.initiative).owner_side, domain.NEXT_STEP[row.state]
 
     def able(person_id: int) -> bool:
         facts = Hands(person_id, side, row.written_by_id, row.checked_by_id)
-        return not REQUEST_MACHINE.reasons(row.state, step, facts)
+        return not domain.REQUEST_MACHINE.reasons(row.state, step, facts)
 
     return _asked(session, able)
 
@@ -415,7 +396,9 @@ def payee(session: Session, found: Initiative) -> Payee:
     for grant in reversed(followup.grants(session, found)):
         said = applications.answers(session, grant.application.id).get("organisation", {})
         if grant.application.organisation == found.owner:
-            giros += [f"{kind} {said[kind.lower()]}" for kind in GIROS if said.get(kind.lower())]
+            giros += [
+                f"{kind} {said[kind.lower()]}" for kind in domain.GIROS if said.get(kind.lower())
+            ]
             names.append(grant.agreement.owner_signatory)
             number = number or said.get("organisation_number") or ""
     return Payee(number, tuple(giros), next(filter(None, names), ""))

@@ -4,15 +4,8 @@ from __future__ import annotations
 
 from flask import Blueprint, render_template
 
-from app.figures import queries, services
-from app.figures.domain import (
-    COMMON_WORDS,
-    EDIT_BREAKDOWNS,
-    LISTING_WORDS,
-    UNKNOWN,
-    Choice,
-    Listing,
-)
+from app.figures import domain, queries, services
+from app.figures.domain import Choice, Listing
 from app.figures.forms import BreakdownForm
 from app.kernel import db
 from app.kernel.authz import acting, requires
@@ -24,21 +17,21 @@ _NEW = {"ny-orsak": Listing.REASON, "ny-remittent": Listing.REFERRER}
 
 
 @pages.get("")
-@requires(EDIT_BREAKDOWNS)
+@requires(domain.EDIT_BREAKDOWNS)
 def index() -> Answer:
     """List what owners choose among."""
     return render_template(
         "figures/index.html",
         choices=queries.choices(db.session()),
         new=_NEW,
-        listings=LISTING_WORDS,
-        classes=COMMON_WORDS,
-        fixed=UNKNOWN,
+        listings=domain.LISTING_WORDS,
+        classes=domain.COMMON_WORDS,
+        fixed=domain.UNKNOWN,
     )
 
 
 @pages.route("/<key>", methods=["GET", "POST"])
-@requires(EDIT_BREAKDOWNS)
+@requires(domain.EDIT_BREAKDOWNS)
 def edit(key: str) -> Answer:
     """Add or change a breakdown."""
     known = {one.key: one for one in queries.choices(db.session())}
@@ -52,4 +45,6 @@ def edit(key: str) -> Answer:
         services.save_breakdown, actor=acting(), choice=form.choice(found)
     ):
         return see_done("Alternativet är sparat.", "figures.index")
-    return form.rendered("figures/edit.html", choice=found, listing=LISTING_WORDS[found.listing])
+    return form.rendered(
+        "figures/edit.html", choice=found, listing=domain.LISTING_WORDS[found.listing]
+    )

@@ -10,21 +10,9 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.applications.domain import Direction, applicants_word
-from app.applications.queries import changing, deciding
-from app.applications.queries.applications import readable
-from app.followup import queries, services
-from app.followup.domain import (
-    EXTEND_INITIATIVE,
-    HANDLE_INITIATIVE,
-    INITIATIVE_MACHINE,
-    READ_INITIATIVE,
-    SEE_INITIATIVES,
-    STATE_WORDS,
-    InitiativeEvent,
-    InitiativePanel,
-    InitiativeState,
-    status_word,
-)
+from app.applications.queries import applications, changing, deciding
+from app.followup import domain, queries, services
+from app.followup.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
 from app.kernel import clock, db, history
@@ -54,7 +42,7 @@ STATE_MARKS = {
 
 
 @pages.get("")
-@requires(SEE_INITIATIVES)
+@requires(domain.SEE_INITIATIVES)
 def index() -> Answer:
     """List what the association finances; those on an owner's side see their own."""
     actor = acting()
@@ -70,17 +58,17 @@ def index() -> Answer:
 
 
 @pages.get("/<int:initiative_id>")
-@requires(READ_INITIATIVE)
+@requires(domain.READ_INITIATIVE)
 def initiative(initiative_id: int) -> Answer:
     """Show one initiative: who, when, goals, money, agreements, reports, extensions."""
     session = db.session()
-    found = queries.initiative_for(session, acting(), initiative_id, READ_INITIATIVE)
+    found = queries.initiative_for(session, acting(), initiative_id, domain.READ_INITIATIVE)
     actor, access = acting(), queries.access(session, found)
     grants = queries.grants(session, found)
     places = places_of(session, actor, {one.application.decision_cited for one in grants})
     ids = queries.application_ids(found)
     changes = [*changing.under_way(session, ids), *changing.drafts(session, ids)]
-    opens = readable(session, actor, [*ids, *(one.id for one in changes)])
+    opens = applications.readable(session, actor, [*ids, *(one.id for one in changes)])
     panels = [
         InitiativePanel(40, "followup/_goals.html"),
         InitiativePanel(
@@ -98,8 +86,9 @@ def initiative(initiative_id: int) -> Answer:
         panels=_rendered(found, panels),
         tasks=in_order([task for panel in panels for task in panel.tasks]),
         today=clock.today(),
-        handles=actor.may(HANDLE_INITIATIVE, access),
-        extends=actor.may(EXTEND_INITIATIVE, access) and _can_be_changed(session, found, actor),
+        handles=actor.may(domain.HANDLE_INITIATIVE, access),
+        extends=actor.may(domain.EXTEND_INITIATIVE, access)
+        and _can_be_changed(session, found, actor),
         changes=[_change_link(one) for one in changes if one.id in opens],
         describes=services.can_be_described(session, found),
         owners=queries.owners(session, found),
@@ -141,7 +130,7 @@ def public_addresses(session: Session) -> dict[int, PanelLink]:
         application_id: PanelLink(
             one.name,
             url_for("initiatives.show", initiative_id=one.id),
-            note=STATE_WORDS[one.state]
+            note=domain.STATE_WORDS[one.state]
             if one.state is InitiativeState.CANCELLED
             else f"{kronor(one.granted_ore)} till och med {one.ends_on}, "
             f"med {without_numbers(one.owner)} som huvudman",
@@ -151,7 +140,7 @@ def public_addresses(session: Session) -> dict[int, PanelLink]:
 
 
 def _word(found: Initiative) -> str:
-    return status_word(found.state, found.ends_on, clock.today())
+    return domain.status_word(found.state, found.ends_on, clock.today())
 
 
 def _can_be_changed(session: Session, found: Initiative, actor: Actor) -> bool:
@@ -194,7 +183,7 @@ def _moving_in(session: Session, found: Initiative) -> list[history.AuditEntry]:
 def initiative_link(session: Session, application_id: int, actor: Actor) -> PanelLink | None:
     """Return the way to the initiative that an application's money goes to."""
     found = queries.initiative_of(session, application_id)
-    if found is None or not actor.may(READ_INITIATIVE, queries.access(session, found)):
+    if found is None or not actor.may(domain.READ_INITIATIVE, queries.access(session, found)):
         return None
     return PanelLink(
         found.name,
@@ -216,11 +205,15 @@ def _steps(found: Initiative) -> list[dict[str, object]]:
     order = [one for one in InitiativeState if one is not InitiativeState.CANCELLED]
     if found.state is InitiativeState.CANCELLED:
         return [
-            {"label": STATE_WORDS[state], "state": "skipped" if place else "done", "date": ""}
+            {
+                "label": domain.STATE_WORDS[state],
+                "state": "skipped" if place else "done",
+                "date": "",
+            }
             for place, state in enumerate(order)
         ]
     at = order.index(found.state)
-    words = STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if found.moved_in else {})
+    words = domain.STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if found.moved_in else {})
     agreed_on = found.application.decided_on if found.moved_in else found.agreement_signed_on
     days = (agreed_on, found.starts_on, found.ends_on)
     return [
@@ -238,14 +231,14 @@ def _reasons(found: Initiative) -> list[str]:
     if found.state is not InitiativeState.AGREED:
         return []
     facts = services.facts(db.session(), found)
-    return INITIATIVE_MACHINE.reasons(found.state, InitiativeEvent.START, facts)
+    return domain.INITIATIVE_MACHINE.reasons(found.state, InitiativeEvent.START, facts)
 
 
 @pages.route("/<int:initiative_id>/mal", methods=["GET", "POST"])
-@requires(HANDLE_INITIATIVE)
+@requires(domain.HANDLE_INITIATIVE)
 def describe(initiative_id: int) -> Answer:
     """Ask for what an office's list seldom says of an initiative: its direction and its goals."""
-    found = queries.initiative_for(db.session(), acting(), initiative_id, HANDLE_INITIATIVE)
+    found = queries.initiative_for(db.session(), acting(), initiative_id, domain.HANDLE_INITIATIVE)
     form = DescriptionForm(data={"direction": found.direction, "goals": found.goals})
     if form.validate_on_submit() and form.does(
         services.describe,
@@ -260,10 +253,10 @@ def describe(initiative_id: int) -> Answer:
 
 
 @pages.post("/<int:initiative_id>")
-@requires(HANDLE_INITIATIVE)
+@requires(domain.HANDLE_INITIATIVE)
 def step(initiative_id: int) -> Answer:
     """Start or end the initiative."""
-    found = queries.initiative_for(db.session(), acting(), initiative_id, HANDLE_INITIATIVE)
+    found = queries.initiative_for(db.session(), acting(), initiative_id, domain.HANDLE_INITIATIVE)
     steps = {
         "start": (services.start, "Insatsen har börjat."),
         "end": (services.end, "Insatsen är avslutad."),

@@ -12,16 +12,9 @@ from app.applications.domain.agreeing import SignedAgreement
 from app.applications.domain.changing import Topic
 from app.applications.domain.moving_in import EarlierGrant
 from app.applications.queries import changing, deciding
-from app.applications.services import moving_in
-from app.applications.services.agreeing import overdrawn
-from app.followup import queries
-from app.followup.domain import (
-    INITIATIVE_MACHINE,
-    InitiativeEvent,
-    InitiativeFacts,
-    InitiativePanel,
-    InitiativeState,
-)
+from app.applications.services import agreeing, moving_in
+from app.followup import domain, queries
+from app.followup.domain import InitiativeEvent, InitiativeFacts, InitiativePanel, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock, history
 from app.kernel.actor import Actor
@@ -109,7 +102,7 @@ def _extend(
         raise DomainError("initiative.other_direction")
     session.refresh(found, with_for_update=True)  # no payment is approved meanwhile
     agreement = deciding.agreement(session, application.id)
-    for fault in overdrawn(session, agreement) if agreement else ():
+    for fault in agreeing.overdrawn(session, agreement) if agreement else ():
         raise fault
     ends_on = max(filter(None, (found.ends_on, application.ends_on)))
     if application.topic:  # it says all that holds; the whole form only adds
@@ -255,7 +248,7 @@ def _step(
         session,
         actor=actor,
         subject=found,
-        machine=INITIATIVE_MACHINE,
+        machine=domain.INITIATIVE_MACHINE,
         event=event,
         facts=facts(session, found),
         sentence=sentence,

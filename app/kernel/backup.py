@@ -33,11 +33,9 @@ from sqlalchemy import (
 )
 
 from app.config import COMMAND, data_home
-from app.kernel import backup_database, backup_moving, clock, storage
+from app.kernel import backup_database, backup_moving, clock, schema_state, storage
 from app.kernel.backup_database import BackupRefused
 from app.kernel.db import Base, make_engine, sqlite_file
-from app.kernel.schema_state import alembic_config
-from app.kernel.storage import NAMES_FILES, digest_of, is_whole
 
 FILES = "files"
 _LENGTH = 64  # of a SHA-256 in hex
@@ -63,7 +61,7 @@ def named(connection: Connection) -> dict[str, str]:
     tables = set(there.get_table_names())
     found: dict[str, str] = {}
     for table in Base.metadata.tables.values():
-        marked = [column.name for column in table.columns if column.info.get(NAMES_FILES)]
+        marked = [column.name for column in table.columns if column.info.get(storage.NAMES_FILES)]
         if not marked or table.name not in tables:
             continue
         present = {column["name"] for column in there.get_columns(table.name)}
@@ -96,11 +94,11 @@ def copy(source: Path, target: Path, names: list[str]) -> Iterator[tuple[str, bo
     """
     for name in names:
         kept = place(target, name)
-        if not (kept.exists() and is_whole(kept)):
+        if not (kept.exists() and storage.is_whole(kept)):
             storage.make_directory(kept.parent)
             with place(source, name).open("rb") as file:
                 storage.write_file(kept, file)
-        yield name, is_whole(kept)
+        yield name, storage.is_whole(kept)
     for folder in {place(target, name).parent for name in names}:
         storage.flush_names(folder)
 
@@ -148,14 +146,14 @@ def upgrade(engine: Engine) -> None:
     if file := sqlite_file(engine):
         storage.make_directory(file.parent)
     engine.dispose()
-    command.upgrade(alembic_config(url), "head")
+    command.upgrade(schema_state.alembic_config(url), "head")
 
 
 def _numbers() -> list[str]:
     """Return the number of every migration, the newest first."""
     from alembic.script import ScriptDirectory  # noqa: PLC0415
 
-    script = ScriptDirectory.from_config(alembic_config("sqlite://"))
+    script = ScriptDirectory.from_config(schema_state.alembic_config("sqlite://"))
     return [revision.revision for revision in script.walk_revisions()]
 
 
@@ -421,4 +419,4 @@ def _digest(path: Path, *, flush: bool = False) -> str:
     with path.open("rb") as file:
         if flush:
             os.fsync(file.fileno())
-        return digest_of(file)
+        return storage.digest_of(file)

@@ -7,8 +7,7 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from app.config import COMMAND
-from app.kernel import clock
-from app.kernel.backup import LAST
+from app.kernel import backup, clock
 from app.kernel.health import Condition, State
 from app.kernel.settings import settings
 from app.kernel.storage import Trouble, trouble
@@ -22,7 +21,7 @@ _ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/backup.md)."
 def last_backup() -> Iterator[Condition]:
     """Say when the newest backup was taken, and whether something was missing in it."""
     try:
-        told = json.loads((settings().storage_dir / LAST).read_text("utf-8"))
+        told = json.loads((settings().storage_dir / backup.LAST).read_text("utf-8"))
         taken_at = datetime.fromisoformat(told["taken_at"])
     except FileNotFoundError:
         state = State.WARNING if settings().production else State.RIGHT

@@ -22,6 +22,7 @@ from app.config import Settings, SettingsError, data_home, make_private
 from app.kernel import (
     audit,
     backup,
+    backup_condition,
     clock,
     conditions,
     db,
@@ -34,12 +35,10 @@ from app.kernel import (
 )
 from app.kernel.audit import Finding, Report
 from app.kernel.backup import Manifest
-from app.kernel.backup_condition import last_backup
 from app.kernel.backup_database import BackupRefused, refusing
 from app.kernel.health import Condition, State
 from app.kernel.json_files import ImportRefused
 from app.kernel.mail.mailers import mail
-from app.kernel.schema_state import alembic_config
 from app.kernel.settings import settings
 from app.kernel.words import moment_words
 
@@ -67,7 +66,7 @@ def _migrate(url: str, revision: str) -> None:
     from alembic.util import CommandError  # noqa: PLC0415
 
     try:
-        command.upgrade(alembic_config(url), revision)
+        command.upgrade(schema_state.alembic_config(url), revision)
     except CommandError as error:
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:
@@ -319,7 +318,7 @@ def importing() -> Iterator[Session]:
 def init_app(app: Flask) -> None:
     """Register the commands, what the worker does for trust, and what is told of the kernel."""
     conditions.init_app()
-    for condition in (schema_state.condition, mail, last_backup):
+    for condition in (schema_state.condition, mail, backup_condition.last_backup):
         health.conditions.subscribe(condition)
     worker.now_and_then.subscribe(conditions.worker.live)
     worker.now_and_then.subscribe(audit.seal_now_and_then)

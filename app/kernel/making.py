@@ -20,18 +20,9 @@ from typing import Any, Generic, TypeVar, cast
 from sqlalchemy import ColumnElement, select, true, update
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.kernel import causes, clock, db, errors, storage
+from app.kernel import causes, clock, db, errors, machine, storage
 from app.kernel.errors import DomainError
-from app.kernel.machine import (
-    AGAIN_AFTER,
-    FAILED_WORDS,
-    UNDER_WAY,
-    JobState,
-    Passing,
-    Uncertain,
-    from_the_start,
-    last_try,
-)
+from app.kernel.machine import JobState, Passing, Uncertain
 
 R = TypeVar("R", bound=db.Base)
 
@@ -118,7 +109,7 @@ class Jobs(Turns[R]):
         self._job = cast("Any", model)
         super().__init__(
             model,
-            open=self._job.state.in_(UNDER_WAY),
+            open=self._job.state.in_(machine.UNDER_WAY),
             due_at=self._job.claimed_until,
             number=self._job.tries,
         )
@@ -140,10 +131,10 @@ class Jobs(Turns[R]):
             while taken := self.take(session):
                 turn, row = taken
                 job: Any = row
-                if job.state is JobState.QUEUED or not last_try(turn.number - 1):
+                if job.state is JobState.QUEUED or not machine.last_try(turn.number - 1):
                     job.state, job.trouble = JobState.RUNNING, None
                     return turn
-                _fail(job, FAILED_WORDS)
+                _fail(job, machine.FAILED_WORDS)
         return None
 
     def alike(self, _error: Passing) -> ColumnElement[bool]:
@@ -169,18 +160,18 @@ class Jobs(Turns[R]):
                 log.exception("%s gjordes inte, och görs om.", name)
             refused = storage.trouble(error)
             if refused is None or refused is storage.Trouble.GONE:
-                self._again(turn, FAILED_WORDS)
+                self._again(turn, machine.FAILED_WORDS)
             else:
                 words = f"{refused.sentence} {refused.advice}"
                 self._wait(turn, words, self._job.id == turn.row_id)
 
     def _wait(self, turn: Turn, trouble: str, alike: ColumnElement[bool]) -> None:
         """Put it back, behind those that wait for the same: one of them is tried at a time."""
-        later = clock.now() + AGAIN_AFTER
+        later = clock.now() + machine.AGAIN_AFTER
         with self.locked(turn) as (session, row):
             job: Any = row
             job.state, job.trouble = JobState.QUEUED, trouble
-            job.tries = from_the_start(turn.number)
+            job.tries = machine.from_the_start(turn.number)
             job.claimed_until = later + timedelta(seconds=1)
             session.flush()
             session.execute(
@@ -192,10 +183,10 @@ class Jobs(Turns[R]):
     def _again(self, turn: Turn, because: str) -> None:
         with self.locked(turn) as (_, row):
             job: Any = row
-            if last_try(turn.number):
+            if machine.last_try(turn.number):
                 _fail(job, because)
             else:
-                job.claimed_until = clock.now() + AGAIN_AFTER
+                job.claimed_until = clock.now() + machine.AGAIN_AFTER
 
     def _give_up(self, turn: Turn, because: str) -> None:
         with self.locked(turn) as (_, row):

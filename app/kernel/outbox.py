@@ -22,11 +22,10 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
-from app.kernel import clock
+from app.kernel import clock, storage
 from app.kernel.db import Base
 from app.kernel.hiding import LetterText
 from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, Told, letter_state
-from app.kernel.storage import NAMES_FILES
 
 LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one letter
 KEPT_UP = timedelta(days=60)  # what did not arrive longer ago concerns nobody any more
@@ -49,7 +48,7 @@ class OutboxMessage(Base):
     heading: Mapped[str]
     body: Mapped[str] = mapped_column(LetterText)
     attachments: Mapped[list[Any]] = mapped_column(  # [{"sha256", "filename", "media_type"}]
-        info={NAMES_FILES: True}
+        info={storage.NAMES_FILES: True}
     )
     # An iCalendar object, sent as text/calendar.
     calendar: Mapped[str | None] = mapped_column(LetterText)

@@ -17,8 +17,7 @@ from sqlalchemy import CheckConstraint, Connection, Engine, make_url, text
 from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import COMMAND, ROOT
-from app.kernel import causes, db
-from app.kernel.append_only import GUARDS
+from app.kernel import append_only, causes, db
 from app.kernel.health import Condition, State, part
 
 if TYPE_CHECKING:
@@ -178,7 +177,7 @@ def _differences(connection: Connection) -> Iterator[str]:
         if set(_VALUE.findall(" ".join(checks))) != values[name]:
             yield f"tabellen {name} tillåter andra värden"
     present = {str(name) for (name,) in _ask(connection, _GUARDS)}
-    for guard in sorted(GUARDS[connection.dialect.name] - present):
+    for guard in sorted(append_only.GUARDS[connection.dialect.name] - present):
         yield f"spärren {guard} saknas"
 
 

@@ -14,8 +14,7 @@ from datetime import date, datetime
 
 import xlsxwriter
 
-from app.kernel import money
-from app.kernel.finding import without_numbers
+from app.kernel import finding, money
 
 XLSX = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 CSV = "text/csv; charset=utf-8"
@@ -51,7 +50,7 @@ def _csv_cell(cell: Cell) -> str:
     if isinstance(cell, Ore):
         return f"{money.to_kronor(cell.ore).normalize():f}".replace(".", ",")
     if isinstance(cell, str):
-        return plain(without_numbers(cell))
+        return plain(finding.without_numbers(cell))
     return "" if cell is None else str(cell)
 
 
@@ -127,6 +126,6 @@ def _write(
     if isinstance(cell, int):
         sheet.write_number(row, column, cell, formats["number"])
         return len(str(cell))
-    text = without_numbers(cell)
+    text = finding.without_numbers(cell)
     sheet.write_string(row, column, text)
     return max(map(len, text.splitlines()), default=0)

@@ -11,13 +11,11 @@ from typing import Any
 from flask import Flask, current_app
 from markupsafe import Markup, escape
 
-from app.kernel import assets, clock, money
+from app.kernel import assets, clock, money, occasion
 from app.kernel.authz import csrf_token, current_actor, way
-from app.kernel.clock import STOCKHOLM
 from app.kernel.components import Components
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
-from app.kernel.occasion import told_apart
 from app.kernel.words import capfirst, day_words
 
 _REMEMBERED = 1024  # frames of pages, some 2 kB each
@@ -33,7 +31,7 @@ association_of_page: Hook[[], Any] = Hook("ui.association")
 
 def _named(value: date | datetime, pattern: str) -> str:
     """Write a day, and which of its meetings is meant when it is not the first."""
-    return day_words(_day(value), pattern) + told_apart(value)
+    return day_words(_day(value), pattern) + occasion.told_apart(value)
 
 
 def swedish_date(value: date | datetime | None) -> str:
@@ -65,7 +63,7 @@ def clock_time(value: time | datetime | None) -> str:
     """Write "09.00"."""
     if value is None:
         return "—"
-    local = value.astimezone(STOCKHOLM).time() if isinstance(value, datetime) else value
+    local = value.astimezone(clock.STOCKHOLM).time() if isinstance(value, datetime) else value
     return local.strftime("%H.%M")
 
 

@@ -30,14 +30,12 @@ from sqlalchemy.orm.exc import StaleDataError
 from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
 from werkzeug.routing import IntegerConverter, Rule
 
-from app.kernel import clock, schema_state, ui
+from app.kernel import causes, clock, partly, schema_state, ui
 from app.kernel.actor import office
 from app.kernel.authz import PUBLIC, Sender, current_actor, requires, sender
-from app.kernel.causes import cause_of, in_a_line
 from app.kernel.conditions import worker
 from app.kernel.errors import DomainError, EditConflict, NotFound, sentences
 from app.kernel.health import stopped
-from app.kernel.partly import wrong_in
 from app.kernel.settings import settings
 from app.kernel.storage import storage
 
@@ -156,7 +154,7 @@ def saved(form: Any = None, *, version: int, **more: Any) -> Response:
 
 def unsaved(form: Any) -> Answer:
     """Answer autosave that nothing could be saved, and why."""
-    wrong = {one["name"]: one for one in (*form.left, *wrong_in(form))}
+    wrong = {one["name"]: one for one in (*form.left, *partly.wrong_in(form))}
     told = [text for _, text in form.summary_errors]
     return jsonify(error=422, sentences=told, wrong=list(wrong.values())), 422
 
@@ -361,11 +359,11 @@ def _refusal(error: DomainError) -> Answer:
 
 def _crash(error: Exception) -> Answer:
     """Say why nothing could be read or saved; what we did not foresee goes to the log whole."""
-    cause = cause_of(error, settings())
+    cause = causes.cause_of(error, settings())
     if cause is None:
         log.error("Ett fel i programmet", exc_info=error)
         return _page(500)
-    log.error("%s", in_a_line(cause, error))
+    log.error("%s", causes.in_a_line(cause, error))
     if wants_json():
         return jsonify(error=503, sentence=cause.words), 503
     return _page(503, cause=cause, posted=request.method == "POST")

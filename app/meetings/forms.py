@@ -14,20 +14,7 @@ from wtforms.widgets import HiddenInput, URLInput
 
 from app.accounts.queries import PersonRow
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
-from app.kernel.forms import (
-    ClauseForm,
-    Clock,
-    Day,
-    Form,
-    LongText,
-    ReleaseReason,
-    RunningText,
-    Text,
-    Version,
-    Whole,
-    chosen_id,
-    clause_rows,
-)
+from app.kernel import forms
 from app.meetings.domain import ANSWER_WORDS, KIND_WORDS, Answer, InviteePart, ItemDetails, ItemKind
 from app.meetings.models import AgendaItem, Meeting
 
@@ -38,8 +25,8 @@ if TYPE_CHECKING:
 _NOBODY = 0
 
 
-def _secrecy(what: str) -> Text:
-    return Text(
+def _secrecy(what: str) -> forms.Text:
+    return forms.Text(
         "Sekretess",
         limit=200,
         description=(
@@ -49,36 +36,36 @@ def _secrecy(what: str) -> Text:
     )
 
 
-class MeetingForm(Form):
+class MeetingForm(forms.Form):
     """When and where, and who calls."""
 
-    body_id = SelectField("Vilka som sammanträder", coerce=chosen_id)
-    held_on = Day("Dag", "Fyll i vilken dag sammanträdet hålls.")
-    starts_at = Clock("Börjar", "Fyll i när sammanträdet börjar.")
-    ends_at = Clock("Slutar", "Fyll i när sammanträdet slutar.")
-    ends_on = Day(
+    body_id = SelectField("Vilka som sammanträder", coerce=forms.chosen_id)
+    held_on = forms.Day("Dag", "Fyll i vilken dag sammanträdet hålls.")
+    starts_at = forms.Clock("Börjar", "Fyll i när sammanträdet börjar.")
+    ends_at = forms.Clock("Slutar", "Fyll i när sammanträdet slutar.")
+    ends_on = forms.Day(
         "Slutar en annan dag",
         description="Fyll i när sammanträdet hålls under flera dagar. Efter midnatt räcker "
         "klockslaget.",
     )
-    place = Text(
+    place = forms.Text(
         "Plats",
         "Fyll i var sammanträdet hålls.",
         description="Lokal, gatuadress och ort, som det ska stå i kallelsen.",
     )
-    details = LongText(
+    details = forms.LongText(
         "Detaljer",
         limit=2000,
         description="Till exempel lunch, hur man hittar dit, hur förhinder anmäls.",
     )
-    digital_link = Text(
+    digital_link = forms.Text(
         "Länk för den som deltar på distans",
         limit=1000,
         widget=URLInput(),
         description="Hela adressen. Den börjar med https.",
     )
-    convener_id = SelectField("Sammankallande", [Optional()], coerce=chosen_id)
-    version = Version()
+    convener_id = SelectField("Sammankallande", [Optional()], coerce=forms.chosen_id)
+    version = forms.Version()
 
     @classmethod
     def for_meeting(
@@ -123,11 +110,11 @@ class MeetingForm(Form):
         }
 
 
-class ItemForm(ClauseForm):
+class ItemForm(forms.ClauseForm):
     """One agenda item with its proposal."""
 
     autosaved = True
-    heading = Text("Rubrik", "Fyll i ärendets rubrik.")
+    heading = forms.Text("Rubrik", "Fyll i ärendets rubrik.")
     kind = RadioField(
         "Vad ärendet gäller",
         [InputRequired("Välj vad ärendet gäller.")],
@@ -135,19 +122,21 @@ class ItemForm(ClauseForm):
         coerce=ItemKind,
         default=ItemKind.DECISION,
     )
-    background = RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
-    clauses = clause_rows()
-    election_of = Text(
+    background = forms.RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
+    clauses = forms.clause_rows()
+    election_of = forms.Text(
         "Vad valet gäller",
         limit=200,
         description="Det som väljs, till exempel justerare eller ersättare i styrelsen.",
     )
-    election_count = Whole("Hur många som väljs", [Optional()])
-    election_term = Text(
+    election_count = forms.Whole("Hur många som väljs", [Optional()])
+    election_term = forms.Text(
         "För vilken tid", limit=200, description="Till exempel: för mandatperioden 2019–2022."
     )
-    presenter = Text("Föredragande", limit=200, description="Namn och roll, om någon föredrar.")
-    planned_minutes = Whole(
+    presenter = forms.Text(
+        "Föredragande", limit=200, description="Namn och roll, om någon föredrar."
+    )
+    planned_minutes = forms.Whole(
         "Beräknad tid i minuter",
         [Optional()],
         description="Starttiderna räknas ut från när sammanträdet börjar.",
@@ -156,7 +145,7 @@ class ItemForm(ClauseForm):
     case_id = SelectField(
         "Ärende i diariet",
         [Optional()],
-        coerce=chosen_id,
+        coerce=forms.chosen_id,
         description="Beslutet registreras i ärendet när protokollet är justerat.",
     )
     subordinate = BooleanField(
@@ -164,8 +153,8 @@ class ItemForm(ClauseForm):
         description="Får bokstav i stället för eget nummer, till exempel 13 a under Övriga frågor.",
     )
     # One form makes one item, also when it is sent again because the answer never came.
-    once = Text("", widget=HiddenInput(), default=partial(secrets.token_hex, 8))
-    version = Version()
+    once = forms.Text("", widget=HiddenInput(), default=partial(secrets.token_hex, 8))
+    version = forms.Version()
 
     @classmethod
     def for_item(
@@ -215,50 +204,50 @@ def _typed(item: AgendaItem) -> dict[str, Any]:
     }
 
 
-class WishForm(Form):
+class WishForm(forms.Form):
     """A matter that somebody wants a meeting to take up."""
 
-    heading = Text("Ärende", "Skriv vad ärendet gäller.")
-    background = RunningText("Varför ärendet behöver tas upp", limit=4000)
+    heading = forms.Text("Ärende", "Skriv vad ärendet gäller.")
+    background = forms.RunningText("Varför ärendet behöver tas upp", limit=4000)
 
 
-class DropForm(Form):
+class DropForm(forms.Form):
     """Why a waiting matter is struck."""
 
-    reason = LongText("Skäl", "Skriv varför ärendet stryks.", limit=2000)
+    reason = forms.LongText("Skäl", "Skriv varför ärendet stryks.", limit=2000)
 
 
-class CopyForm(Form):
+class CopyForm(forms.Form):
     """Which item of another meeting is copied, and whether its annexes go along."""
 
     item_id = RadioField(
-        "Ärende", [InputRequired("Välj ett ärende.")], coerce=chosen_id, choices={}
+        "Ärende", [InputRequired("Välj ett ärende.")], coerce=forms.chosen_id, choices={}
     )
     with_annexes = BooleanField("Kopiera även bilagorna")
 
 
-class CopyAgendaForm(Form):
+class CopyAgendaForm(forms.Form):
     """Which items of the last meeting the agenda begins with."""
 
     items = SelectMultipleField(
-        "Ärenden", [InputRequired("Välj minst ett ärende.")], coerce=chosen_id, choices={}
+        "Ärenden", [InputRequired("Välj minst ett ärende.")], coerce=forms.chosen_id, choices={}
     )
     with_texts = BooleanField("Kopiera även bakgrund och förslag")
 
 
-class AuthorsForm(Form):
+class AuthorsForm(forms.Form):
     """Who may write an item with the office."""
 
-    people = SelectMultipleField("Medförfattare", [Optional()], coerce=chosen_id, choices={})
+    people = SelectMultipleField("Medförfattare", [Optional()], coerce=forms.chosen_id, choices={})
 
 
-class AuthorForm(ClauseForm):
+class AuthorForm(forms.ClauseForm):
     """What a co-author may write: background and proposal."""
 
     autosaved = True
-    background = RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
-    clauses = clause_rows()
-    version = Version()
+    background = forms.RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
+    clauses = forms.clause_rows()
+    version = forms.Version()
 
     @classmethod
     def for_item(cls, item: AgendaItem) -> AuthorForm:
@@ -266,7 +255,7 @@ class AuthorForm(ClauseForm):
         return cls(data=_typed(item))
 
 
-class AnnexForm(Form):
+class AnnexForm(forms.Form):
     """Files that become annexes; a title of one's own is for a single file."""
 
     file = MultipleFileField(
@@ -275,24 +264,24 @@ class AnnexForm(Form):
         description=f"{ALLOWED_WORDS}. Högst 25 MB åt gången.",
         render_kw={"accept": ACCEPT, "multiple": True},
     )
-    title = Text(
+    title = forms.Text(
         "Titel",
         limit=200,
         description="Som det ska stå i kallelsen. Lämnas den tom används filens namn.",
     )
 
 
-class RenameForm(Form):
+class RenameForm(forms.Form):
     """A new title for an annex, and whether it may be secret."""
 
-    title = Text("Titel", "Fyll i bilagans titel.", limit=200)
+    title = forms.Text("Titel", "Fyll i bilagans titel.", limit=200)
     secrecy = _secrecy("bilagan")
 
 
-class SendForm(Form):
+class SendForm(forms.Form):
     """What the sender confirms; ``after_version`` makes a second click harmless."""
 
-    after_version = Version()
+    after_version = forms.Version()
     late_accepted = BooleanField("Skicka kallelsen trots att den är sen")
     with_packet = BooleanField(
         "Bifoga hela handlingspaketet som PDF",
@@ -301,13 +290,13 @@ class SendForm(Form):
             "Blir det större, eller tar det mer än en kvart, går de utan."
         ),
     )
-    release_reason = ReleaseReason()
+    release_reason = forms.ReleaseReason()
 
 
-class CancelForm(Form):
+class CancelForm(forms.Form):
     """Why the meeting is cancelled."""
 
-    reason = LongText("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
+    reason = forms.LongText("Skäl", "Skriv varför sammanträdet ställs in.", limit=2000)
 
 
 PART_WORDS = {
@@ -316,7 +305,7 @@ PART_WORDS = {
 }
 
 
-class ReplyForm(Form):
+class ReplyForm(forms.Form):
     """Whether somebody comes."""
 
     answer = RadioField(
@@ -325,7 +314,7 @@ class ReplyForm(Form):
         choices={str(answer): word for answer, word in ANSWER_WORDS.items()},
         coerce=Answer,
     )
-    comment = LongText(
+    comment = forms.LongText(
         "Meddelande till kansliet",
         limit=500,
         description="Till exempel att du kommer senare. Bara kansliet läser det.",

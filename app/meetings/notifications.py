@@ -11,11 +11,9 @@ from icalendar import Calendar, Event, vCalAddress, vText
 from sqlalchemy.orm import Session
 
 from app.association.domain import in_text, whose
-from app.kernel import clock
-from app.kernel.occasion import as_kept, new_calendar
+from app.kernel import clock, occasion
 from app.kernel.outbox import OutboxMessage, queue_mail
-from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind
-from app.meetings.domain.states import day_in_words
+from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind, states
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import Convenee
 
@@ -131,12 +129,12 @@ def calendar(
     method = "REQUEST" if invited else "PUBLISH"  # nobody is invited by herself
     if letter.kind is SummonsKind.CANCELLATION:
         method = "CANCEL"
-    made = new_calendar("sammantraden", method)
+    made = occasion.new_calendar("sammantraden", method)
     event = _event(meeting, letter, reply_link, cancelled=method == "CANCEL")
     if invited:
         event.add("attendee", _attendee(person), encode=False)
     made.add_component(event)
-    return method, as_kept(made)
+    return method, occasion.as_kept(made)
 
 
 def organiser_of(event: str | None) -> str:
@@ -228,7 +226,7 @@ def _heading(meeting: Meeting, letter: Letter) -> str:
 def _known_day(meeting: Meeting, letter: Letter) -> str:
     """Return the day as those know it who were called before the meeting was moved."""
     known = str(letter.earlier.get("tid", {}).get("dag", ""))
-    return meeting.day.text if known in {"", day_in_words(meeting.held_on)} else known
+    return meeting.day.text if known in {"", states.day_in_words(meeting.held_on)} else known
 
 
 def _text(meeting: Meeting, letter: Letter, person: Convenee, reply_link: str) -> str:

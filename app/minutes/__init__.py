@@ -8,22 +8,12 @@ from app.association.services import number_series, numbers_given, seat_used
 from app.documents.services import register_renderer
 from app.kernel import audit, errors, menu
 from app.kernel.hooks import tasks
-from app.meetings.services import (
-    may_read_annex,
-    previous_changed,
-    put_back_other,
-    workspace_panels,
-)
+from app.meetings.services import may_read_annex, previous_changed, put_back_other, workspace_panels
 from app.minutes import cli, queries, routes, services
 from app.minutes.domain.refusals import SENTENCES
 from app.minutes.policies import READ_DECISIONS
 from app.minutes.routes.immediate import immediate_links
-from app.minutes.routes.panel import (
-    decision_places,
-    minutes_panel,
-    minutes_tasks,
-    treatment_panel,
-)
+from app.minutes.routes.panel import decision_places, minutes_panel, minutes_tasks, treatment_panel
 from app.minutes.services import access, attestation, freezing, immediate, outcomes, writing
 from app.registry.services import case_panels, decision_worded, decisions_read
 

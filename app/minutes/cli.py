@@ -12,8 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.documents.cli import Day
-from app.kernel import db
-from app.kernel.cli import importing
+from app.kernel import cli, db
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.minutes import exchange
 
@@ -48,7 +47,7 @@ def _body_id(session: Session, name: str | None) -> int | None:
 @click.argument("file", type=click.File("rb"))
 def import_file(file: BinaryIO) -> None:
     """Read a meeting from FILE ("-" is standard input); all of it or nothing."""
-    with importing() as session:
+    with cli.importing() as session:
         made = exchange.import_meeting(session, actor=None, content=file)
         day = made.held_on.isoformat()
     click.echo(f"Sammanträdet {day} är inläst.")

@@ -10,29 +10,9 @@ from app.association.domain import Letterhead, in_text, letterhead, whose
 from app.documents.engine import Value, prose, prose_lines
 from app.kernel.words import capfirst, clock_words, day_words, listed
 from app.meetings.domain import Standing
-from app.minutes.domain.acts import (
-    deliberation_data,
-    reservation_heading,
-    reservation_sentences,
-    statement_sentences,
-)
+from app.minutes.domain import acts, freezing, outcomes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.freezing import (
-    AttestationDates,
-    SignerFacts,
-    also_wrote,
-    attestation_dates,
-    signed_spans,
-    signers,
-)
-from app.minutes.domain.outcomes import (
-    IMMEDIATE_CLAUSE,
-    break_sentences,
-    closing_notes,
-    course_sentences,
-    immediate_sentence,
-    sittings,
-)
+from app.minutes.domain.freezing import AttestationDates, SignerFacts
 from app.minutes.domain.roster import (
     Entry,
     Roster,
@@ -52,7 +32,7 @@ _LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")
 def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Return the data of the minutes: what is frozen, and what the page of them shows."""
     people = roster(facts)
-    wanted = signers(facts)
+    wanted = freezing.signers(facts)
     head = _head(facts, association, "Protokoll", f"Protokoll från {_meeting_words(facts)}")
     return {
         **head,
@@ -83,7 +63,7 @@ def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
 
 def dates_of(facts: MinutesFacts) -> AttestationDates:
     """Return when the minutes are to be attested, by the association's rules (rule K7)."""
-    return attestation_dates(facts.hours.last_day, facts.charter)
+    return freezing.attestation_dates(facts.hours.last_day, facts.charter)
 
 
 def signed_context(frozen: Mapping[str, Any], version: MinutesVersion) -> Context:
@@ -156,7 +136,7 @@ def _meeting_words(facts: MinutesFacts) -> str:
 
 
 def _place_and_time(facts: MinutesFacts) -> str:
-    return f"{facts.place}, {sittings(facts)}"
+    return f"{facts.place}, {outcomes.sittings(facts)}"
 
 
 def _attestation_words(facts: MinutesFacts) -> str:
@@ -272,14 +252,14 @@ def _spans(numbers: Sequence[int], pattern: str, year: int) -> list[str]:
 
 def _signature(facts: MinutesFacts, signer: SignerFacts) -> Context:
     role = SIGNER_WORDS[signer.role]
-    if also_wrote(facts, signer):
+    if freezing.also_wrote(facts, signer):
         role = f"{role} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
     return {
         "namn": signer.name,
         "roll": role,
         "organisation": "",
         "text": f"{signer.name}, {role}",
-        "paragrafer": signed_spans(facts, signer),
+        "paragrafer": freezing.signed_spans(facts, signer),
         "justerat": "",
     }
 
@@ -292,21 +272,21 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "nummer": one.label,
         "rubrik": one.heading,
         "dnr": one.case_number,
-        "omedelbart_justerad": immediate_sentence(one),
+        "omedelbart_justerad": outcomes.immediate_sentence(one),
         "narvaro": opening_sentences(facts, one.place),
         "jav": list(recusal_sentences(facts, one.place)),
         "bakgrund": prose(one.background, marked=one.marked_up),
         "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
         "forslag": proposal,
-        **deliberation_data(facts, one),
+        **acts.deliberation_data(facts, one),
         "beslut_inledning": _lead(charter.decision_words) if one.clauses else "",
         "beslut": list(one.clauses),
-        "reservationer_rubrik": reservation_heading(facts, one.place),
-        "reservationer": list(reservation_sentences(facts, one.place)),
+        "reservationer_rubrik": acts.reservation_heading(facts, one.place),
+        "reservationer": list(acts.reservation_sentences(facts, one.place)),
         "anteckningar": [
-            *statement_sentences(facts, one.place),
+            *acts.statement_sentences(facts, one.place),
             *leaving_sentences(facts, one.place),
-            *closing_notes(one),
+            *outcomes.closing_notes(one),
             *prose_lines(one.notes, marked=one.notes_marked_up),
         ],
         "bilagor": [
@@ -324,15 +304,15 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
 def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return what is told first at a §: its order, doors, who comes and goes, adjournments."""
     return [
-        *course_sentences(facts, place),
+        *outcomes.course_sentences(facts, place),
         *presence_sentences(facts, place),
-        *break_sentences(facts, place),
+        *outcomes.break_sentences(facts, place),
     ]
 
 
 def _proposal(one: ParagraphFacts) -> list[Value]:
     """Return the proposal where the decision became another one; standing items have none."""
-    same = one.proposal == tuple(text for text in one.clauses if text != IMMEDIATE_CLAUSE)
+    same = one.proposal == tuple(text for text in one.clauses if text != outcomes.IMMEDIATE_CLAUSE)
     return [] if same or not one.clauses or one.standing is not Standing.NONE else [*one.proposal]
 
 

@@ -18,12 +18,11 @@ from app.accounts.models import Person
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
 from app.earlier import queries as earlier
-from app.kernel import counters, exchange, history
+from app.kernel import counters, exchange, history, notation
 from app.kernel.actor import Actor
 from app.kernel.exchange import Format, Left, Part, Reading, Row
 from app.kernel.exchange.table import Json, Parts
 from app.kernel.json_files import Problem
-from app.kernel.notation import read_clock, read_day
 from app.kernel.occasion import Occasion
 from app.meetings import queries as meetings
 from app.meetings.domain import Hours, MeetingState
@@ -36,15 +35,8 @@ from app.meetings.models import (
     Summons,
     SummonsRecipient,
 )
-from app.minutes.domain.terms import (
-    BallotKind,
-    Capacity,
-    ChangeKind,
-    Choice,
-    Outcome,
-    counter_name,
-    series_of,
-)
+from app.minutes.domain import terms
+from app.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
 from app.minutes.models import (
     Adjournment,
     Attendance,
@@ -117,7 +109,7 @@ _VERSION = Part(
 
 def _series(_file: object, given: Json, meeting: Meeting) -> str | None:
     numbered = given["number"] is not None
-    return series_of(meeting.body_id, meeting.held_on.year) if numbered else None
+    return terms.series_of(meeting.body_id, meeting.held_on.year) if numbered else None
 
 
 def _day(file: Reading, given: Json, _: object) -> Occasion:
@@ -266,7 +258,7 @@ def _times(document: Json) -> Iterator[Problem]:
 
 
 def _backwards(path: str, one: Json, *, another_day: bool) -> Iterator[Problem]:
-    starts_at, ends_at = read_clock(one["starts_at"]), read_clock(one["ends_at"])
+    starts_at, ends_at = notation.read_clock(one["starts_at"]), notation.read_clock(one["ends_at"])
     if (
         starts_at
         and ends_at
@@ -428,7 +420,7 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
     made: Meeting = file.run()
     numbers = [one["number"] for one in document["paragraphs"] if one["number"] is not None]
     # The series goes on after these, so that no number is given twice (rule NUM).
-    name = counter_name(series_of(made.body_id, made.held_on.year))
+    name = terms.counter_name(terms.series_of(made.body_id, made.held_on.year))
     counters.continue_from(session, name, max(numbers, default=0))
     _note(file, made)
     session.expire_all()
@@ -446,12 +438,12 @@ def _taken(session: Session, document: Json) -> Iterator[Problem]:
     body = session.scalar(select(Body).where(Body.name == meeting["body"]))
     if body is None:
         return
-    day = read_day(meeting["held_on"])
+    day = notation.read_day(meeting["held_on"])
     hours = Hours(
         date.fromisoformat(meeting["held_on"]),
         time.fromisoformat(meeting["starts_at"]),
         time.fromisoformat(meeting["ends_at"]),
-        read_day(meeting.get("ends_on")),
+        notation.read_day(meeting.get("ends_on")),
     )
     same_day = meetings.meetings_that_day(session, body_id=body.id, day=hours.held_on)
     if any(hours.overlaps(other.hours) for other in same_day):

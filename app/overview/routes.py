@@ -26,14 +26,7 @@ from app.meetings.policies import READ_AGENDA
 from app.meetings.queries.replies import replies_ahead
 from app.minutes.policies import WRITE_MINUTES
 from app.overview import domain, queries
-from app.overview.domain import (
-    CHECK_INSTALLATION,
-    FOLLOW_OTHERS,
-    READ_LOG,
-    REMIND_OTHERS,
-    SEE_OVERVIEW,
-    When,
-)
+from app.overview.domain import When
 from app.reading import queries as reading
 from app.reading.queries import Standing
 
@@ -49,7 +42,7 @@ _WEEK = timedelta(days=7)
 
 
 @pages.get("/oversikt")
-@requires(SEE_OVERVIEW)
+@requires(domain.SEE_OVERVIEW)
 def index() -> Answer:
     """Show today's meeting, what the person has to do by when, and what others have done."""
     session, actor, day = db.session(), acting(), clock.today()
@@ -74,7 +67,7 @@ def index() -> Answer:
         stopped=health_reports.standing_still(session) if _looks_after() else [],
         faults=starting.faults(settings()) if _looks_after() else [],
         looks_after=_looks_after(),
-        steps=_first_steps(session) if new and actor.may(REMIND_OTHERS) else [],
+        steps=_first_steps(session) if new and actor.may(domain.REMIND_OTHERS) else [],
         groups=[
             (_heading(when, coming), domain.spaced(numbers[when]), rows)
             for when, rows in groups.items()
@@ -91,7 +84,7 @@ def index() -> Answer:
         since=since,
         happenings=happenings,
         everything=everything,
-        follows=actor.may(FOLLOW_OTHERS),
+        follows=actor.may(domain.FOLLOW_OTHERS),
         seated=bool(actor.seats),
         term="" if actor.seats else association.term_words(session, actor.person_id, day),
     )
@@ -157,7 +150,7 @@ def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: dat
 
 
 @pages.get("/oversikt/att-gora")
-@requires(SEE_OVERVIEW)
+@requires(domain.SEE_OVERVIEW)
 def todo() -> Answer:
     """Show everything there is to do, or what begins with the words "som", page by page."""
     beginning = request.args.get("som", "")
@@ -165,24 +158,24 @@ def todo() -> Answer:
 
 
 @pages.get("/oversikt/vantar-pa-andra")
-@requires(REMIND_OTHERS)
+@requires(domain.REMIND_OTHERS)
 def waiting() -> Answer:
     """Show what somebody else is to do."""
     return _page_of_tasks([task for task in _tasks() if task.others], waiting=True)
 
 
 @pages.get("/oversikt/nytt")
-@requires(FOLLOW_OTHERS)
+@requires(domain.FOLLOW_OTHERS)
 def news() -> Answer:
     """Show what others have done since the person was here last."""
     since, happenings = _happenings(limit=_PAGE)
     year = clock.today().year
-    years = (year, year - 1) if acting().may(READ_LOG) else ()
+    years = (year, year - 1) if acting().may(domain.READ_LOG) else ()
     return render_template("overview/news.html", since=since, happenings=happenings, years=years)
 
 
 @pages.get("/oversikt/logg-<int(min=1900, max=2999):year>.xlsx")
-@requires(READ_LOG)
+@requires(domain.READ_LOG)
 def log(year: int) -> Answer:
     """Hand out who did what during a year, for Excel."""
     rows = (
@@ -225,14 +218,14 @@ def _heading(when: When, coming: date | None) -> str:
 
 
 @pages.get("/oversikt/kontroll")
-@requires(CHECK_INSTALLATION)
+@requires(domain.CHECK_INSTALLATION)
 def installation() -> Answer:
     """Show what the last look at the installation saw."""
     return render_template("overview/installation.html", report=health_reports.kept(db.session()))
 
 
 @pages.post("/oversikt/kontroll")
-@requires(CHECK_INSTALLATION)
+@requires(domain.CHECK_INSTALLATION)
 def look_now() -> Answer:
     """Look at the installation now."""
     health_reports.look_and_keep()
@@ -240,7 +233,7 @@ def look_now() -> Answer:
 
 
 def _looks_after() -> bool:
-    return acting().may(CHECK_INSTALLATION)
+    return acting().may(domain.CHECK_INSTALLATION)
 
 
 def _tasks() -> list[Task]:

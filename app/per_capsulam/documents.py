@@ -9,11 +9,10 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import assurance_words
+from app.association import domain
 from app.association import queries as association_queries
-from app.association.domain import in_text, letterhead
 from app.documents.engine import prose
-from app.kernel import clock
-from app.kernel.ui import long_date
+from app.kernel import clock, ui
 from app.per_capsulam import queries
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, votes_words
 from app.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision
@@ -44,16 +43,16 @@ def decision_context(
         who, all_of_them = f"{who}, eller en ersättare på ledig plats,", "tillfrågade"
     sent = found.sent_at or clock.now()
     return {
-        "forbund": letterhead(association_queries.get_association(session)),
+        "forbund": domain.letterhead(association_queries.get_association(session)),
         "dokumenttyp": "Beslut per capsulam",
         "organ": found.body.name,
         "datum": decided_on.isoformat(),
         "dnr": found.case.number if found.case else "",
         "rubrik": found.heading,
         "beteckning": label,
-        "beslutsdag": long_date(decided_on),
-        "skickad": long_date(sent),
-        "svarstid": long_date(found.deadline),
+        "beslutsdag": ui.long_date(decided_on),
+        "skickad": ui.long_date(sent),
+        "svarstid": ui.long_date(found.deadline),
         "formen": _FORM.format(who=who),
         "skal": prose(found.reason),
         "bakgrund": prose(found.background, marked=found.marked_up),
@@ -72,7 +71,7 @@ def decision_context(
         ),
         "beslut_inledning": charter.decision_words if won else "Förslaget har fallit.",
         "att": list(found.clauses) if won else [],
-        "anmals": f"Beslutet anmäls vid nästa sammanträde i {in_text(found.body.name)}.",
+        "anmals": f"Beslutet anmäls vid nästa sammanträde i {domain.in_text(found.body.name)}.",
         "fingeravtryck": found.frozen_sha256,
     }
 

@@ -10,17 +10,8 @@ from wtforms import BooleanField, RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
-from app.kernel.forms import (
-    ClauseForm,
-    Day,
-    Form,
-    LongText,
-    RunningText,
-    StrongForm,
-    Text,
-    chosen_id,
-    clause_rows,
-)
+from app.kernel import forms
+from app.kernel.forms import ClauseForm, Day, Form, LongText, RunningText, StrongForm, Text
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
 from app.per_capsulam.services.asking import QuestionFacts
 
@@ -43,13 +34,13 @@ class QuestionForm(ClauseForm):
         limit=4000,
     )
     background = RunningText("Bakgrund")
-    clauses = clause_rows()
+    clauses = forms.clause_rows()
     deadline = Day(
         "Sista dag att svara",
         "Fyll i sista dag att svara.",
         description="Har inte alla svarat den dagen fattas inget beslut.",
     )
-    case_id = SelectField("Ärende i diariet", [Optional()], coerce=chosen_id)
+    case_id = SelectField("Ärende i diariet", [Optional()], coerce=forms.chosen_id)
 
     @classmethod
     def from_question(cls, found: PerCapsulamDecision) -> QuestionForm:
@@ -100,7 +91,9 @@ class SendForm(Form):
 class CallInForm(Form):
     """Which substitute answers for a place that stands empty."""
 
-    person_id = RadioField("Ersättare", [InputRequired("Välj en ersättare.")], coerce=chosen_id)
+    person_id = RadioField(
+        "Ersättare", [InputRequired("Välj en ersättare.")], coerce=forms.chosen_id
+    )
 
     def offer(self, seats: Iterable[SeatRow], *, member: str) -> None:
         """Let these be chosen: the member's own first, each in the order of call (rule SUB)."""

@@ -14,13 +14,8 @@ from app.association.queries import SeatRow
 from app.kernel import clock, db
 from app.kernel.actor import Role
 from app.kernel.errors import NotFound
-from app.per_capsulam.domain import (
-    REGULARS,
-    Answer,
-    AskingFacts,
-    PcState,
-    answers_for_place,
-)
+from app.per_capsulam import domain
+from app.per_capsulam.domain import Answer, AskingFacts, PcState
 from app.per_capsulam.models import (
     PerCapsulamAnswer,
     PerCapsulamDecision,
@@ -129,7 +124,7 @@ def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | Non
 def regulars(session: Session, body_id: int) -> list[SeatRow]:
     """Return the regulars of a body today, the chair first."""
     seats = association_queries.seats_at(session, body_id=body_id, day=clock.today())
-    return [seat for seat in seats if seat.role in REGULARS]
+    return [seat for seat in seats if seat.role in domain.REGULARS]
 
 
 def leader(seats: Iterable[SeatRow]) -> int | None:
@@ -161,10 +156,10 @@ def places(session: Session, found: PerCapsulamDecision) -> Places:
     left: list[PerCapsulamVoter] = []
     for voter in found.holders:
         held = [roles[voter.person_id]] if voter.person_id in roles else []
-        (seated if answers_for_place(held, called_in=voter.serves) else left).append(voter)
+        (seated if domain.answers_for_place(held, called_in=voter.serves) else left).append(voter)
     asked = {voter.person_id for voter in seated}
     others = [seat for seat in sitting if seat.person_id not in asked]
-    new = _successions([seat for seat in others if seat.role in REGULARS], seated, left)
+    new = _successions([seat for seat in others if seat.role in domain.REGULARS], seated, left)
     taken = {voter.id for _, voter in new if voter is not None}
     return Places(
         seated=tuple(voter for voter in seated if voter.id not in taken),

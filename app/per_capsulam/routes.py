@@ -8,41 +8,20 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, abort, render_template, request, url_for
 from sqlalchemy.orm import Session
 
+from app.accounts import domain
 from app.accounts import queries as accounts
-from app.accounts.domain import assurance_words
 from app.association import queries as association_queries
-from app.kernel import db, history
+from app.kernel import db, history, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import DomainError, sentences
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.ui import swedish_date
 from app.kernel.web import Answer, download_stored, see_done, see_other
 from app.kernel.words import listed
 from app.meetings import queries as meetings
-from app.per_capsulam import queries
-from app.per_capsulam.domain import (
-    FORM_WORDS,
-    MATTER_WORDS,
-    STATE_WORDS,
-    PcState,
-    votes_words,
-)
-from app.per_capsulam.forms import (
-    AnswerForm,
-    CallInForm,
-    PapersForm,
-    QuestionForm,
-    SendForm,
-    WithdrawForm,
-)
+from app.per_capsulam import forms, policies, queries
+from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, STATE_WORDS, PcState, votes_words
 from app.per_capsulam.models import PerCapsulamDecision
-from app.per_capsulam.policies import (
-    ANSWER_PER_CAPSULAM,
-    FOLLOW_PER_CAPSULAM,
-    PREPARE_PER_CAPSULAM,
-    READ_PER_CAPSULAM,
-)
 from app.per_capsulam.services import asking, ending
 from app.registry.domain import CasePanel
 from app.sealing import queries as sealing
@@ -58,17 +37,17 @@ ONE = "/<int:decision_id>"
 
 
 @pages.get(f"{ONE}/handlingar/<int:paper_id>")
-@requires(READ_PER_CAPSULAM)
+@requires(policies.READ_PER_CAPSULAM)
 def paper(decision_id: int, paper_id: int) -> Answer:
     """Give the bytes of one paper."""
     found = queries.decision(db.session(), decision_id)
-    authorize(READ_PER_CAPSULAM, found)
+    authorize(policies.READ_PER_CAPSULAM, found)
     file = queries.paper(found, paper_id).file_version
     return download_stored(file)
 
 
 @pages.get(ONE)
-@requires(FOLLOW_PER_CAPSULAM)
+@requires(policies.FOLLOW_PER_CAPSULAM)
 def decision(decision_id: int) -> Answer:
     """Show a question: what is asked, the papers, who has answered and how it ended.
 
@@ -77,9 +56,9 @@ def decision(decision_id: int) -> Answer:
     session, actor = db.session(), acting()
     found = queries.decision(session, decision_id)
     own = {voter.id for voter in found.voters if voter.person_id == actor.person_id}
-    if own and not actor.may(READ_PER_CAPSULAM, found):
+    if own and not actor.may(policies.READ_PER_CAPSULAM, found):
         return _left(found, own)
-    authorize(READ_PER_CAPSULAM, found)
+    authorize(policies.READ_PER_CAPSULAM, found)
     answered = {one.voter_id: one for one in found.answers}
     waits = found.state is PcState.ASKED
     places = queries.places(session, found) if waits else None
@@ -90,8 +69,9 @@ def decision(decision_id: int) -> Answer:
         found=found,
         state=STATE_WORDS[found.state],
         answered=answered,
-        may_answer=actor.may(ANSWER_PER_CAPSULAM, found) and not own & holding & answered.keys(),
-        may_prepare=actor.may(PREPARE_PER_CAPSULAM),
+        may_answer=actor.may(policies.ANSWER_PER_CAPSULAM, found)
+        and not own & holding & answered.keys(),
+        may_prepare=actor.may(policies.PREPARE_PER_CAPSULAM),
         places=places,
         lacks={seat.id: queries.lacks(session, seat) for seat, _ in places.new} if places else {},
         holding=holding,
@@ -99,7 +79,7 @@ def decision(decision_id: int) -> Answer:
         show_answers=not waits or bool(own & answered.keys()),
         form_words=FORM_WORDS,
         matter_words=MATTER_WORDS,
-        shown_by=assurance_words,
+        shown_by=domain.assurance_words,
         votes=votes_words(queries.answers_of(found)) if found.number else "",
         export=sealing.export_of(session, file_id, sealed=True) if file_id else None,
         entries=history.events(session, found),
@@ -128,11 +108,11 @@ def _left(found: PerCapsulamDecision, own: set[int]) -> Answer:
 
 
 @pages.get(f"{ONE}/beslut.docx")
-@requires(READ_PER_CAPSULAM)
+@requires(policies.READ_PER_CAPSULAM)
 def decision_file(decision_id: int) -> Answer:
     """Give the Word document, byte by byte as it was registered."""
     found = queries.decision(db.session(), decision_id)
-    authorize(READ_PER_CAPSULAM, found)
+    authorize(policies.READ_PER_CAPSULAM, found)
     file = found.file_version
     if file is None:
         return see_other("per_capsulam.decision", decision_id=decision_id)
@@ -140,16 +120,16 @@ def decision_file(decision_id: int) -> Answer:
 
 
 @pages.route(f"{ONE}/svara", methods=_BOTH)
-@requires(FOLLOW_PER_CAPSULAM)
+@requires(policies.FOLLOW_PER_CAPSULAM)
 def answer(decision_id: int) -> Answer:
     """Answer, about the form and about the matter, after strong login."""
     session, actor = db.session(), acting()
     found = queries.decision(session, decision_id)
     was_asked = any(voter.person_id == actor.person_id for voter in found.voters)
-    if was_asked and not actor.may(ANSWER_PER_CAPSULAM, found):
+    if was_asked and not actor.may(policies.ANSWER_PER_CAPSULAM, found):
         return see_other("per_capsulam.decision", decision_id=decision_id)
-    authorize(ANSWER_PER_CAPSULAM, found)
-    form = AnswerForm()
+    authorize(policies.ANSWER_PER_CAPSULAM, found)
+    form = forms.AnswerForm()
     if form.validate_on_submit() and form.does(
         asking.answer, actor=actor, decision_id=decision_id, **form.to_values()
     ):
@@ -160,7 +140,7 @@ def answer(decision_id: int) -> Answer:
 
 
 @pages.route(f"{ONE}/platser/<int:voter_id>", methods=_BOTH)
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def call_in(decision_id: int, voter_id: int) -> Answer:
     """Choose the substitute who answers for a regular whose seat has ended."""
     session = db.session()
@@ -169,7 +149,7 @@ def call_in(decision_id: int, voter_id: int) -> Answer:
     before = next((voter for voter in places.vacant if voter.id == voter_id), None)
     if found.state is not PcState.ASKED or before is None:
         return see_other("per_capsulam.decision", decision_id=decision_id)
-    form = CallInForm()
+    form = forms.CallInForm()
     form.offer(places.substitutes, member=before.member)
     if form.validate_on_submit() and form.does(
         ending.call_in,
@@ -184,11 +164,11 @@ def call_in(decision_id: int, voter_id: int) -> Answer:
 
 
 @pages.get("")
-@requires(READ_PER_CAPSULAM)
+@requires(policies.READ_PER_CAPSULAM)
 def index() -> Answer:
     """List every question, with what is uncertain about the form (rule PC)."""
     session, actor = db.session(), acting()
-    may_prepare = actor.may(PREPARE_PER_CAPSULAM)
+    may_prepare = actor.may(policies.PREPARE_PER_CAPSULAM)
     return render_template(
         "per_capsulam/index.html",
         decisions=queries.decisions(session, drafts=may_prepare),
@@ -199,18 +179,18 @@ def index() -> Answer:
 
 
 @pages.route("/ny", methods=_BOTH)
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def new() -> Answer:
     """Say that the form is uncertain and what is safer, and begin a question all the same."""
     if not association_queries.charter(db.session()).per_capsulam:
         return see_other("per_capsulam.index")
-    form = QuestionForm()
+    form = forms.QuestionForm()
     if _sent(form) and (made := form.makes(asking.prepare, actor=acting(), facts=form.to_facts())):
         return see_other("per_capsulam.papers", decision_id=made.id)
     return form.rendered("per_capsulam/question.html", found=None)
 
 
-def _sent(form: QuestionForm) -> bool:
+def _sent(form: forms.QuestionForm) -> bool:
     """Offer the cases; say whether the question was sent, and not only a row added or moved."""
     form.offer(meetings.cases_for_items(db.session()))
     rows = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
@@ -226,11 +206,11 @@ def _draft(decision_id: int) -> PerCapsulamDecision:
 
 
 @pages.route(f"{ONE}/andra", methods=_BOTH)
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def edit(decision_id: int) -> Answer:
     """Change a draft."""
     found = _draft(decision_id)
-    form = QuestionForm.from_question(found)
+    form = forms.QuestionForm.from_question(found)
     if _sent(form) and form.does(
         asking.edit, actor=acting(), decision_id=decision_id, facts=form.to_facts()
     ):
@@ -239,11 +219,11 @@ def edit(decision_id: int) -> Answer:
 
 
 @pages.route(f"{ONE}/handlingar", methods=_BOTH)
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def papers(decision_id: int) -> Answer:
     """Add the papers of a draft."""
     found = _draft(decision_id)
-    form = PapersForm()
+    form = forms.PapersForm()
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             for file in form.file.data:
@@ -262,7 +242,7 @@ def papers(decision_id: int) -> Answer:
 
 
 @pages.post(f"{ONE}/handlingar/<int:paper_id>/ta-bort")
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def remove_paper(decision_id: int, paper_id: int) -> Answer:
     """Take a paper from a draft."""
     with db.transaction() as session:
@@ -271,11 +251,11 @@ def remove_paper(decision_id: int, paper_id: int) -> Answer:
 
 
 @pages.route(f"{ONE}/skicka", methods=_BOTH)
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def send(decision_id: int) -> Answer:
     """Show who will be asked, and send the question."""
     found = _draft(decision_id)
-    form = SendForm()
+    form = forms.SendForm()
     voters = queries.regulars(db.session(), found.body_id)
     if form.validate_on_submit() and form.does(
         asking.send,
@@ -289,13 +269,13 @@ def send(decision_id: int) -> Answer:
 
 
 @pages.route(f"{ONE}/aterta", methods=_BOTH)
-@requires(PREPARE_PER_CAPSULAM)
+@requires(policies.PREPARE_PER_CAPSULAM)
 def withdraw(decision_id: int) -> Answer:
     """Ask why, and take the question back."""
     found = queries.decision(db.session(), decision_id)
     if found.state not in {PcState.DRAFT, PcState.ASKED}:
         return see_other("per_capsulam.decision", decision_id=decision_id)
-    form = WithdrawForm()
+    form = forms.WithdrawForm()
     if form.validate_on_submit() and form.does(
         asking.withdraw, actor=acting(), decision_id=decision_id, reason=form.reason.data or ""
     ):
@@ -306,7 +286,7 @@ def withdraw(decision_id: int) -> Answer:
 def answer_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return the questions that wait for this person, and what the office has to notify."""
     found = []
-    if actor.may(ANSWER_PER_CAPSULAM):
+    if actor.may(policies.ANSWER_PER_CAPSULAM):
         found += [
             Task(
                 text=f"Svara på frågan per capsulam, {one.heading}",
@@ -317,7 +297,7 @@ def answer_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
             )
             for one in _unanswered(session, actor)
         ]
-    if actor.may(PREPARE_PER_CAPSULAM):
+    if actor.may(policies.PREPARE_PER_CAPSULAM):
         for one in queries.unfinished(session):
             found += _missing(session, one) if one.state is PcState.ASKED else [_notify(one)]
     return found
@@ -326,7 +306,7 @@ def answer_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 def _unanswered(session: Session, actor: Actor) -> list[PerCapsulamDecision]:
     """Return the questions that wait for this person, who still answers for a place."""
     asked = queries.unanswered_by(session, actor.person_id)
-    return [one for one in asked if actor.may(ANSWER_PER_CAPSULAM, one)]
+    return [one for one in asked if actor.may(policies.ANSWER_PER_CAPSULAM, one)]
 
 
 def _notify(one: PerCapsulamDecision) -> Task:
@@ -360,13 +340,13 @@ def _missing(session: Session, one: PerCapsulamDecision) -> list[Task]:
 
 def decisions_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the questions per capsulam in a case, for the case's page."""
-    if not actor.may(READ_PER_CAPSULAM):
+    if not actor.may(policies.READ_PER_CAPSULAM):
         return CasePanel()
     links = tuple(
         PanelLink(
             text=one.label,
             href=url_for("per_capsulam.decision", decision_id=one.id),
-            note=f"{one.heading}, {swedish_date(one.decided_on or one.deadline)}",
+            note=f"{one.heading}, {ui.swedish_date(one.decided_on or one.deadline)}",
         )
         for one in queries.of_case(session, case.id)
     )
@@ -376,4 +356,4 @@ def decisions_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
 def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
     """Say whether somebody may read the sealed PDF of a decision."""
     found = queries.of_file(session, export.source_id)
-    return found is not None and READ_PER_CAPSULAM.allows(actor, found)
+    return found is not None and policies.READ_PER_CAPSULAM.allows(actor, found)

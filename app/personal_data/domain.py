@@ -6,9 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from app.applications.domain import PART_WORDS
-from app.applications.domain.form import CONTACT_ROLES
-from app.applications.domain.states import FORMER_WORDS
+from app.applications.domain import PART_WORDS, form, states
 from app.association.domain import ROLE_WORDS
 from app.kernel.actor import office, permission, signed_in
 from app.meetings.domain import ANSWER_WORDS
@@ -69,8 +67,8 @@ WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
     ("attestation", "method"): METHOD_WORDS,
     ("reply", "answer"): ANSWER_WORDS,
     ("vote", "choice"): CHOICE_WORDS,
-    ("application_collaborator", "part"): PART_WORDS | FORMER_WORDS,
-    CONTACT: CONTACT_ROLES,
+    ("application_collaborator", "part"): PART_WORDS | states.FORMER_WORDS,
+    CONTACT: form.CONTACT_ROLES,
 }
 _MEETING = ("meeting",)
 _AT_PARAGRAPH = ("meeting", "paragraph")

@@ -16,16 +16,8 @@ from app.applications.queries.applications import named_in
 from app.kernel.db import Base
 from app.kernel.searching import contains
 from app.kernel.texts import folded
-from app.personal_data.domain import (
-    ABOUT,
-    APPLICATIONS,
-    CONTACT,
-    CONTACT_FIELDS,
-    PARTS,
-    WORDS,
-    Held,
-    Told,
-)
+from app.personal_data import domain
+from app.personal_data.domain import Held, Told
 
 Facts = tuple[tuple[str, Any], ...]
 _SUBJECT = ("subject_type", "subject_id")
@@ -38,7 +30,7 @@ def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
     """Return all that names a person; what is private only when they ask ``themselves``."""
     return [
         Told(heading, facts)
-        for heading, parts in PARTS.items()
+        for heading, parts in domain.PARTS.items()
         for found in (
             *(
                 _rows(session, held, _names(_by(held), person))
@@ -47,7 +39,7 @@ def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
             ),
             # Another may have the same name: the office judges that, and nobody else reads it.
             _contacts(session, _emails(session, person), "" if themselves else person.name)
-            if heading == APPLICATIONS
+            if heading == domain.APPLICATIONS
             else (),
         )
         for facts in found
@@ -59,14 +51,14 @@ def about_others(session: Session, *, name: str, email: str) -> list[Told]:
     written = email.lower()
     return [
         Told(heading, facts)
-        for heading, parts in PARTS.items()
+        for heading, parts in domain.PARTS.items()
         for found in (
             *(
                 _rows(session, held, func.lower(_by(held)) == written)
                 for held in parts
                 if written and _is_address(_by(held))
             ),
-            _contacts(session, {written} - {""}, name) if heading == APPLICATIONS else (),
+            _contacts(session, {written} - {""}, name) if heading == domain.APPLICATIONS else (),
         )
         for facts in found
     ]
@@ -113,7 +105,7 @@ def _rows(session: Session, held: Held, ours: ColumnElement[bool]) -> Iterator[F
     subjects = _subjects(session, table, ours) if about_what else {}
     for row in rows:
         told = [
-            (label, WORDS.get((column.table.name, column.name), {}).get(value, value))
+            (label, domain.WORDS.get((column.table.name, column.name), {}).get(value, value))
             for (label, column), value in zip(asked, row, strict=False)
             if value not in (None, "")
         ]
@@ -148,7 +140,7 @@ def _subjects(
         if subject is None or target is None:
             continue
         (key,) = subject.primary_key
-        column, label = ABOUT[target.name]
+        column, label = domain.ABOUT[target.name]
         rows = session.execute(
             select(key, target.c[column])
             .select_from(_joined(subject, target))
@@ -164,7 +156,7 @@ def named_by(table: Table) -> Table | None:
     if len(table.primary_key) != 1:
         return None
     ways = []
-    for name in ABOUT:
+    for name in domain.ABOUT:
         target = Base.metadata.tables[name]
         with suppress(LookupError):
             ways.append((len(way(table, target)), target))
@@ -180,8 +172,8 @@ def _contacts(session: Session, emails: Collection[str], name: str) -> Iterator[
     """Yield where an applicant has named the person as a contact."""
     for application, answers in named_in(session, emails, name=name):
         told = [
-            (label, WORDS[CONTACT].get(answers[name], answers[name]))
-            for name, label in CONTACT_FIELDS.items()
+            (label, domain.WORDS[domain.CONTACT].get(answers[name], answers[name]))
+            for name, label in domain.CONTACT_FIELDS.items()
             if answers.get(name)
         ]
         yield (("Ansökan", application), *told)
@@ -190,7 +182,9 @@ def _contacts(session: Session, emails: Collection[str], name: str) -> Iterator[
 def _asked(held: Held) -> list[tuple[str, Column[Any]]]:
     """Return what is told of each row: what it belongs to, and its own columns."""
     tables = Base.metadata.tables
-    belongs = [(ABOUT[name][1], tables[name].c[ABOUT[name][0]]) for name in held.about]
+    belongs = [
+        (domain.ABOUT[name][1], tables[name].c[domain.ABOUT[name][0]]) for name in held.about
+    ]
     return belongs + [(label, tables[held.table].c[name]) for name, label in held.fields.items()]
 
 

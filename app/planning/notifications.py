@@ -8,8 +8,7 @@ from typing import TYPE_CHECKING
 from icalendar import Event
 
 from app.association.domain import Charter
-from app.kernel import clock
-from app.kernel.occasion import new_calendar
+from app.kernel import clock, occasion
 from app.meetings.domain import MeetingState
 from app.meetings.services import calendar_event
 from app.planning.domain import DeadlineKind, deadlines
@@ -27,7 +26,7 @@ def feed(
     the link for those who take part from a distance. Each meeting keeps the UID that its summons
     has, so that a calendar that has both shows it once.
     """
-    made = new_calendar("kalender", "PUBLISH")
+    made = occasion.new_calendar("kalender", "PUBLISH")
     made.add("x-wr-calname", name)
     for one in meetings:
         made.add_component(_meeting(one, private=private))

@@ -22,19 +22,7 @@ from app.kernel.words import counted, day_words
 from app.meetings.domain import STATE_WORDS, MeetingState
 from app.meetings.queries import there
 from app.planning import domain, notifications, queries, services
-from app.planning.domain import (
-    MAKE_PLAN,
-    NOT_OURS,
-    OWN_CALENDAR,
-    PLAN_WORDS,
-    SEE_PLAN,
-    Duty,
-    DutyKind,
-    PlanState,
-    deadlines,
-    duty_lateness,
-    shortcomings,
-)
+from app.planning.domain import Duty, DutyKind, PlanState, deadlines
 from app.planning.forms import DayForm, DutyForm
 from app.planning.models import MeetingPlan, PlannedMeeting
 
@@ -63,21 +51,21 @@ def _opened(session: Session, year: int) -> MeetingPlan:
 
 
 @pages.get("/sammantraden/plan")
-@requires(SEE_PLAN)
+@requires(domain.SEE_PLAN)
 def this_year() -> Answer:
     """Go to the year that is."""
     return see_other("planning.year", year=clock.today().year)
 
 
 @pages.get("/sammantraden/plan/senaste")
-@requires(SEE_PLAN)
+@requires(domain.SEE_PLAN)
 def latest() -> Answer:
     """Go to the plan that got a day last."""
     return see_other("planning.year", year=queries.last_planned(db.session()) or clock.today().year)
 
 
 @pages.get(YEAR)
-@requires(SEE_PLAN)
+@requires(domain.SEE_PLAN)
 def year(year: int) -> Answer:
     """Show a year: its meetings with the days that hang on them, the cycle, what it asks for."""
     session, today = db.session(), clock.today()
@@ -92,13 +80,13 @@ def year(year: int) -> Answer:
         year=year,
         years=_years(year),
         plan=plan,
-        word=PLAN_WORDS[plan.state] if plan else "",
+        word=domain.PLAN_WORDS[plan.state] if plan else "",
         rows=[_row(day, charter, today) for day in days],
-        lacks=shortcomings(planned, year, today) if plan else [],
+        lacks=domain.shortcomings(planned, year, today) if plan else [],
         duties=[_duty(duty, today) for duty in asked],
         wheel=domain.wheel(year, _marks(days, charter, asked), today),
         earlier=queries.last_before(session, body_id=board, year=year),
-        may_plan=acting().may(MAKE_PLAN),
+        may_plan=acting().may(domain.MAKE_PLAN),
         adopted=plan is not None and plan.state is PlanState.ADOPTED,
         unmade=sum(day.meeting is None for day in days),
         events=history.events(session, plan) if plan else [],
@@ -135,7 +123,7 @@ def _row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
 
 
 def _duty(duty: Duty, today: date) -> dict[str, Any]:
-    mark, word = _LATENESS[duty_lateness(duty, today)]
+    mark, word = _LATENESS[domain.duty_lateness(duty, today)]
     return {"duty": duty, "mark": mark, "word": word}
 
 
@@ -153,7 +141,7 @@ def _marks(
 
 
 @pages.get(f"{YEAR}.docx")
-@requires(SEE_PLAN)
+@requires(domain.SEE_PLAN)
 def word(year: int) -> Answer:
     """Answer with the plan as a Word document, as it stands now."""
     session = db.session()
@@ -163,7 +151,7 @@ def word(year: int) -> Answer:
 
 
 @pages.post(f"{YEAR}/forslag")
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def propose(year: int) -> Answer:
     """Make a proposal after the year before."""
     with db.transaction() as session:
@@ -174,7 +162,7 @@ def propose(year: int) -> Answer:
 
 
 @pages.post(f"{YEAR}/faststall")
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def adopt(year: int) -> Answer:
     """Make meetings of the plan."""
     with db.transaction() as session:
@@ -185,7 +173,7 @@ def adopt(year: int) -> Answer:
 
 
 @pages.route(f"{YEAR}/nytt", methods=BOTH)
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def add_day(year: int) -> Answer:
     """Add a meeting to the plan."""
     plan, form = _opened(db.session(), year), DayForm()
@@ -199,7 +187,7 @@ def add_day(year: int) -> Answer:
 
 
 @pages.route(_DAY, methods=BOTH)
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def edit_day(year: int, day_id: int) -> Answer:
     """Change one meeting of the plan."""
     plan = _opened(db.session(), year)
@@ -219,7 +207,7 @@ def _form_page(form: DayForm, year: int, heading: str, row: PlannedMeeting | Non
 
 
 @pages.post(f"{_DAY}/ta-bort")
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def remove_day(year: int, day_id: int) -> Answer:
     """Take one meeting out of the plan."""
     with db.transaction() as session:
@@ -237,7 +225,7 @@ def _one_asked(year: int, kind: str) -> Duty:
 
 
 @pages.route(_DUTY, methods=BOTH)
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def duty(year: int, kind: str) -> Answer:
     """Note when something the year asks for was done, and where it is written."""
     asked = _one_asked(year, kind)
@@ -255,7 +243,7 @@ def duty(year: int, kind: str) -> Answer:
 
 
 @pages.post(f"{_DUTY}/galler-inte")
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def not_ours(year: int, kind: str) -> Answer:
     """Note that it does not concern the association that year."""
     asked = _one_asked(year, kind)
@@ -266,13 +254,13 @@ def not_ours(year: int, kind: str) -> Answer:
             year=year,
             kind=asked.kind,
             done_on=clock.today(),
-            reference=NOT_OURS,
+            reference=domain.NOT_OURS,
         )
     return see_done("Det är noterat.", "planning.year", year=year)
 
 
 @pages.post(f"{_DUTY}/angra")
-@requires(MAKE_PLAN)
+@requires(domain.MAKE_PLAN)
 def undo_duty(year: int, kind: str) -> Answer:
     """Take back that it is done."""
     asked = _one_asked(year, kind)
@@ -292,7 +280,7 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             one.due_on,
         )
         for one in queries.asked(session, today.year)
-        if duty_lateness(one, clock.today()) in {"due", "late"}
+        if domain.duty_lateness(one, clock.today()) in {"due", "late"}
     ]
 
 
@@ -301,7 +289,7 @@ _NO_USER = 0
 
 
 @pages.route("/kalender", methods=BOTH)
-@requires(OWN_CALENDAR)
+@requires(domain.OWN_CALENDAR)
 def calendar() -> Answer:
     """Tell how to subscribe; making an address shows its secret this once."""
     token = ""
@@ -318,7 +306,7 @@ def calendar() -> Answer:
 
 
 @pages.post("/kalender/sluta")
-@requires(OWN_CALENDAR)
+@requires(domain.OWN_CALENDAR)
 def stop_calendar() -> Answer:
     """Stop one's address."""
     with db.transaction() as session:

@@ -7,9 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
 
 from app.association.domain import in_text, whose
-from app.kernel import clock
-from app.kernel.clock import STOCKHOLM
-from app.kernel.occasion import working_day_from
+from app.kernel import clock, occasion
 from app.kernel.words import day_words, moment_words
 
 APPEAL_DAYS = 21
@@ -128,7 +126,7 @@ def last_day_to_appeal(posted_on: date) -> date:
 
     Three weeks from the day of posting, moved past Saturdays, Sundays and public holidays.
     """
-    return working_day_from(posted_on + timedelta(days=APPEAL_DAYS))
+    return occasion.working_day_from(posted_on + timedelta(days=APPEAL_DAYS))
 
 
 def period(posted_on: date) -> Period:
@@ -139,7 +137,7 @@ def period(posted_on: date) -> Period:
 
 def by_hand_on(take_down_on: date) -> date:
     """Return when somebody takes a notice down by hand: the first working day from that day on."""
-    return working_day_from(take_down_on)
+    return occasion.working_day_from(take_down_on)
 
 
 def post_by(attested_on: date) -> date:
@@ -147,7 +145,7 @@ def post_by(attested_on: date) -> date:
 
     The second day after, moved past days off.
     """
-    return working_day_from(attested_on + timedelta(days=POSTING_DAYS))
+    return occasion.working_day_from(attested_on + timedelta(days=POSTING_DAYS))
 
 
 def midnight(day: date) -> datetime:
@@ -155,7 +153,7 @@ def midnight(day: date) -> datetime:
 
     As UTC: between two Swedish moments Python would count clock faces, an hour off in summer.
     """
-    return datetime.combine(day, time.min, STOCKHOLM).astimezone(UTC)
+    return datetime.combine(day, time.min, clock.STOCKHOLM).astimezone(UTC)
 
 
 def shown(spans: Iterable[Span], *, posted_at: datetime, until: datetime) -> Shown:

@@ -14,9 +14,8 @@ from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 from app.association.domain import BodyKind
 from app.association.models import Body, NoticeBoard
 from app.documents.models import FileVersion
-from app.kernel import db
+from app.kernel import db, finding
 from app.kernel.db import Statement, prepared
-from app.kernel.finding import without_numbers
 from app.kernel.history import AuditEntry
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting, Summons
@@ -162,7 +161,7 @@ def notice(session: Session, posting_id: int, today: date) -> NoticeRow:
 def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:
     """Return the coming meetings of the board whose summons has been sent."""
     coming = db.read(session, MeetingNotice, _coming(today=today))
-    return [one._replace(place=without_numbers(one.place)) for one in coming]
+    return [one._replace(place=finding.without_numbers(one.place)) for one in coming]
 
 
 @prepared

@@ -8,15 +8,7 @@ from datetime import date
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from flask import (
-    Blueprint,
-    Response,
-    current_app,
-    make_response,
-    render_template,
-    request,
-    url_for,
-)
+from flask import Blueprint, Response, current_app, make_response, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
@@ -26,21 +18,12 @@ from app.documents import services as documents
 from app.documents.domain import CSV, JPEG, PDF, PNG, TXT
 from app.documents.pdf import drawing
 from app.documents.pdf.drawing import Sizes
-from app.kernel import clock, db
+from app.kernel import clock, db, web
 from app.kernel.authz import PUBLIC, acting, authorize, csrf_token, current_actor, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form, LongText, Version
 from app.kernel.storage import storage
-from app.kernel.web import (
-    Answer,
-    download,
-    in_place,
-    saved,
-    see_done,
-    see_other,
-    unsaved,
-    wants_json,
-)
+from app.kernel.web import Answer
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import KIND_WORDS, MeetingState
@@ -48,15 +31,8 @@ from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.queries import AnnexRow, ItemRow, Papers
 from app.meetings.services import summoning
 from app.packets import queries as packets
-from app.reading import queries, services
-from app.reading.domain import (
-    SIZE_WORDS,
-    Digests,
-    TextSize,
-    changes,
-    kept_offline,
-    may_be_cleared,
-)
+from app.reading import domain, queries, services
+from app.reading.domain import Digests, TextSize
 from app.reading.queries import NoteRow
 from app.registry.domain import READ_REGISTER
 
@@ -137,7 +113,7 @@ def papers(day: date) -> Answer:
     items = read.items
     own = {"meeting_id": meeting.id, "person_id": actor.person_id}
     mark, shown = queries.read_mark(session, **own), queries.shown(items)
-    changed = changes(mark.digests if mark else None, shown)
+    changed = domain.changes(mark.digests if mark else None, shown)
     if mark is None and items:
         _first_time(meeting, shown)
     if mark is None or changed:
@@ -157,11 +133,11 @@ def papers(day: date) -> Answer:
         left=[note for note in notes if note.item_id is None],
         loose=_papers(tuple(a for a in read.annexes if a.item_id is None), here, "", copies),
         size=_size(),
-        sizes=SIZE_WORDS,
+        sizes=domain.SIZE_WORDS,
         last_day=meeting.hours.last_day,
-        offline=kept_offline(meeting.hours.last_day, clock.today())
+        offline=domain.kept_offline(meeting.hours.last_day, clock.today())
         and meeting.state is not MeetingState.CANCELLED,
-        far_off=may_be_cleared(meeting.held_on, clock.today()),
+        far_off=domain.may_be_cleared(meeting.held_on, clock.today()),
     )
     answer = make_response(page)
     answer.headers["X-Reader"] = str(actor.user_id)
@@ -313,7 +289,7 @@ def mark_read(day: date) -> Answer:
     with db.transaction() as session:
         items = _read(session, meeting).items
         services.mark_read(session, actor=acting(), meeting=meeting, shown=queries.shown(items))
-    return see_done("Allt är markerat som läst.", "reading.papers", day=day)
+    return web.see_done("Allt är markerat som läst.", "reading.papers", day=day)
 
 
 @pages.post(f"{_PAPERS}/textstorlek")
@@ -321,7 +297,7 @@ def mark_read(day: date) -> Answer:
 def text_size(day: date) -> Answer:
     """Remember on this device how large the text is to be."""
     wanted = request.form.get("size", "")
-    answer = make_response(see_other("reading.papers", day=day))
+    answer = make_response(web.see_other("reading.papers", day=day))
     if wanted in set(TextSize):
         answer.set_cookie(
             _SIZE_COOKIE, wanted, max_age=_YEAR, samesite="Lax", secure=request.is_secure, path="/"
@@ -335,8 +311,8 @@ def note(day: date, item_id: int) -> Answer:
     """Keep one's own note; answers autosave with the version that the next save builds on."""
     meeting, form = _meeting(day), NoteForm()
     if not form.validate_on_submit():
-        if wants_json():
-            return unsaved(form)
+        if web.wants_json():
+            return web.unsaved(form)
         return form.rendered("reading/note.html", day=day, item_id=item_id)
     with db.transaction() as session:
         version = services.save_note(
@@ -348,10 +324,10 @@ def note(day: date, item_id: int) -> Answer:
             version=form.version.data or 0,
             sent={item.id: item.heading for item in _read(session, meeting).items},
         )
-    if wants_json():
-        return saved(form, version=version)
+    if web.wants_json():
+        return web.saved(form, version=version)
     anchor = f"anteckning-{item_id}"
-    return see_done("Anteckningen är sparad.", "reading.papers", day=day, _anchor=anchor)
+    return web.see_done("Anteckningen är sparad.", "reading.papers", day=day, _anchor=anchor)
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>")
@@ -361,8 +337,8 @@ def paper(day: date, number: int) -> Answer:
     meeting = _meeting(day)
     found = _annex(meeting, number)
     content = documents.content(found)
-    answer = download(content, filename=found.filename, media_type=_media_type(found, content))
-    return in_place(answer) if found.media_type in _SHOWN else answer
+    answer = web.download(content, filename=found.filename, media_type=_media_type(found, content))
+    return web.in_place(answer) if found.media_type in _SHOWN else answer
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/pdf")
@@ -373,7 +349,7 @@ def paper_as_pdf(day: date, number: int) -> Answer:
     found = _annex(meeting, number)
     copy = meetings.there(packets.copy_of(session, found.sha256))
     name = f"{found.filename.rpartition('.')[0]}.pdf"
-    return in_place(download(storage().get(copy), filename=name, media_type=PDF))
+    return web.in_place(web.download(storage().get(copy), filename=name, media_type=PDF))
 
 
 @pages.get(f"{_PAPERS}/bilaga/<int:number>/sida/<int:page>.webp")

@@ -9,16 +9,10 @@ from typing import Any, cast
 from werkzeug.datastructures import MultiDict
 from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 
-from app.kernel import clock
+from app.kernel import clock, texts
 from app.kernel.forms import Day, Form, Text, Version
-from app.kernel.texts import searched
-from app.registry.domain import (
-    DIRECTION_WORDS,
-    STATE_WORDS,
-    CaseState,
-    Confidentiality,
-    Direction,
-)
+from app.registry import domain
+from app.registry.domain import CaseState, Confidentiality, Direction
 from app.registry.models import Case, Record
 from app.registry.queries import CaseFilter
 
@@ -34,13 +28,13 @@ def _number(text: Any) -> int | None:
 class FilterForm(Form):
     """What the list of cases is narrowed to; sent by GET, so it never fails."""
 
-    text = SearchField("Sök i diariet", filters=[searched])
+    text = SearchField("Sök i diariet", filters=[texts.searched])
     year = SelectField("År", coerce=_number, validate_choice=False)
     state = SelectField(
         "Läge",
         choices={
             "": "Alla",
-            **{str(state): word for state, word in STATE_WORDS.items()},
+            **{str(state): word for state, word in domain.STATE_WORDS.items()},
             _LATE: "Sent registrerade",
         },
         validate_choice=False,
@@ -99,7 +93,7 @@ class RecordForm(Form):
 
     direction = RadioField(
         "Vilken sorts handling är det?",
-        choices={str(value): word for value, word in DIRECTION_WORDS.items()},
+        choices={str(value): word for value, word in domain.DIRECTION_WORDS.items()},
         default=str(Direction.IN),
     )
     dated = Day("Datum", "Fyll i den dag då handlingen kom in, skickades eller upprättades.")

@@ -15,7 +15,6 @@ from app.association import queries as association
 from app.documents.domain import size_words
 from app.documents.models import FileVersion
 from app.kernel import clock, db, searching
-from app.kernel.clock import STOCKHOLM
 from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
@@ -351,8 +350,8 @@ def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
 
 def log(session: Session, *, year: int) -> Sequence[AuditEntry]:
     """Return everything that was done in the register during a year, oldest first (rule O4)."""
-    first = datetime(year, 1, 1, tzinfo=STOCKHOLM)
-    after = datetime(year + 1, 1, 1, tzinfo=STOCKHOLM)
+    first = datetime(year, 1, 1, tzinfo=clock.STOCKHOLM)
+    after = datetime(year + 1, 1, 1, tzinfo=clock.STOCKHOLM)
     return session.scalars(
         select(AuditEntry)
         .where(

@@ -14,24 +14,14 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.documents import services as documents
-from app.kernel import clock, db, history, ui
+from app.kernel import clock, db, finding, history, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.finding import numbers_shown
 from app.kernel.forms import Form
 from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.registry import domain, queries, services
-from app.registry.domain import (
-    COUNTERPART_WORDS,
-    DIRECTION_WORDS,
-    KEEP_REGISTER,
-    READ_REGISTER,
-    STATE_WORDS,
-    CaseState,
-    Deadline,
-    Direction,
-)
+from app.registry.domain import CaseState, Deadline, Direction
 from app.registry.forms import CaseForm, FilterForm, MarkForm, RecordForm
 from app.registry.models import Case, Record
 from app.registry.queries import CaseFilter, CaseRow
@@ -49,7 +39,7 @@ _FILE = f"{_RECORD}/fil/" + _ID.format("file_version_id")
 
 
 @pages.get("")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def index() -> Answer:
     """List all cases, or those that are asked for."""
     years = queries.years(db.session())
@@ -58,7 +48,7 @@ def index() -> Answer:
 
 
 @pages.get("/pagar")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def ongoing() -> Answer:
     """List the open cases, without those of the meetings themselves."""
     waits = {k: v for found in services.case_deadlines(db.session()) for k, v in found.items()}
@@ -66,21 +56,21 @@ def ongoing() -> Answer:
 
 
 @pages.get("/avslutade")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def closed() -> Answer:
     """List the closed cases, without those of the meetings themselves."""
     return _list_page(CaseFilter(), "Avslutade", empty="Inga ärenden är avslutade")
 
 
 @pages.get("/sammantraden")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def of_meetings() -> Answer:
     """List the cases that keep summonses and minutes."""
     return _list_page(CaseFilter(), "Sammanträden", empty="Inga sammanträden är planerade")
 
 
 @pages.get("/oregistrerat")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def unregistered() -> Answer:
     """List the cases in which something waits to be registered."""
     return _list_page(CaseFilter(), "Oregistrerat", empty="Ingen ansökan väntar på att registreras")
@@ -116,7 +106,7 @@ def _list_page(
         more=len(found) > queries.PAGE,
         page=page,
         this_year=today.year,
-        may_keep=acting().may(KEEP_REGISTER),
+        may_keep=acting().may(domain.KEEP_REGISTER),
         **values,
     )
 
@@ -125,7 +115,7 @@ def _list_page(
 @lru_cache(maxsize=4096)
 def _case_part(row: CaseRow, waits: Deadline | None, today: date, *, state: bool) -> Markup:
     facts = {"case": row, "waits": waits, "today": today, "state": state}
-    return ui.part("registry/_case_row.html", directions=DIRECTION_WORDS, **facts)
+    return ui.part("registry/_case_row.html", directions=domain.DIRECTION_WORDS, **facts)
 
 
 @lru_cache(maxsize=256)
@@ -134,7 +124,7 @@ def _filters(wanted: CaseFilter, years: tuple[int, ...]) -> Markup:
 
 
 @pages.route("/nytt", methods=["GET", "POST"])
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def new_case() -> Answer:
     """Open a case."""
     form = CaseForm.for_case(None, _responsible())
@@ -149,7 +139,7 @@ def new_case() -> Answer:
 
 
 @pages.get(_CASE)
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def case(case_id: int) -> Answer:
     """Show one case with its records."""
     session, actor = db.session(), acting()
@@ -158,24 +148,24 @@ def case(case_id: int) -> Answer:
     files = [file.id for record in records for file in record.files]
     return render_template(
         "registry/case.html",
-        numbers=numbers_shown(found.heading),
+        numbers=finding.numbers_shown(found.heading),
         case=found,
         panels=sorted(  # what warns comes first
             (panel for panel in services.case_panels(session, found, actor) if panel.links),
             key=lambda panel: panel.links[0].kind != "warning",
         ),
-        state_word=STATE_WORDS[found.state],
+        state_word=domain.STATE_WORDS[found.state],
         records=records,
         signed=services.with_signatures(session, files),
-        directions=DIRECTION_WORDS,
-        counterparts=COUNTERPART_WORDS,
+        directions=domain.DIRECTION_WORDS,
+        counterparts=domain.COUNTERPART_WORDS,
         entries=history.events(session, found),
-        may_keep=actor.may(KEEP_REGISTER),
+        may_keep=actor.may(domain.KEEP_REGISTER),
     )
 
 
 @pages.get("/nummer/<path:number>")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def numbered(number: str) -> Answer:
     """Lead to the case with a number, for texts that know no more of it."""
     found = queries.case_by_number(db.session(), number)
@@ -183,7 +173,7 @@ def numbered(number: str) -> Answer:
 
 
 @pages.route(f"{_CASE}/andra", methods=["GET", "POST"])
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def edit_case(case_id: int) -> Answer:
     """Change a case's facts."""
     found = queries.case(db.session(), case_id)
@@ -203,7 +193,7 @@ def edit_case(case_id: int) -> Answer:
 
 
 @pages.post(f"{_CASE}/avsluta")
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def close_case(case_id: int) -> Answer:
     """Close a case."""
     with db.transaction() as session:
@@ -214,7 +204,7 @@ def close_case(case_id: int) -> Answer:
 
 
 @pages.post(f"{_CASE}/oppna")
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def reopen_case(case_id: int) -> Answer:
     """Open a closed case again."""
     with db.transaction() as session:
@@ -223,7 +213,7 @@ def reopen_case(case_id: int) -> Answer:
 
 
 @pages.route(f"{_CASE}/ny-handling", methods=["GET", "POST"])
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def new_record(case_id: int) -> Answer:
     """Register a record with its files."""
     found = queries.case(db.session(), case_id)
@@ -273,7 +263,7 @@ def _register(
 
 
 @pages.route(f"{_CASE}/sekretess", methods=["GET", "POST"])
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def mark_case(case_id: int) -> Answer:
     """Mark a case as possibly confidential, or take the mark off."""
     found = queries.case(db.session(), case_id)
@@ -281,7 +271,7 @@ def mark_case(case_id: int) -> Answer:
 
 
 @pages.route(f"{_RECORD}/sekretess", methods=["GET", "POST"])
-@requires(KEEP_REGISTER)
+@requires(domain.KEEP_REGISTER)
 def mark_record(case_id: int, serial: int) -> Answer:
     """Mark a record as possibly confidential, or take the mark off."""
     found = queries.record(db.session(), case_id=case_id, serial=serial)
@@ -321,7 +311,7 @@ def _unmark(session: Session, case_id: int, serial: int | None) -> None:
 
 
 @pages.get(_FILE)
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def file(case_id: int, serial: int, file_version_id: int) -> Answer:
     """Hand out a file of a record."""
     found = queries.record_file(
@@ -331,7 +321,7 @@ def file(case_id: int, serial: int, file_version_id: int) -> Answer:
 
 
 @pages.get(f"{_FILE}/med-underskrifter")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def signed_file(case_id: int, serial: int, file_version_id: int) -> Answer:
     """Hand out the copy of a signed file that has the signatures in."""
     session = db.session()
@@ -347,7 +337,7 @@ def _download(file: FileVersion) -> Answer:
 
 
 @pages.get("/logg-<int(min=1900, max=2999):year>.csv")
-@requires(READ_REGISTER)
+@requires(domain.READ_REGISTER)
 def log(year: int) -> Answer:
     """Hand out the year's log of the register, for Excel (rule O4)."""
     content = domain.log_as_csv(

@@ -24,22 +24,6 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
 from app.registry import domain, queries
-from app.registry.domain import (
-    CASE_MACHINE,
-    AgendaMatter,
-    Beside,
-    CaseEvent,
-    CasePanel,
-    CaseState,
-    Confidentiality,
-    Deadline,
-    DecisionCited,
-    DecisionRecorded,
-    Direction,
-    MeetingAhead,
-    RecordFacts,
-    RecusalHint,
-)
 from app.registry.models import Case, Record, RecordFile
 
 if TYPE_CHECKING:
@@ -47,12 +31,12 @@ if TYPE_CHECKING:
     from app.documents.kinds import DocumentKind
     from app.documents.models import FileVersion
 
-decision_recorded: Hook[[Session, Actor | None, DecisionRecorded], None] = Hook(
+decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] = Hook(
     "registry.decision_recorded"
 )
 """Called when a board's decision has come back to its case, in the same transaction."""
 
-case_panels: Hook[[Session, Case, Actor], CasePanel] = Hook("registry.case_panels")
+case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook("registry.case_panels")
 
 # Ask for the ids of the cases that keep a meeting's own records, and of those in which something
 # has come in that the office has yet to register.
@@ -60,32 +44,36 @@ meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
 unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
 """Answers with what other capabilities show a person on the case's page."""
 
-case_deadlines: Hook[[Session], dict[int, Deadline]] = Hook("registry.case_deadlines")
+case_deadlines: Hook[[Session], dict[int, domain.Deadline]] = Hook("registry.case_deadlines")
 """Answers with what open cases wait for, by their ids."""
 
-matter_panels: Hook[[Session, int, Actor], CasePanel] = Hook("registry.matter_panels")
+matter_panels: Hook[[Session, int, Actor], domain.CasePanel] = Hook("registry.matter_panels")
 """Answers with what stands beside a case on an agenda and in the minutes, by the case's id."""
 
-meetings_ahead: Hook[[Session, date], tuple[MeetingAhead, ...]] = Hook("registry.meetings_ahead")
+meetings_ahead: Hook[[Session, date], tuple[domain.MeetingAhead, ...]] = Hook(
+    "registry.meetings_ahead"
+)
 """Answers with the meetings from a day on whose agenda can still be written, nearest first."""
 
 appeal_ends: Hook[[Session, int], date | None] = Hook("registry.appeal_ends")
 """Answers with the last day to appeal a decision (its record's id); None before it is posted."""
 
-decisions_published: Hook[[Session, Collection[DecisionCited]], dict[DecisionCited, str]] = Hook(
-    "registry.decisions_published"
-)
+decisions_published: Hook[
+    [Session, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
+] = Hook("registry.decisions_published")
 """Answers with where everybody reads the decisions that are published, of those asked for."""
 
-decisions_read: Hook[[Session, Actor, Collection[DecisionCited]], dict[DecisionCited, str]] = Hook(
-    "registry.decisions_read"
-)
+decisions_read: Hook[
+    [Session, Actor, Collection[domain.DecisionCited]], dict[domain.DecisionCited, str]
+] = Hook("registry.decisions_read")
 """Answers with where somebody reads decisions in the minutes, of those that she may read there."""
 
-matter_placed: Hook[[Session, Actor, int, AgendaMatter], None] = Hook("registry.matter_placed")
+matter_placed: Hook[[Session, Actor, int, domain.AgendaMatter], None] = Hook(
+    "registry.matter_placed"
+)
 """Puts a case on the agenda of a meeting, or writes anew the item that it already has there."""
 
-matters_waiting: Hook[[Session], tuple[AgendaMatter, ...]] = Hook("registry.matters_waiting")
+matters_waiting: Hook[[Session], tuple[domain.AgendaMatter, ...]] = Hook("registry.matters_waiting")
 """Answers with the cases that are ready for the board and stand on no agenda, the oldest first."""
 
 matter_called: Hook[[Session, Actor, int, int], bool] = Hook("registry.matter_called")
@@ -97,7 +85,9 @@ Answers whether the case was waiting there.
 matter_taken_off: Hook[[Session, Actor, int], bool] = Hook("registry.matter_taken_off")
 """Takes a case (its id) off the agendas that can still be written; answers whether it could."""
 
-matter_meetings: Hook[[Session, int], tuple[MeetingAhead, ...]] = Hook("registry.matter_meetings")
+matter_meetings: Hook[[Session, int], tuple[domain.MeetingAhead, ...]] = Hook(
+    "registry.matter_meetings"
+)
 """Answers with the meetings on whose agenda a case (its id) stands, the latest first."""
 
 matter_lost: Hook[[Session, Actor | None, int], None] = Hook("registry.matter_lost")
@@ -125,13 +115,13 @@ signed_copies: Hook[[Session, Sequence[int]], Mapping[int, FileVersion]] = Hook(
 )
 """Answers with the documents that have the signatures in, by the registered file (its id)."""
 
-recusal_hints: Hook[[Session, int], tuple[RecusalHint, ...]] = Hook("registry.recusal_hints")
+recusal_hints: Hook[[Session, int], tuple[domain.RecusalHint, ...]] = Hook("registry.recusal_hints")
 """Answers with who may be recused in a case (its id) and why (rules K12, K13)."""
 
 
 def places_of(
-    session: Session, actor: Actor, cited: Collection[DecisionCited]
-) -> dict[DecisionCited, str]:
+    session: Session, actor: Actor, cited: Collection[domain.DecisionCited]
+) -> dict[domain.DecisionCited, str]:
     """Return where somebody reads decisions: in the minutes, or else where everybody does.
 
     What she may read nowhere is not there, so that no link leads to a refusal.
@@ -148,12 +138,12 @@ def with_signatures(session: Session, files: Sequence[int]) -> dict[int, FileVer
     return {file: copy for answer in answers for file, copy in answer.items()}
 
 
-def beside(session: Session, case_id: int | None, actor: Actor) -> Beside:
+def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside:
     """Return what other capabilities show a person beside a case, and who may be recused in it."""
     if case_id is None:
-        return Beside()
+        return domain.Beside()
     panels = matter_panels(session, case_id, actor)
-    return Beside(
+    return domain.Beside(
         panels=tuple(panel for panel in panels if panel.links),
         hints=tuple(hint for answer in recusal_hints(session, case_id) for hint in answer),
     )
@@ -201,7 +191,7 @@ def open_case(
             counterpart=counterpart.strip(),
             opened_on=day,
             responsible_id=_known_person(session, responsible_id),
-            state=CaseState.OPEN,
+            state=domain.CaseState.OPEN,
         ),
     )
 
@@ -233,7 +223,7 @@ def adopt_case(
         heading=heading,
         counterpart=counterpart,
         opened_on=opened_on,
-        state=CaseState.OPEN,
+        state=domain.CaseState.OPEN,
     )
     return _add_case(session, actor=actor, case=found)
 
@@ -340,7 +330,7 @@ def close_case(session: Session, *, actor: Actor | None, case_id: int) -> Case:
     Raises:
         DomainError: when it is closed already.
     """
-    return _step(session, actor, case_id, CaseEvent.CLOSE, "avslutade ärendet")
+    return _step(session, actor, case_id, domain.CaseEvent.CLOSE, "avslutade ärendet")
 
 
 def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> Case:
@@ -349,18 +339,18 @@ def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> Case:
     Raises:
         DomainError: when it is open already.
     """
-    return _step(session, actor, case_id, CaseEvent.REOPEN, "öppnade ärendet igen")
+    return _step(session, actor, case_id, domain.CaseEvent.REOPEN, "öppnade ärendet igen")
 
 
 def _step(
-    session: Session, actor: Actor | None, case_id: int, event: CaseEvent, sentence: str
+    session: Session, actor: Actor | None, case_id: int, event: domain.CaseEvent, sentence: str
 ) -> Case:
     found = queries.case(session, case_id)
     history.advance(
         session,
         actor=actor,
         subject=found,
-        machine=CASE_MACHINE,
+        machine=domain.CASE_MACHINE,
         event=event,
         facts=None,
         sentence=sentence,
@@ -374,7 +364,7 @@ def register_record(
     actor: Actor | None,
     case_id: int,
     content: str,
-    direction: Direction = Direction.INTERNAL,
+    direction: domain.Direction = domain.Direction.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
     file_version_ids: Sequence[int] = (),
@@ -389,7 +379,7 @@ def register_record(
         NotFound: when there is no such case.
     """
     today = clock.today()
-    facts = RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
+    facts = domain.RecordFacts(direction, dated or today, counterpart.strip(), content.strip())
     domain.check_record(facts, today=today)
     return _register(
         session, actor, queries.case(session, case_id), facts, file_version_ids, moved_in=moved_in
@@ -408,7 +398,7 @@ def register_document(
     content: str,
     title: str = "",
     after: FileVersion | None = None,
-    direction: Direction = Direction.INTERNAL,
+    direction: domain.Direction = domain.Direction.INTERNAL,
     dated: date | None = None,
     counterpart: str = "",
 ) -> FileVersion:
@@ -440,7 +430,7 @@ def _register(
     session: Session,
     actor: Actor | None,
     case: Case,
-    facts: RecordFacts,
+    facts: domain.RecordFacts,
     files: Sequence[int],
     *,
     moved_in: bool = False,
@@ -492,11 +482,11 @@ def record_decision(
         NotFound: when there is no such case.
     """
     what = f"Beslut {paragraph_label}, {body_name} {meeting_on}"
-    facts = RecordFacts(Direction.INTERNAL, meeting_on, body_name, what)
+    facts = domain.RecordFacts(domain.Direction.INTERNAL, meeting_on, body_name, what)
     files = () if file_version_id is None else (file_version_id,)
     made = _register(session, actor, queries.case(session, case_id), facts, files)
     session.flush()
-    decision = DecisionRecorded(
+    decision = domain.DecisionRecorded(
         case_id, made.id, meeting_on, body_name, paragraph_label, tuple(clauses)
     )
     decision_recorded(session, actor, decision)
@@ -525,7 +515,7 @@ def strike(
         note(subject=record.case, sentence=f"makulerade den inflyttade handlingen {name}")
     cases = queries.standing(session, Case.id.in_(case_ids))
     for case in cases:
-        case.struck_at, case.state = clock.now(), CaseState.CLOSED
+        case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
         note(subject=case, sentence=f"makulerade det inflyttade ärendet {case.number}")
     for year in sorted({year for year, _ in _serials(session, cases)}):
         counters.fall_back(session, domain.series(year), partial(_highest, session, year))
@@ -547,7 +537,7 @@ def _highest(session: Session, year: int) -> int:
 
 
 def mark_case(
-    session: Session, *, actor: Actor | None, case_id: int, mark: Confidentiality
+    session: Session, *, actor: Actor | None, case_id: int, mark: domain.Confidentiality
 ) -> Case:
     """Mark a case as possibly confidential: a reminder, tried at every request (rule O3).
 
@@ -560,7 +550,12 @@ def mark_case(
 
 
 def mark_record(
-    session: Session, *, actor: Actor | None, case_id: int, serial: int, mark: Confidentiality
+    session: Session,
+    *,
+    actor: Actor | None,
+    case_id: int,
+    serial: int,
+    mark: domain.Confidentiality,
 ) -> Record:
     """Mark one record as possibly confidential (rule O3).
 
@@ -577,7 +572,7 @@ def _mark(
     actor: Actor | None,
     case: Case,
     marked: Case | Record,
-    mark: Confidentiality,
+    mark: domain.Confidentiality,
     words: str,
 ) -> None:
     domain.check_confidentiality(mark, today=clock.today())

@@ -9,16 +9,8 @@ from typing import TYPE_CHECKING, Any
 from app.applications.domain.differences import day_words
 from app.association.domain import Letterhead, letterhead
 from app.documents.engine import prose
-from app.figures.domain import (
-    GENDERS,
-    MEASURE_WORDS,
-    Choice,
-    Count,
-    Listing,
-    Measure,
-    ongoing,
-    total,
-)
+from app.figures import domain
+from app.figures.domain import Choice, Count, Listing, Measure
 from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
 from app.figures.domain.showing import HIDDEN, number
 from app.kernel import clock
@@ -77,9 +69,9 @@ def report_context(
     if period.final and sheet.earlier:
         every = [*sheet.before, *sheet.counts]
         flow = {
-            measure.value: [total(every, measure, gender=one) for one in GENDERS]
+            measure.value: [domain.total(every, measure, gender=one) for one in domain.GENDERS]
             for measure in (Measure.CARRIED, Measure.NEW, Measure.ENDED)
-        } | {"ongoing": [ongoing(every, one) for one in GENDERS]}
+        } | {"ongoing": [domain.ongoing(every, one) for one in domain.GENDERS]}
         when = f"sedan {sheet.since}" if sheet.since else "under hela tiden"
         parts.append(_participants(f"Deltagare {when}", sheet, flow, every))
     whole = f" och för hela insatsen sedan den {day_words(initiative.starts_on)}"
@@ -115,22 +107,24 @@ def _participants(
     heading: str, sheet: Sheet, flow: Mapping[str, Sequence[int]], counts: Sequence[Count]
 ) -> Context:
     reasons = {
-        one.name: [total(counts, Measure.ENDED, gender=g, among={one.key}) for g in GENDERS]
+        one.name: [
+            domain.total(counts, Measure.ENDED, gender=g, among={one.key}) for g in domain.GENDERS
+        ]
         for one in sheet.choices
         if one.listing is Listing.REASON
     }
     alone = Measure.VOLUME if sheet.individual else Measure.ATTENDED
-    counted = total(counts, alone)
+    counted = domain.total(counts, alone)
     followed = sheet.individual and (not counted or any(any(flow[name]) for name in _FLOW))
     return {
         "rubrik": heading,
         "flode": [_by_gender(label, flow[name]) for name, label in _FLOW.items() if followed],
-        "antal": f"{MEASURE_WORDS[alone]}: {number(counted)}." if counted else "",
+        "antal": f"{domain.MEASURE_WORDS[alone]}: {number(counted)}." if counted else "",
         "orsaker": [_by_gender(label, row) for label, row in reasons.items() if any(row)],
         "remittenter": [
             {"rad": one.name, "alla": number(referred)}
             for one in sheet.choices
-            if (referred := total(counts, Measure.REFERRED, among={one.key}))
+            if (referred := domain.total(counts, Measure.REFERRED, among={one.key}))
         ],
     }
 
@@ -151,7 +145,10 @@ def _money(sheet: Sheet) -> Context:
         amounts = {"beviljat": granted, "anvant": used, "kvar": granted - used}
         return {"rad": label, **{name: kronor(ore) for name, ore in amounts.items()}}
 
-    granted, used = sum(one.ore for one in sheet.lines.values()), total(sheet.counts, Measure.USED)
+    granted, used = (
+        sum(one.ore for one in sheet.lines.values()),
+        domain.total(sheet.counts, Measure.USED),
+    )
     said = []
     if question := sheet.questions.get("forecast"):
         said.append(f"{question.label}: {kronor(sheet.count('forecast'))}.")
@@ -339,9 +336,9 @@ def figures_table(
                     batch.source,
                     one.starts_on,
                     one.ends_on,
-                    MEASURE_WORDS[one.measure],
+                    domain.MEASURE_WORDS[one.measure],
                     one.breakdown if money else names.get(one.breakdown),
-                    GENDERS.get(one.gender),
+                    domain.GENDERS.get(one.gender),
                     None if money else one.value,
                     Ore(one.value) if money else None,
                     clock.day_of(batch.given_at),

@@ -8,9 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.applications.domain.differences import day_words
-from app.kernel import clock
-from app.kernel.finding import without_numbers
-from app.kernel.settings import full_address
+from app.kernel import clock, finding, settings
 from app.reminders.services import Letter, queue_letter
 from app.reports import queries
 from app.reports.domain import Period
@@ -28,8 +26,8 @@ def place(initiative: Initiative, number: int) -> str:
 def _letter(
     session: Session, initiative: Initiative, period: Period, heading: str, text: str
 ) -> Letter:
-    name = without_numbers(initiative.name)
-    link = full_address(place(initiative, period.number))
+    name = finding.without_numbers(initiative.name)
+    link = settings.full_address(place(initiative, period.number))
     return Letter(
         people=queries.recipients(session, initiative),
         heading=heading.format(f"{period.name.lower()}en om {name}"),

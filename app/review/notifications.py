@@ -7,9 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.kernel import clock
-from app.kernel.outbox import queue_mail
-from app.kernel.ui import long_date
+from app.kernel import clock, outbox, ui
 from app.minutes.domain.freezing import AttestationDates
 
 if TYPE_CHECKING:
@@ -79,7 +77,7 @@ class Letter:
     ) -> None:
         """Queue it to one person, by name and e-mail address."""
         name, email = to
-        queue_mail(
+        outbox.queue_mail(
             session,
             recipient=email,
             heading=heading,
@@ -110,10 +108,10 @@ def queue_frozen(session: Session, letter: Letter, to: tuple[str, str], own: str
 
 
 def _when(letter: Letter) -> str:
-    frozen_at, last = letter.version.frozen_at, long_date(letter.dates.last_day)
+    frozen_at, last = letter.version.frozen_at, ui.long_date(letter.dates.last_day)
     if letter.dates.late(clock.day_of(frozen_at)):
         return f"Sista dagen var {last}. Justera så snart du kan."
-    return f"Första dag: {long_date(frozen_at)}\nSista dag: {last}"
+    return f"Första dag: {ui.long_date(frozen_at)}\nSista dag: {last}"
 
 
 def queue_unlocked(session: Session, letter: Letter, to: tuple[str, str]) -> None:
@@ -126,7 +124,7 @@ def remind(session: Session, letter: Letter, to: tuple[str, str]) -> None:
     """Remind a signer that the time is short, or out (rule K7)."""
     heading = f"Påminnelse: {letter.thing} ska justeras"
     is_ = "var" if letter.dates.late(clock.today()) else "är"
-    when = f"Sista dagen {is_} {long_date(letter.dates.last_day)}."
+    when = f"Sista dagen {is_} {ui.long_date(letter.dates.last_day)}."
     text = _REMINDER.format(letter=letter, when=when)
     letter.send(session, to, heading, text, "du ska justera protokollet.")
 

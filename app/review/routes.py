@@ -12,12 +12,11 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.association.domain import Charter
-from app.kernel import clock, db
+from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.ui import long_date, moment
 from app.kernel.web import Answer, see_done
 from app.kernel.words import counted
 from app.meetings import queries as meetings
@@ -29,18 +28,8 @@ from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import attestation_dates
 from app.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
 from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES
-from app.review import queries, services
-from app.review.domain import (
-    FRONT,
-    CommentRow,
-    Difference,
-    ReadingRow,
-    answers_to,
-    changed_words,
-    differences,
-    labels_of,
-    parts_of,
-)
+from app.review import domain, queries, services
+from app.review.domain import CommentRow, Difference, ReadingRow
 from app.review.forms import CommentForm, RefusalForm
 from app.review.policies import COMMENT_MINUTES, JUDGE_MINUTES, READ_REVIEW
 
@@ -80,9 +69,9 @@ def comment(day: date, version_id: int) -> Answer:
     version = _version(day, version_id, COMMENT_MINUTES)
     form = CommentForm()
     place = form.place_number
-    if place is None or place not in parts_of(version.file_version.data or {}):
+    if place is None or place not in domain.parts_of(version.file_version.data or {}):
         raise NotFound
-    form.stand_at(place, labels_of(version.file_version.data or {})[place])
+    form.stand_at(place, domain.labels_of(version.file_version.data or {})[place])
     if form.validate_on_submit() and form.does(
         services.comment,
         actor=acting(),
@@ -95,7 +84,7 @@ def comment(day: date, version_id: int) -> Answer:
 
 
 def _paragraph_id(version: MinutesVersion, place: int) -> int | None:
-    if place == FRONT:
+    if place == domain.FRONT:
         return None
     return queries.paragraph_ids(db.session(), version.meeting_id)[place]
 
@@ -165,7 +154,7 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> A
     one = facts.paragraph(found.paragraph_id or 0)
     if facts.writable and one is not None:
         return see_done(done, "minutes.edit", day=meeting.day, place=one.place)
-    return _back(version, done, one.number if one else FRONT)
+    return _back(version, done, one.number if one else domain.FRONT)
 
 
 def _version(day: date, version_id: int, needed: Permission) -> MinutesVersion:
@@ -222,8 +211,8 @@ def _page(
         inside=actor.may(READ_MEETINGS, version.meeting),
         version=version,
         d=_signed(version),
-        alone=labels_of(data) if version.paragraph_id else None,
-        paragraphs=[place for place in beside if place != FRONT],
+        alone=domain.labels_of(data) if version.paragraph_id else None,
+        paragraphs=[place for place in beside if place != domain.FRONT],
         beside_template="review/_beside.html",
         beside=beside,
         changed=[one for one in beside.values() if one.changes],
@@ -280,21 +269,21 @@ def _beside(
     open_: bool,
 ) -> dict[int, Beside]:
     data = version.file_version.data or {}
-    labels, ids = labels_of(data), queries.paragraph_ids(db.session(), version.meeting_id)
+    labels, ids = domain.labels_of(data), queries.paragraph_ids(db.session(), version.meeting_id)
     by_paragraph: dict[int | None, list[CommentRow]] = {}
     for row in queries.comments(db.session(), version):
         by_paragraph.setdefault(row.paragraph_id, []).append(row)
-    old = parts_of(earlier.file_version.data or {}) if earlier else {}
+    old = domain.parts_of(earlier.file_version.data or {}) if earlier else {}
     return {
         place: Beside(
             place=place,
             label=labels[place],
             comments=tuple(by_paragraph.get(ids[place] if place else None, ())),
-            changes=tuple(differences(place, old.get(place), part)) if earlier else (),
+            changes=tuple(domain.differences(place, old.get(place), part)) if earlier else (),
             new=bool(earlier) and place not in old,
             form=_comment_form(place, labels[place], commented, open_=open_),
         )
-        for place, part in parts_of(data).items()
+        for place, part in domain.parts_of(data).items()
     }
 
 
@@ -332,7 +321,7 @@ def _since(reading: ReadingRow | None, version: MinutesVersion) -> str:
     """Return what has changed since a signer read an earlier version."""
     if reading is None or reading.version_id == version.id:
         return ""
-    return changed_words(reading.fingerprints, version.file_version.data or {})
+    return domain.changed_words(reading.fingerprints, version.file_version.data or {})
 
 
 _SHOWN = frozenset({MeetingState.FROZEN, MeetingState.MINUTES_DRAFTING})
@@ -350,7 +339,7 @@ def comment_panel(
         acts=tuple(
             PanelAct(
                 row.text,
-                f"{row.written_by}, {moment(row.written_at)}, version {row.version_number}",
+                f"{row.written_by}, {ui.moment(row.written_at)}, version {row.version_number}",
                 "Markera som avslutad",
                 url_for("review.resolve", day=facts.held_on, comment_id=row.id),
             )
@@ -366,11 +355,11 @@ def own_comments(session: Session, version: MinutesVersion, actor: Actor) -> lis
     if not own:
         return []
     places = {one: at for at, one in queries.paragraph_ids(session, version.meeting_id).items()}
-    labels = {**labels_of(version.file_version.data or {}), FRONT: "första sidan"}
+    labels = {**domain.labels_of(version.file_version.data or {}), domain.FRONT: "första sidan"}
     links = []
     for row in own:
-        place = places.get(row.paragraph_id or 0, FRONT)
-        answers = [f"{one.written_by}: ”{one.text}”" for one in answers_to(row, rows)]
+        place = places.get(row.paragraph_id or 0, domain.FRONT)
+        answers = [f"{one.written_by}: ”{one.text}”" for one in domain.answers_to(row, rows)]
         links.append(
             PanelLink(
                 f"Din kommentar om {labels.get(place, '')}",
@@ -428,7 +417,7 @@ def review_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
 
 def _sent_back(one: queries.SentBack) -> Task:
     return Task(
-        f"Rätta protokollet från den {long_date(one.held_on)} och lås det igen",
+        f"Rätta protokollet från den {ui.long_date(one.held_on)} och lås det igen",
         url_for("minutes.edit", day=one.held_on),
         rule=f"{one.name} skickade tillbaka det",
     )
@@ -437,7 +426,7 @@ def _sent_back(one: queries.SentBack) -> Task:
 def _commented(one: queries.Commented) -> Task:
     many = counted(one.comments, "en kommentar", "kommentarer")
     return Task(
-        f"Läs {many} till protokollet från den {long_date(one.held_on)}",
+        f"Läs {many} till protokollet från den {ui.long_date(one.held_on)}",
         url_for("review.review", day=one.held_on, version_id=one.version_id),
         rule="Markera som avslutad när det är gjort",
     )
@@ -445,7 +434,7 @@ def _commented(one: queries.Commented) -> Task:
 
 def _late(held_on: date, last_day: date) -> Task:
     return Task(
-        f"Justeringen av protokollet från den {long_date(held_on)} är försenad",
+        f"Justeringen av protokollet från den {ui.long_date(held_on)} är försenad",
         url_for("review.newest", day=held_on),
         last_day,
         "14 dagar efter sammanträdet",

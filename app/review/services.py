@@ -9,13 +9,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy.exc import IntegrityError, OperationalError
 from sqlalchemy.orm import Session
 
+from app.association import domain
 from app.association import queries as association
-from app.association.domain import spoken
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, settings, ui
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.settings import full_address
-from app.kernel.ui import long_date
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
@@ -87,8 +85,8 @@ def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Lett
         version=version,
         association=association.get_association(session).name,
         what=f"{alone[0]} i protokollet" if alone else "Protokollet",
-        meeting=f"sammanträdet den {long_date(held.day)} ({spoken(held.body.name)})",
-        link=full_address(path.format(day=held.day.address, version=version.id)),
+        meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
+        link=settings.full_address(path.format(day=held.day.address, version=version.id)),
         dates=minutes.attestation(session, version.meeting_id),
     )
 

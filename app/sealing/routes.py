@@ -10,14 +10,13 @@ from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
 from werkzeug.wsgi import wrap_file
 
+from app.documents import domain
 from app.documents import services as documents
-from app.documents.domain import PDF, size_words
-from app.kernel import clock, db
+from app.kernel import clock, db, machine
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Task
-from app.kernel.machine import UNDER_WAY
 from app.kernel.settings import settings
 from app.kernel.web import Answer, download, see_other
 from app.kernel.words import counted
@@ -49,10 +48,10 @@ def pdf(export_id: int) -> Answer:
     return render_template(
         "sealing/pdf.html",
         export=found,
-        under_way=found.state in UNDER_WAY,
+        under_way=found.state in machine.UNDER_WAY,
         office=acting().may(MAKE_PDF_AGAIN, found),
         readable=services.may_read(db.session(), acting(), found),
-        size=size_words(found.file_version.size) if found.file_version else "",
+        size=domain.size_words(found.file_version.size) if found.file_version else "",
     )
 
 
@@ -79,7 +78,7 @@ def pdf_file(export_id: int) -> Answer:
     authorize(FOLLOW_PDF, found)
     if found.file_version is None or not services.may_read(session, acting(), found):
         raise NotFound
-    answer = download(b"", filename=found.file_version.filename, media_type=PDF)
+    answer = download(b"", filename=found.file_version.filename, media_type=domain.PDF)
     answer.response = wrap_file(request.environ, documents.open_content(found.file_version))
     answer.content_length = found.file_version.size
     answer.direct_passthrough = True

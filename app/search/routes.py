@@ -9,10 +9,9 @@ from flask import Blueprint, render_template, request, url_for
 
 from app.applications.policies import MANAGE_CALLS
 from app.decisions.services import announced_grants
-from app.kernel import db
+from app.kernel import db, texts
 from app.kernel.authz import PUBLIC, current_actor, requires
 from app.kernel.lemmas import Token
-from app.kernel.texts import searched
 from app.kernel.web import Answer
 from app.publication.domain import DecisionLine
 from app.search import queries
@@ -39,7 +38,7 @@ class Hit(NamedTuple):
 def index() -> Answer:
     """Show what somebody may read that holds every word."""
     session, actor = db.session(), current_actor()
-    text = searched(request.args.get("q"))
+    text = texts.searched(request.args.get("q"))
     page = min(max(1, request.args.get("sida", 1, type=int)), _MOST_PAGES)
     group = next((one for one in GROUPS if one.key == request.args.get("visa")), None)
     words = queries.wanted(session, text)

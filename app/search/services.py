@@ -10,9 +10,8 @@ from typing import Any
 from sqlalchemy import delete, event, insert, select, tuple_
 from sqlalchemy.orm import Session
 
-from app.kernel import db
+from app.kernel import db, lemmas
 from app.kernel.db import Base
-from app.kernel.lemmas import tokens
 from app.search import queries
 from app.search.domain import Kind, Told, Weight
 from app.search.models import SearchEntry, SearchFilling, SearchWord
@@ -54,7 +53,7 @@ def words_of(one: Told) -> dict[str, int]:
     texts = ((one.text, Weight.TEXT), (one.note, Weight.TEXT), (one.heading, Weight.HEADING))
     day = one.day.isoformat() if one.day else ""
     for text, weight in (*texts, (day, Weight.TEXT), (one.name, Weight.NAME)):
-        said = list(tokens(text))
+        said = list(lemmas.tokens(text))
         # "2017/12" is all of a case's number, and a part of that of its records.
         least = min(len(said) - 1, 2) if weight is Weight.NAME else 0
         for token in said:

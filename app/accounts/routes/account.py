@@ -7,17 +7,8 @@ import re
 import flask
 from flask import abort, flash, g, render_template, request, url_for
 
-from app.accounts import queries, services
-from app.accounts.domain import (
-    MANAGE_PEOPLE,
-    OWN_ACCOUNT,
-    Purpose,
-    device_words,
-    hash_token,
-    in_groups,
-    key_address,
-    local_target,
-)
+from app.accounts import domain, queries, services
+from app.accounts.domain import Purpose
 from app.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
 from app.accounts.routes.people import sender_name
 from app.accounts.routes.signing_in import as_json, go, pages
@@ -29,14 +20,14 @@ from app.kernel.web import Answer, see_done, see_other
 
 
 @pages.get("/mitt-konto")
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def account() -> Answer:
     """Show one's own facts, the form for a new password and the open sessions."""
     return _page(PasswordForm())
 
 
 @pages.post("/mitt-konto")
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def change_password() -> Answer:
     """Change one's own password; other sessions are closed."""
     form = PasswordForm()
@@ -53,7 +44,7 @@ def change_password() -> Answer:
 
 
 @pages.post("/mitt-konto/inloggningar/<int:session_id>/avsluta")
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def revoke_session(session_id: int) -> Answer:
     """Close one of one's own sessions."""
     with db.transaction() as session:
@@ -67,11 +58,11 @@ def _token() -> str:
 
 def _page(form: PasswordForm) -> Answer:
     session, actor = db.session(), acting()
-    present = hash_token(_token())
+    present = domain.hash_token(_token())
     opened = [
         {
             "id": row.id,
-            "device": device_words(row.user_agent),
+            "device": domain.device_words(row.user_agent),
             "created_at": row.created_at,
             "last_seen_at": row.last_seen_at,
             "present": row.token_hash == present,
@@ -99,7 +90,7 @@ _ASKED: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
 
 
 @pages.get(_BASE)
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def second_factors() -> Answer:
     """Show what there is beside the password, and what can be added."""
     session, actor = db.session(), acting()
@@ -113,7 +104,7 @@ def second_factors() -> Answer:
 
 
 @pages.route(f"{_BASE}/kodapp/ny", methods=["GET", "POST"])
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def begin_totp() -> Answer:
     """Ask for the password, and make the secret of an authenticator app."""
     form = AppPasswordForm()
@@ -125,7 +116,7 @@ def begin_totp() -> Answer:
 
 
 @pages.route(f"{_BASE}/kodapp", methods=["GET", "POST"])
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def confirm_totp() -> Answer:
     """Show the secret as a picture and as text until a first code shows that the app has it."""
     form = AppCodeForm()
@@ -145,16 +136,19 @@ def _totp_page(form: AppCodeForm) -> Answer:
     session, actor = db.session(), acting()
     secret = services.waiting_secret(session, actor=actor)
     email = queries.user(session, actor.user_id).email
-    address = key_address(secret, issuer=sender_name(), email=email)
+    address = domain.key_address(secret, issuer=sender_name(), email=email)
     picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
     return form.rendered(
-        "accounts/totp_confirm.html", picture=picture, address=address, secret=in_groups(secret)
+        "accounts/totp_confirm.html",
+        picture=picture,
+        address=address,
+        secret=domain.in_groups(secret),
     )
 
 
 def _added(told: str, codes: list[str]) -> Answer:
     """Show new recovery codes, this once, or go on to where the person was."""
-    onward = local_target(request.args.get("next"), url_for("accounts.second_factors"))
+    onward = domain.local_target(request.args.get("next"), url_for("accounts.second_factors"))
     if codes:
         return render_template(
             "accounts/recovery_codes.html", told=told, codes=codes, onward=onward
@@ -164,7 +158,7 @@ def _added(told: str, codes: list[str]) -> Answer:
 
 
 @pages.route(f"{_BASE}/kodapp/ta-bort", methods=["GET", "POST"])
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def remove_totp() -> Answer:
     """Ask for password and a factor, and remove the authenticator app."""
     form = FactorForm()
@@ -174,7 +168,7 @@ def remove_totp() -> Answer:
 
 
 @pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=["GET", "POST"])
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def remove_passkey(passkey_id: int) -> Answer:
     """Ask for password and a factor, and remove one of one's passkeys."""
     found = services.own_passkey(db.session(), acting(), passkey_id)
@@ -187,7 +181,7 @@ def remove_passkey(passkey_id: int) -> Answer:
 
 
 @pages.route(f"{_BASE}/reservkoder", methods=["GET", "POST"])
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def renew_recovery_codes() -> Answer:
     """Ask for password and a factor, and show new recovery codes, this once."""
     form = FactorForm()
@@ -206,7 +200,7 @@ def _factor_page(form: FactorForm, what: str, name: str = "") -> Answer:
 
 
 @pages.route(f"{_BASE}/passnyckel/ny", methods=["GET", "POST"])
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def add_passkey() -> Answer:
     """Keep the passkey that the browser makes on the page; needs JavaScript."""
     form = PasskeyForm()
@@ -224,7 +218,7 @@ def add_passkey() -> Answer:
 
 
 @pages.post(f"{_BASE}/passnyckel/fraga")
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def ask_new_passkey() -> Answer:
     """Tell the browser what passkey to make."""
     with db.transaction() as session:
@@ -232,7 +226,7 @@ def ask_new_passkey() -> Answer:
 
 
 @pages.post(f"{_BASE}/fraga")
-@requires(OWN_ACCOUNT)
+@requires(domain.OWN_ACCOUNT)
 def ask_passkey() -> Answer:
     """Tell the browser what to ask a passkey: to sign these bytes, or to change the factors."""
     purpose, bound_to = request.form.get("purpose", ""), request.form.get("bound_to", "")
@@ -246,7 +240,7 @@ def ask_passkey() -> Answer:
 
 
 @pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def reset_second_factor(person_id: int) -> Answer:
     """Ask, and then take away a person's second factors."""
     found = queries.person(db.session(), person_id)

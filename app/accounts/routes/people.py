@@ -6,16 +6,14 @@ from datetime import timedelta
 
 from flask import flash, render_template, request, url_for
 
-from app.accounts import queries, services
-from app.accounts.domain import MANAGE_PEOPLE, SEE_PEOPLE, local_target
+from app.accounts import domain, queries, services
 from app.accounts.forms import ForgottenForm, InviteAllForm, InviteForm, PersonForm
 from app.accounts.queries import LoginState
 from app.accounts.routes.signing_in import go, pages
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, ui
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.forms import Form
 from app.kernel.settings import full_address, settings
-from app.kernel.ui import association_of_page
 from app.kernel.web import Answer, see_done
 
 _PEOPLE = "/forbundet/personer"
@@ -24,18 +22,18 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
 @pages.get(_PEOPLE)
-@requires(SEE_PEOPLE)
+@requires(domain.SEE_PEOPLE)
 def people() -> Answer:
     """List everybody, by Swedish alphabet."""
     session = db.session()
     words = _assignments()
     rows = [(row, words.get(row.id, [])) for row in queries.people(session)]
-    may_manage = acting().may(MANAGE_PEOPLE)
+    may_manage = acting().may(domain.MANAGE_PEOPLE)
     return render_template("accounts/people.html", rows=rows, may_manage=may_manage)
 
 
 @pages.get(_PERSON)
-@requires(SEE_PEOPLE)
+@requires(domain.SEE_PEOPLE)
 def person(person_id: int) -> Answer:
     """Show one person: facts, assignments, login, what has happened."""
     session = db.session()
@@ -46,7 +44,7 @@ def person(person_id: int) -> Answer:
         person=found,
         assignments=_assignments().get(person_id, []),
         entries=history.events(session, entity),
-        may_manage=acting().may(MANAGE_PEOPLE),
+        may_manage=acting().may(domain.MANAGE_PEOPLE),
         has_factor=bool(found.user_id and queries.has_second_factor(session, found.user_id)),
     )
 
@@ -61,7 +59,7 @@ def _assignments(days_ahead: int = 0) -> dict[int, list[str]]:
 
 
 @pages.route(f"{_PEOPLE}/ny", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def new_person() -> Answer:
     """Add a person to the register."""
     form = PersonForm()
@@ -69,7 +67,7 @@ def new_person() -> Answer:
         made := form.makes(services.create_person, actor=acting(), facts=form.to_facts())
     ):
         told = f"{made.name} finns nu i personregistret."
-        if back := local_target(request.args.get("next"), ""):
+        if back := domain.local_target(request.args.get("next"), ""):
             flash(told, "success")
             return go(f"{back}?person={made.id}")
         return see_done(told, "accounts.person", person_id=made.id)
@@ -77,7 +75,7 @@ def new_person() -> Answer:
 
 
 @pages.route(f"{_PERSON}/andra", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def edit_person(person_id: int) -> Answer:
     """Change what the register says about a person."""
     found = queries.person(db.session(), person_id)
@@ -99,7 +97,7 @@ def edit_person(person_id: int) -> Answer:
 
 
 @pages.route(f"{_PERSON}/bjud-in", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def invite(person_id: int) -> Answer:
     """Give a person a login; without a mail server the link is shown, this once."""
     found = queries.person(db.session(), person_id)
@@ -122,7 +120,7 @@ def invite(person_id: int) -> Answer:
 
 
 @pages.route(f"{_PEOPLE}/bjud-in", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def invite_all() -> Answer:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
     words = _assignments(_SOON) | _assignments()
@@ -133,7 +131,7 @@ def invite_all() -> Answer:
     reached = [one for one in found if one.email]
     form = InviteAllForm(people=[str(one.id) for one in reached if one.login is LoginState.NONE])
     form.people.choices = {str(one.id): one.name for one in reached}
-    back, links = local_target(request.args.get("next"), url_for("accounts.people")), None
+    back, links = domain.local_target(request.args.get("next"), url_for("accounts.people")), None
     if form.validate_on_submit():
         links = form.makes(
             services.invite_all,
@@ -178,12 +176,12 @@ def invitation_link(token: str) -> str:
 
 def sender_name() -> str:
     """Return who the mail is from."""
-    association = next(iter(association_of_page()), None)
+    association = next(iter(ui.association_of_page()), None)
     return str(association.name) if association else "Klubba"
 
 
 @pages.route(f"{_PERSON}/stang-inloggningen", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def close_user(person_id: int) -> Answer:
     """Ask, and then close a person's login."""
     found = queries.person(db.session(), person_id)
@@ -197,7 +195,7 @@ def close_user(person_id: int) -> Answer:
 
 
 @pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
-@requires(MANAGE_PEOPLE)
+@requires(domain.MANAGE_PEOPLE)
 def remove_person(person_id: int) -> Answer:
     """Ask, and then remove somebody who was added by mistake."""
     found = queries.person(db.session(), person_id)

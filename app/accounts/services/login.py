@@ -9,24 +9,9 @@ from datetime import timedelta
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
-from app.accounts import queries
-from app.accounts.domain import (
-    SEEN_EVERY,
-    KnownBrowser,
-    Purpose,
-    device_words,
-    fold_email,
-    hash_token,
-    must_enrol,
-    second_factor_needed,
-)
-from app.accounts.models import (
-    LoginAttempt,
-    LoginSession,
-    PasskeyChallenge,
-    PendingLogin,
-    User,
-)
+from app.accounts import domain, queries
+from app.accounts.domain import KnownBrowser, Purpose
+from app.accounts.models import LoginAttempt, LoginSession, PasskeyChallenge, PendingLogin, User
 from app.accounts.services import passkeys, strong
 from app.kernel import clock, history
 from app.kernel.actor import OFFICE, Actor
@@ -74,7 +59,7 @@ def login(
             browser that the login has been opened with after 5 there.
     """
     user = queries.user_by_email(session, email)
-    allowed = strong.login_limits(fold_email(email), address, user, browser)
+    allowed = strong.login_limits(domain.fold_email(email), address, user, browser)
     strong.refuse_too_many(session, allowed)
     if not strong.fits(user, password) or user is None:
         strong.count_failure(session, allowed)
@@ -88,17 +73,19 @@ def admit(session: Session, user: User, *, user_agent: str) -> SignedInAs | Seco
     """Let the one with the right password in, or ask for the second factor as the rules say."""
     rule = queries.login_rule(session)
     enrolled = queries.has_second_factor(session, user.id)
-    if second_factor_needed(rule, enrolled=enrolled):
+    if domain.second_factor_needed(rule, enrolled=enrolled):
         return _pend(session, user)
     held = frozenset().union(*queries.seats_of(session, user.person_id, clock.today()))
     office = any(role in OFFICE for role, _ in held)
-    limited = must_enrol(rule, enrolled=enrolled, office=office)
+    limited = domain.must_enrol(rule, enrolled=enrolled, office=office)
     return open_for(session, user, user_agent=user_agent, limited=limited)
 
 
 def _pend(session: Session, user: User) -> SecondStep:
     token = secrets.token_urlsafe(32)
-    session.add(PendingLogin(user=user, token_hash=hash_token(token), created_at=clock.now()))
+    session.add(
+        PendingLogin(user=user, token_hash=domain.hash_token(token), created_at=clock.now())
+    )
     session.flush()
     return SecondStep(token)
 
@@ -145,14 +132,20 @@ def open_for(session: Session, user: User, *, user_agent: str, limited: bool = F
     token, now = secrets.token_urlsafe(32), clock.now()
     opened = LoginSession(
         user=user,
-        token_hash=hash_token(token),
+        token_hash=domain.hash_token(token),
         created_at=now,
         last_seen_at=now,
         user_agent=user_agent[:_AGENT],
         limited=limited,
     )
     session.add(opened)
-    note(session, actor_of(user), opened, "login", f"loggade in med {device_words(user_agent)}")
+    note(
+        session,
+        actor_of(user),
+        opened,
+        "login",
+        f"loggade in med {domain.device_words(user_agent)}",
+    )
     return SignedInAs(token, user.id, user.person.name, limited)
 
 
@@ -171,7 +164,7 @@ def logout(session: Session, *, actor: Actor, token: str) -> None:
 def revoke_session(session: Session, *, actor: Actor, session_id: int) -> None:
     """Close one of the person's own sessions; raises NotFound for anybody else's."""
     found = queries.session_of(session, actor.user_id, session_id)
-    words = device_words(found.user_agent)
+    words = domain.device_words(found.user_agent)
     _revoke(session, actor, found.id, f"avslutade sin inloggning med {words}")
 
 
@@ -187,7 +180,7 @@ def revoke_all(session: Session, user_id: int, *, but: str | None = None) -> Non
         LoginSession.user_id == user_id, LoginSession.revoked_at.is_(None)
     )
     if but:
-        statement = statement.where(LoginSession.token_hash != hash_token(but))
+        statement = statement.where(LoginSession.token_hash != domain.hash_token(but))
     session.execute(statement.values(revoked_at=clock.now()))
 
 
@@ -210,7 +203,7 @@ def mark_seen(session: Session, *, session_id: int) -> None:
     now = clock.now()
     session.execute(
         update(LoginSession)
-        .where(LoginSession.id == session_id, LoginSession.last_seen_at <= now - SEEN_EVERY)
+        .where(LoginSession.id == session_id, LoginSession.last_seen_at <= now - domain.SEEN_EVERY)
         .values(last_seen_at=now)
     )
 

@@ -189,10 +189,7 @@ def _take(
 def begin_registration(session: Session, *, actor: Actor) -> str:
     """Return, as JSON, what the browser's ``navigator.credentials.create`` is asked for."""
     from webauthn import generate_registration_options, options_to_json  # noqa: PLC0415
-    from webauthn.helpers.structs import (  # noqa: PLC0415 -- see the module
-        AuthenticatorSelectionCriteria,
-        ResidentKeyRequirement,
-    )
+    from webauthn.helpers.structs import AuthenticatorSelectionCriteria, ResidentKeyRequirement  # noqa: PLC0415 -- see the module
 
     user = queries.user(session, actor.user_id)
     held = list(queries.second_factors(session, user.id).passkeys)

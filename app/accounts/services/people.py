@@ -10,15 +10,7 @@ from datetime import timedelta
 from sqlalchemy import delete, exists, select
 from sqlalchemy.orm import Session
 
-from app.accounts import notifications, queries
-from app.accounts.domain import (
-    BETWEEN_LINKS,
-    INVITATION_LIFE,
-    NEW_PASSWORD_LIFE,
-    fold_email,
-    hash_token,
-    sort_key,
-)
+from app.accounts import domain, notifications, queries
 from app.accounts.models import Invitation, Person, User
 from app.accounts.services import strong
 from app.accounts.services.login import SecondStep, SignedInAs, actor_of, admit, note, revoke_all
@@ -58,7 +50,7 @@ _LABELS = {
 def create_person(session: Session, *, actor: Actor | None, facts: PersonFacts) -> Person:
     """Add a person to the register; raises DomainError when the family name is empty."""
     _check_name(facts)
-    person = Person(**asdict(facts), sort_key=sort_key(facts.family_name, facts.given_name))
+    person = Person(**asdict(facts), sort_key=domain.sort_key(facts.family_name, facts.given_name))
     session.add(person)
     note(session, actor, person, "create_person", f"lade till {facts.name} i personregistret")
     return person
@@ -106,7 +98,7 @@ def _check_name(facts: PersonFacts) -> None:
 
 def _give_address(session: Session, user: User, email: str) -> str:
     """Let the login have the address, unless another login has it; return the former one."""
-    address = fold_email(email)
+    address = domain.fold_email(email)
     if not address:
         raise DomainError("accounts.email_missing", field="email")
     other = queries.user_by_email(session, address)
@@ -175,7 +167,7 @@ def invite_all(
     links = []
     for person in (queries.person(session, one) for one in person_ids):
         email = person.login_email or person.email
-        other = queries.user_by_email(session, fold_email(email))
+        other = queries.user_by_email(session, domain.fold_email(email))
         if other is not None and other.id != person.user_id:
             raise DomainError("accounts.address_shared", name=person.name, other=other.person.name)
         link = invite(
@@ -215,15 +207,15 @@ def forgotten(
 
     Nothing tells whoever asks whether it is. The second factors stay as they are.
     """
-    user = queries.user_by_email(session, fold_email(email))
+    user = queries.user_by_email(session, domain.fold_email(email))
     if user is None or user.closed_at is not None:
         return
     newest = max(
         (one.created_at for one in queries.waiting_invitations(session, user.id)), default=None
     )
-    if newest is not None and clock.now() - newest < BETWEEN_LINKS:
+    if newest is not None and clock.now() - newest < domain.BETWEEN_LINKS:
         return
-    token, invitation = _new_invitation(session, user, NEW_PASSWORD_LIFE)
+    token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
     notifications.send_forgotten(
         session, invitation, link=link_of(token), association_name=association_name
     )
@@ -237,13 +229,15 @@ def forgotten(
 
 
 def _new_invitation(
-    session: Session, user: User, life: timedelta = INVITATION_LIFE
+    session: Session, user: User, life: timedelta = domain.INVITATION_LIFE
 ) -> tuple[str, Invitation]:
     now = clock.now()
     for earlier in queries.waiting_invitations(session, user.id):
         earlier.expires_at = min(earlier.expires_at, now)
     token, last = secrets.token_urlsafe(32), now + life
-    made = Invitation(user=user, token_hash=hash_token(token), created_at=now, expires_at=last)
+    made = Invitation(
+        user=user, token_hash=domain.hash_token(token), created_at=now, expires_at=last
+    )
     session.add(made)
     session.flush()
     return token, made

@@ -24,34 +24,15 @@ from cryptography.hazmat.primitives.twofactor.totp import TOTP
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
-from app.accounts import queries
-from app.accounts.domain import (
-    CODE_DIGITS,
-    CODE_DRIFT,
-    CODE_STEP,
-    FAILURE_WINDOW,
-    FAILURES_PER_ACCOUNT,
-    FAILURES_PER_ADDRESS,
-    HELP_TOLD,
-    RECOVERY_CODES,
-    KnownBrowser,
-    Purpose,
-    assurance,
-    clean_code,
-    code_counter,
-    hash_token,
-    in_groups,
-    is_app_code,
-    password_weakness,
-)
+from app.accounts import domain, queries
+from app.accounts.domain import KnownBrowser, Purpose
 from app.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
 from app.accounts.services import passkeys
-from app.kernel import clock, db, health
+from app.kernel import clock, db, health, hiding
 from app.kernel.actor import Actor
 from app.kernel.conditions.database import reading
 from app.kernel.errors import DomainError
 from app.kernel.health import Condition, State
-from app.kernel.hiding import box
 from app.kernel.settings import settings
 
 # OWASP's second choice: strong enough, and four logins at once stay under a worker's memory.
@@ -63,7 +44,7 @@ _NOBODY = hasher.hash("ingen har det här lösenordet")
 def hash_new(password: str, person: Person, email: str, *, field: str = "password") -> str:
     """Return the hash of a password that somebody chooses; raises DomainError when it is weak."""
     own = (person.given_name, person.family_name, email)
-    weakness = password_weakness(password, own)
+    weakness = domain.password_weakness(password, own)
     if weakness:
         raise DomainError(weakness, field=field)
     return hasher.hash(password)
@@ -94,13 +75,16 @@ def login_limits(
     keeps nobody out of it.
     """
     if user is not None and browser is not None and user.id in browser.users:
-        return {f"browser:{browser.name}:{user.id}": FAILURES_PER_ACCOUNT}
-    return {f"account:{email}": FAILURES_PER_ACCOUNT, f"address:{address}": FAILURES_PER_ADDRESS}
+        return {f"browser:{browser.name}:{user.id}": domain.FAILURES_PER_ACCOUNT}
+    return {
+        f"account:{email}": domain.FAILURES_PER_ACCOUNT,
+        f"address:{address}": domain.FAILURES_PER_ADDRESS,
+    }
 
 
 def own_limits(user: User, what: str) -> dict[str, int]:
     """Return the same for a step that only the right password leads to, or the open login."""
-    return {f"{what}:{user.id}": FAILURES_PER_ACCOUNT}
+    return {f"{what}:{user.id}": domain.FAILURES_PER_ACCOUNT}
 
 
 def forget_failures(session: Session, allowed: Mapping[str, int]) -> None:
@@ -111,11 +95,11 @@ def forget_failures(session: Session, allowed: Mapping[str, int]) -> None:
 
 def refuse_too_many(session: Session, allowed: Mapping[str, int]) -> None:
     """Refuse while a key has too many failures; the sentence says when to try again."""
-    since = clock.now() - FAILURE_WINDOW
+    since = clock.now() - domain.FAILURE_WINDOW
     for key, most in allowed.items():
         failed = queries.failures(session, key, since=since)
         if len(failed) >= most:
-            until = (failed[most - 1] + FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
+            until = (failed[most - 1] + domain.FAILURE_WINDOW).astimezone(clock.STOCKHOLM)
             raise DomainError("accounts.too_many_failures", until=until.strftime("%H.%M"))
 
 
@@ -138,7 +122,7 @@ _ABOUT = b"klubba: second factor, 1"
 
 
 def _box() -> Fernet:
-    return box(settings().secret_key, _ABOUT)
+    return hiding.box(settings().secret_key, _ABOUT)
 
 
 def hidden(text: str) -> str:
@@ -173,8 +157,8 @@ def new_secret() -> str:
 def code_at(secret: str, counter: int) -> str:
     """Return the six digits that an app with the secret shows at a step of half a minute."""
     # Authenticator apps know no other hash; the code's strength does not rest on collisions.
-    app = TOTP(base64.b32decode(secret), CODE_DIGITS, SHA1(), CODE_STEP)  # noqa: S303
-    return app.generate(counter * CODE_STEP).decode()
+    app = TOTP(base64.b32decode(secret), domain.CODE_DIGITS, SHA1(), domain.CODE_STEP)  # noqa: S303
+    return app.generate(counter * domain.CODE_STEP).decode()
 
 
 def use_app_code(session: Session, totp: Totp, code: str) -> None:
@@ -183,8 +167,8 @@ def use_app_code(session: Session, totp: Totp, code: str) -> None:
     Raises:
         DomainError: on ``code``: ``accounts.wrong_code`` or ``accounts.code_used``.
     """
-    secret, now = shown(totp.secret), code_counter(clock.now())
-    steps = range(now - CODE_DRIFT, now + CODE_DRIFT + 1)
+    secret, now = shown(totp.secret), domain.code_counter(clock.now())
+    steps = range(now - domain.CODE_DRIFT, now + domain.CODE_DRIFT + 1)
     fitting = [step for step in steps if compare_digest(code_at(secret, step), code)]
     if not fitting:
         raise DomainError("accounts.wrong_code", field="code")
@@ -204,14 +188,15 @@ def new_recovery_codes(session: Session, user_id: int) -> list[str]:
     session.execute(delete(RecoveryCode).where(RecoveryCode.user_id == user_id))
     plain = [
         "".join(secrets.choice(_LETTERS) for _ in range(_RECOVERY_LENGTH))
-        for _ in range(RECOVERY_CODES)
+        for _ in range(domain.RECOVERY_CODES)
     ]
     now = clock.now()
     session.add_all(
-        RecoveryCode(user_id=user_id, code_hash=hash_token(code), created_at=now) for code in plain
+        RecoveryCode(user_id=user_id, code_hash=domain.hash_token(code), created_at=now)
+        for code in plain
     )
     session.flush()
-    return [in_groups(code, between="-") for code in plain]
+    return [domain.in_groups(code, between="-") for code in plain]
 
 
 def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
@@ -220,7 +205,7 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
         update(RecoveryCode)
         .where(
             RecoveryCode.user_id == user_id,
-            RecoveryCode.code_hash == hash_token(clean_code(code)),
+            RecoveryCode.code_hash == domain.hash_token(domain.clean_code(code)),
             RecoveryCode.used_at.is_(None),
         )
         .values(used_at=clock.now())
@@ -231,7 +216,7 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
 
 def could_be_recovery(code: str) -> bool:
     """Say whether a cleaned code has the length of a recovery code."""
-    return len(code) == _RECOVERY_LENGTH and not is_app_code(code)
+    return len(code) == _RECOVERY_LENGTH and not domain.is_app_code(code)
 
 
 _GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
@@ -282,19 +267,19 @@ def confirm_strongly(
     if not queries.has_second_factor(session, actor.user_id):
         raise DomainError("accounts.no_second_factor")
     user = confirm_password(session, actor=actor, password=password)
-    if could_be_recovery(clean_code(code)) and not assertion:
+    if could_be_recovery(domain.clean_code(code)) and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
     how = second_factor(session, user, code, assertion, bound_to=bound_to)
-    return assurance(f"password_{how}", _help(session, user))
+    return domain.assurance(f"password_{how}", _help(session, user))
 
 
 def with_help_told(session: Session, actor: Actor, sentence: str) -> str:
     """Return a sentence of the log with what others have lately done to the actor's login."""
-    return assurance(sentence, _help(session, queries.user(session, actor.user_id)))
+    return domain.assurance(sentence, _help(session, queries.user(session, actor.user_id)))
 
 
 def _help(session: Session, user: User) -> list[tuple[str, date, str]]:
-    helped = queries.help_given(session, user, since=clock.now() - HELP_TOLD)
+    helped = queries.help_given(session, user, since=clock.now() - domain.HELP_TOLD)
     return [(one.action, clock.day_of(one.at), one.actor_name) for one in helped]
 
 
@@ -317,7 +302,7 @@ def second_factor(
         if assertion:
             passkeys.check_assertion(session, user, assertion, purpose=purpose, bound_to=bound_to)
             return "passkey"
-        return _by_code(session, user, clean_code(code), purpose)
+        return _by_code(session, user, domain.clean_code(code), purpose)
     except DomainError as error:
         if error.code in _GUESSES:
             count_failure(session, allowed)
@@ -328,7 +313,7 @@ def _by_code(session: Session, user: User, code: str, purpose: Purpose) -> str:
     if not code:
         raise DomainError("accounts.code_missing", field="code")
     factors = queries.second_factors(session, user.id)
-    if is_app_code(code) and factors.totp is not None and factors.app_ready:
+    if domain.is_app_code(code) and factors.totp is not None and factors.app_ready:
         use_app_code(session, factors.totp, code)
         return "totp"
     if purpose is not Purpose.SIGN and use_recovery_code(session, user.id, code):

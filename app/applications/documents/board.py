@@ -9,15 +9,8 @@ from typing import Any
 from babel.dates import format_date
 from sqlalchemy.orm import Session
 
-from app.applications import queries
-from app.applications.domain import (
-    DIRECTION_WORDS,
-    STANCE_WORDS,
-    ApplicationState,
-    DecisionKind,
-    OpinionState,
-    Stance,
-)
+from app.applications import domain, queries
+from app.applications.domain import ApplicationState, DecisionKind, OpinionState, Stance
 from app.applications.domain.agreeing import Terms
 from app.applications.domain.budget import Budget, budget_of, category_words
 from app.applications.domain.calls import FrameYear, YearWith
@@ -26,17 +19,14 @@ from app.applications.domain.form import ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, clauses, day, join
 from app.applications.domain.preparing import GROUND_WORDS, OPINION_WORDS, Ground
 from app.applications.models import Application, ApplicationDecision, GroupMeeting, RecordedDecision
-from app.applications.queries import deciding, preparing
-from app.applications.queries.changing import comparison
+from app.applications.queries import changing, deciding, preparing, whole
 from app.applications.queries.preparing import MatterRow, OpinionRow, Standing
-from app.applications.queries.whole import counting_answers
 from app.association import queries as association
 from app.association.domain import letterhead
 from app.documents.domain import in_a_name
 from app.documents.engine import prose
-from app.kernel import clock
+from app.kernel import clock, money
 from app.kernel.actor import Role
-from app.kernel.money import HARD_SPACE, kronor
 
 _SHORT = 280  # characters of one opinion in the brief; the whole opinion lies in the case
 
@@ -100,7 +90,7 @@ def position_clause(found: Standing, name: str) -> str:
     """Return where the group stands as an att-sats without "att", or nothing."""
     if found.position is None:
         return ""
-    amount = kronor(found.position_ore) if found.position_ore is not None else ""
+    amount = money.kronor(found.position_ore) if found.position_ore is not None else ""
     return {
         Stance.GRANT: f"bevilja ansökan om medfinansiering av {name}",
         Stance.GRANT_IN_PART: (
@@ -131,7 +121,7 @@ def brief_context(
     is not known is left out.
     """
     found = preparing.standing(session, application.id)
-    answers = counting_answers(session, application.id)
+    answers = whole.counting_answers(session, application.id)
     years = preparing.applied_years(session, application.id)
     return {
         "forbund": letterhead(association.get_association(session)),
@@ -152,7 +142,7 @@ def brief_context(
 
 def _summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
     """Return the application in short; of a change, what it would change and why."""
-    table = comparison(session, application)
+    table = changing.comparison(session, application)
     if table is None:
         return prose(answers.get("initiative", {}).get("summary") or "", pasted=True)
     return [
@@ -169,7 +159,7 @@ def _compared(table: ShownTable | None) -> list[Any]:
 
 def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, str]]:
     initiative = answers.get("initiative", {})
-    direction = DIRECTION_WORDS[application.direction] if application.direction else ""
+    direction = domain.DIRECTION_WORDS[application.direction] if application.direction else ""
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
         ("Sökande", application.applicant),
@@ -191,8 +181,8 @@ def _preparation_period(application: Application) -> str:
 
 
 def _amounts(years: Sequence[tuple[int, int]], total: int) -> list[dict[str, str]]:
-    rows = [{"ar": str(year), "sokt": kronor(ore)} for year, ore in years]
-    return [*rows, {"ar": "Summa", "sokt": kronor(total)}] if rows else []
+    rows = [{"ar": str(year), "sokt": money.kronor(ore)} for year, ore in years]
+    return [*rows, {"ar": "Summa", "sokt": money.kronor(total)}] if rows else []
 
 
 def _preparation(found: Standing | None) -> Context:
@@ -219,7 +209,7 @@ def _opinion(one: OpinionRow) -> dict[str, str]:
     return {
         "medlem": one.organisation,
         "yttrande": opinion_word(one),
-        "belopp": kronor(one.ore) if one.ore is not None else "",
+        "belopp": money.kronor(one.ore) if one.ore is not None else "",
         "skal": _reasons(one),
     }
 
@@ -228,7 +218,7 @@ def opinion_word(one: OpinionRow) -> str:
     """Return what an opinion says in a word: "Tillstyrker", "Jäv", "Inte lämnat"."""
     if one.state is OpinionState.OPEN:
         return "Inte lämnat"
-    return STANCE_WORDS[one.stance] if one.stance else OPINION_WORDS[one.state]
+    return domain.STANCE_WORDS[one.stance] if one.stance else OPINION_WORDS[one.state]
 
 
 def _reasons(one: OpinionRow) -> str:
@@ -256,7 +246,7 @@ def _frame(year: YearWith) -> dict[str, str]:
 
 
 def _kronor(ore: int | None) -> str:
-    return "" if ore is None else kronor(ore)
+    return "" if ore is None else money.kronor(ore)
 
 
 def report_filename(meeting: GroupMeeting) -> str:
@@ -327,7 +317,7 @@ def _signed_by(session: Session) -> dict[str, str]:
 
 
 def _by_year(amounts: Mapping[int, int]) -> list[dict[str, str]]:
-    return [{"ar": str(year), "belopp": kronor(ore)} for year, ore in sorted(amounts.items())]
+    return [{"ar": str(year), "belopp": money.kronor(ore)} for year, ore in sorted(amounts.items())]
 
 
 def _period(application: Application) -> str:
@@ -389,12 +379,12 @@ def _frame_rows(
 def _frame_row(one: FrameYear, asked: int, *, others: int) -> dict[str, str]:
     return {
         "ar": str(one.year),
-        "ram": kronor(one.frame) if one.frame is not None else "saknas",
-        "beslutat": kronor(one.decided),
-        "reserverat": kronor(one.elsewhere),
-        "andra": kronor(others),
-        "forslag": kronor(asked),
-        "kvar": kronor(one.if_here) if one.if_here is not None else "okänt",
+        "ram": money.kronor(one.frame) if one.frame is not None else "saknas",
+        "beslutat": money.kronor(one.decided),
+        "reserverat": money.kronor(one.elsewhere),
+        "andra": money.kronor(others),
+        "forslag": money.kronor(asked),
+        "kvar": money.kronor(one.if_here) if one.if_here is not None else "okänt",
     }
 
 
@@ -412,8 +402,8 @@ def letter_context(
     # The answer to a change goes to the owner that asked for it, also when another takes over.
     asking = (application.extends if application.topic else None) or application
     organisation = queries.answers(session, asking.id).get("organisation", {})
-    table = comparison(session, application) if row.kind in GRANTING else None
-    label = paragraph.paragraph_label.replace(" ", HARD_SPACE)
+    table = changing.comparison(session, application) if row.kind in GRANTING else None
+    label = paragraph.paragraph_label.replace(" ", money.HARD_SPACE)
     where = f"den {day(paragraph.meeting_on)}, {label}"
     return {
         **_head(
@@ -430,7 +420,7 @@ def letter_context(
         "beslut_inledning": charter.decision_words.strip().rstrip(":"),
         "beslut": list(paragraph.clauses),  # the words that were attested
         "belopp": _by_year(ruling.by_year) if ruling.total and not table else [],
-        "summa": kronor(ruling.total) if ruling.total and not table else "",
+        "summa": money.kronor(ruling.total) if ruling.total and not table else "",
         "andring": _compared(table),
         "skal": prose(" ".join(ruling.reasons.split())),
         "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
@@ -468,7 +458,7 @@ def agreement_context(
     organisation = answers.get("organisation", {})
     heading = f"Överenskommelse om insatsen {application.name}"
     head = _head(session, application, "Överenskommelse", heading)
-    table = comparison(session, application)
+    table = changing.comparison(session, application)
     nothing_new = {"belopp": "Inga medel" if table else "Inga nya medel"}
     cancels = application.topic is Topic.CANCEL
     return {
@@ -479,10 +469,12 @@ def agreement_context(
             "adress": organisation.get("postal_address") or "",
         },
         "insats": application.name,
-        "inriktning": DIRECTION_WORDS[application.direction] if application.direction else "",
+        "inriktning": domain.DIRECTION_WORDS[application.direction]
+        if application.direction
+        else "",
         "period": "Genomförs inte" if cancels else _period(application),
         "beslutet": _decision(application),
-        "beviljat": kronor(sum(granted.values())),
+        "beviljat": money.kronor(sum(granted.values())),
         "beviljat_per_ar": _by_year(granted) or [nothing_new],
         "forlanger": _follows(session, application) + _moves(moved),
         "andring": _compared(table),
@@ -496,10 +488,11 @@ def agreement_context(
         ]
         or [{"slag": "Inga rapporter" if table else "Som i den tidigare överenskommelsen"}],
         "utbetalningar": [
-            {"dag": one.due_on.isoformat(), "belopp": kronor(one.ore)} for one in terms.payments
+            {"dag": one.due_on.isoformat(), "belopp": money.kronor(one.ore)}
+            for one in terms.payments
         ]
         or [nothing_new],
-        "utbetalningar_summa": kronor(sum(one.ore for one in terms.payments)),
+        "utbetalningar_summa": money.kronor(sum(one.ore for one in terms.payments)),
         "villkor": prose(terms.terms, pasted=True),
         "underskrifter": [
             {"part": head["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
@@ -525,7 +518,7 @@ def _decision(application: Application) -> str:
 
 def _moves(moved: Mapping[tuple[str, int], int]) -> str:
     told = join(
-        f"{kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
+        f"{money.kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
         for (text, year), ore in sorted(moved.items(), key=lambda one: (one[0][1], one[1]))
     )
     return (
@@ -551,12 +544,12 @@ def _budget_rows(budget: Budget) -> list[dict[str, str]]:
             {
                 "ar": year,
                 "kostnad": cost.text or category_words(cost.category),
-                "belopp": kronor(cost.amounts[year]),
+                "belopp": money.kronor(cost.amounts[year]),
             }
             for cost in costs
         ]
         total = sum(cost.amounts[year] for cost in costs)
-        rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": kronor(total)})
+        rows.append({"ar": "", "kostnad": f"Summa {year}", "belopp": money.kronor(total)})
     return rows
 
 

@@ -14,19 +14,10 @@ from datetime import date
 from typing import Any
 
 from app.applications.domain.budget import FINANCING_FORMS
-from app.applications.domain.form import (
-    BUDGET,
-    COST_CATEGORIES,
-    Answers,
-    Field,
-    Section,
-    Sort,
-)
+from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, Section, Sort
 from app.applications.domain.refusals import Fault, Faults, Path
-from app.kernel import reading, texts
+from app.kernel import finding, reading, texts
 from app.kernel.errors import DomainError
-from app.kernel.finding import luhn, personal_numbers
-from app.kernel.texts import folded
 
 
 def check_organisation_number(text: str) -> str:
@@ -48,7 +39,7 @@ def check_organisation_number(text: str) -> str:
 def check_bankgiro(text: str) -> str:
     """Return the number as "670-6600" or "5051-4900"; raises DomainError."""
     digits = _digits(text)
-    if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not luhn(digits):
+    if not re.fullmatch(r"\d{7,8}", digits, re.ASCII) or not finding.luhn(digits):
         raise DomainError("application.bad_bankgiro")
     return f"{digits[:-4]}-{digits[-4:]}"
 
@@ -56,7 +47,7 @@ def check_bankgiro(text: str) -> str:
 def check_plusgiro(text: str) -> str:
     """Return the number as "4 15 63-8"; raises DomainError."""
     digits = _digits(text)
-    if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not luhn(digits):
+    if not re.fullmatch(r"\d{2,8}", digits, re.ASCII) or not finding.luhn(digits):
         raise DomainError("application.bad_plusgiro")
     head, last = digits[:-1], digits[-1]
     odd = len(head) % 2
@@ -67,14 +58,14 @@ def check_plusgiro(text: str) -> str:
 def check_cfar(text: str) -> str:
     """Return the eight digits of a workplace; raises DomainError."""
     digits = _digits(text)
-    if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not luhn(digits):
+    if not re.fullmatch(r"\d{8}", digits, re.ASCII) or not finding.luhn(digits):
         raise DomainError("application.bad_cfar")
     return digits
 
 
 def _digits(text: str) -> str:
     """Take away what may stand between the digits, and "BG" or "Plusgiro" before them."""
-    return re.sub(r"^[a-z\s.:]+|[\s-]|[.,;]+$", "", folded(text).lower())
+    return re.sub(r"^[a-z\s.:]+|[\s-]|[.,;]+$", "", texts.folded(text).lower())
 
 
 LARGEST_WHOLE = 999_999_999
@@ -118,7 +109,7 @@ def read_text(field: Field, value: Any, path: Path, found: Faults) -> str | None
         found.add(path, "application.too_long", length=len(text), limit=field.limit)
     # Rule F4, rule F6. A telephone number may look like a date with a check digit by chance.
     elif field.name != TELEPHONE:
-        for number in personal_numbers(text):
+        for number in finding.personal_numbers(text):
             if number not in found.fine:
                 found.add(path, "application.personal_number", number=number)
                 break
@@ -438,7 +429,7 @@ def numbers_in(answers: Any) -> list[str]:
 
 def _numbers(value: Any) -> Iterator[str]:
     if isinstance(value, str):
-        yield from personal_numbers(texts.clean(value))
+        yield from finding.personal_numbers(texts.clean(value))
     elif isinstance(value, Mapping):
         for name, inner in value.items():
             yield from () if name == TELEPHONE else _numbers(inner)

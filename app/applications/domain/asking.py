@@ -5,27 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from app.applications.domain import tailoring
 from app.applications.domain.agreeing import USUAL_TERMS
-from app.applications.domain.form import (
-    BUDGET,
-    COST_CATEGORIES,
-    Answers,
-    Field,
-    Section,
-    Sort,
-)
-from app.applications.domain.tailoring import (
-    FILES,
-    MORE,
-    Ask,
-    Form,
-    OwnQuestion,
-    Place,
-    Rhythm,
-    Start,
-    always_asked,
-    every_section,
-)
+from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, Section, Sort
+from app.applications.domain.tailoring import Ask, Form, OwnQuestion, Place, Rhythm, Start
 from app.kernel.errors import DomainError
 from app.kernel.texts import BULLET
 
@@ -64,23 +47,23 @@ SORT_WORDS = {
     Sort.CHOICE: "Ett val",
     Sort.CHOICES: "Flera val",
 }
-_FILES = Section(FILES, "Bilagor", "Bilagor som ni vill ha till ansökan.")
+_FILES = Section(tailoring.FILES, "Bilagor", "Bilagor som ni vill ha till ansökan.")
 _OWN = "own"
 _ASK = "ask_"  # before the names of questions: here they are no dates, ages or telephones
 
 
 def parts(form: Form) -> tuple[Section, ...]:
     """Return every part that can be looked into, the attachments last."""
-    return (*every_section(form.version), _FILES)
+    return (*tailoring.every_section(form.version), _FILES)
 
 
 def about_parts(form: Form) -> Section:
     """Return the page about which parts there are, and what the money comes with."""
-    fixed = {page for page, _ in always_asked(form.start)}
+    fixed = {page for page, _ in tailoring.always_asked(form.start)}
     free = {
         page.key: page.title
-        for page in every_section(form.version)
-        if page.key not in {MORE, *fixed}
+        for page in tailoring.every_section(form.version)
+        if page.key not in {tailoring.MORE, *fixed}
     }
     return Section(
         "form",
@@ -154,13 +137,17 @@ def usual(page: Section, question: Field) -> Ask:
 
 
 def _free(form: Form, page: Section) -> Iterator[Field]:
-    fixed = always_asked(form.start)
+    fixed = tailoring.always_asked(form.start)
     return (one for one in page.fields if (page.key, one.name) not in fixed)
 
 
 def fixed_questions(form: Form, page: Section) -> list[str]:
     """Return the questions on a page that are always asked."""
-    return [one.label for one in page.fields if (page.key, one.name) in always_asked(form.start)]
+    return [
+        one.label
+        for one in page.fields
+        if (page.key, one.name) in tailoring.always_asked(form.start)
+    ]
 
 
 def about_part(form: Form, page: Section) -> Section:
@@ -180,7 +167,7 @@ def _choices(page: Section, question: Field) -> Mapping[str, str]:
 
 
 def _own_rows(page: Section) -> Field:
-    is_file = page.key == FILES
+    is_file = page.key == tailoring.FILES
     columns = [
         Field("label", "Bilaga" if is_file else "Fråga", Sort.LINE, limit=200),
         Field("help", "Hjälptext", Sort.LINE, required=False, limit=300),

@@ -14,28 +14,12 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.applications.domain import budget
+from app.applications.domain import budget, tailoring
 from app.applications.domain.answering import CUT
-from app.applications.domain.form import (
-    BUDGET,
-    PURPOSES,
-    Answers,
-    Content,
-    Field,
-    Section,
-    Sort,
-)
+from app.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Lack, error, warning
 from app.applications.domain.states import INHERITING, Kind
-from app.applications.domain.tailoring import (
-    FILES,
-    AnyForm,
-    Ask,
-    as_answered,
-    attachments_missing,
-    section,
-    sections,
-)
+from app.applications.domain.tailoring import AnyForm, Ask, section
 from app.kernel.money import HARD_SPACE
 
 
@@ -53,16 +37,18 @@ def missing(
     an initiative that has been granted; ``attached`` are the titles of its attachments. An
     application may be sent without errors.
     """
-    form = as_answered(form, content)
-    pages = sections(form)
+    form = tailoring.as_answered(form, content)
+    pages = tailoring.sections(form)
     found = [lack for page in pages for lack in _required(page, content)]
     checked = [lack for check in _CHECKS for lack in check(content, today)]
     if not goes_on:
         checked += _check_kind(content)
     found += [lack for lack in checked if _is_asked(form, lack)]
-    for one in attachments_missing(form, attached):
-        found.append(error(FILES, "file", "attachment", f"Lägg till bilagan ”{one.label}”."))
-    order = [*(page.key for page in pages), FILES]
+    for one in tailoring.attachments_missing(form, attached):
+        found.append(
+            error(tailoring.FILES, "file", "attachment", f"Lägg till bilagan ”{one.label}”.")
+        )
+    order = [*(page.key for page in pages), tailoring.FILES]
     return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
 
 
@@ -290,7 +276,7 @@ def section_states(
         levels.setdefault(lack.section, set()).add(lack.level)
     return {
         page.key: _state_of(bool(content.get(page.key)), levels.get(page.key, set()))
-        for page in sections(form)
+        for page in tailoring.sections(form)
     }
 
 

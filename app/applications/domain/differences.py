@@ -15,8 +15,7 @@ from datetime import date
 from difflib import SequenceMatcher
 from typing import Any
 
-from app.applications.domain import budget
-from app.applications.domain.answering import YES_NO_WORDS
+from app.applications.domain import answering, budget
 from app.applications.domain.form import (
     BUDGET,
     Answers,
@@ -144,7 +143,7 @@ def _choices(field: Field, value: Sequence[str]) -> str:
 
 _WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
     Sort.DAY: lambda _field, value: day_words(date.fromisoformat(value)),
-    Sort.YES_NO: lambda _field, value: YES_NO_WORDS.get(value, value),
+    Sort.YES_NO: lambda _field, value: answering.YES_NO_WORDS.get(value, value),
     Sort.MONEY: lambda _field, value: kronor(value),
     Sort.CHOICE: _choice,
     Sort.CHOICES: _choices,

@@ -14,16 +14,9 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from types import MappingProxyType
 
+from app.applications.domain import changing
 from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget, Cost, category_words
-from app.applications.domain.changing import (
-    TOPIC_WORDS,
-    Change,
-    Grant,
-    Line,
-    Topic,
-    about_words,
-    difference,
-)
+from app.applications.domain.changing import Change, Grant, Line, Topic
 from app.applications.domain.states import DecisionKind, Kind, Outcome
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
@@ -433,7 +426,7 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
     more = after.total - before.total
     if more > 0:
         yield f"bevilja {after.owner} ytterligare högst {kronor(more)} för {what}"
-    if (moved := difference(before, after)) and after.lines:
+    if (moved := changing.difference(before, after)) and after.lines:
         yield f"ändra beloppen för {what}: " + join(
             f"{text} {year} från {kronor(before.amounts.get((text, year), 0))} till "
             f"{kronor(after.amounts.get((text, year), 0))}"
@@ -502,7 +495,7 @@ def _conditions(ruling: Ruling) -> Iterable[str]:
 
 
 def _reject(ruling: Ruling, matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    about = about_words(matter.change.topic if matter.change else None)
+    about = changing.about_words(matter.change.topic if matter.change else None)
     what = f"avslå ansökan från {matter.applicant} om {about} av insatsen {matter.name}"
     yield f"{what} {motivated(ruling.reasons)}"
 
@@ -528,7 +521,7 @@ def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> It
 def asked(matter: Matter, applied_ore: int) -> str:
     """Return what is applied for in a sentence."""
     if matter.change:
-        what = TOPIC_WORDS[matter.change.topic].lower()
+        what = changing.TOPIC_WORDS[matter.change.topic].lower()
         return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."
     amount = f"{kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
     if matter.kind is Kind.EXTENSION and matter.ends_on:

@@ -9,22 +9,9 @@ from enum import StrEnum
 from typing import NamedTuple
 from urllib.parse import urlencode
 
+from app.applications.domain import states
 from app.applications.domain.changing import title_of
-from app.applications.domain.states import (
-    DECLINED_WORD,
-    DIRECTION_WORDS,
-    ENDED,
-    KIND_WORDS,
-    OFFICE_WORDS,
-    OUTCOME_WORDS,
-    PENDING,
-    ApplicationState,
-    DecisionKind,
-    Direction,
-    Kind,
-    Outcome,
-    applicants_word,
-)
+from app.applications.domain.states import ENDED, PENDING, applicants_word
 from app.kernel.spreadsheets import Cell, Ore
 
 
@@ -47,20 +34,20 @@ STANDING_WORDS = {
 }
 STATES_OF = {
     Standing.PENDING: PENDING,
-    Standing.ON_AGENDA: frozenset({ApplicationState.ON_AGENDA}),
+    Standing.ON_AGENDA: frozenset({states.ApplicationState.ON_AGENDA}),
     Standing.ENDED: ENDED,
 }
 OUTCOMES_OF = {
-    Standing.GRANTED: frozenset({Outcome.GRANTED, Outcome.GRANTED_IN_PART}),
-    Standing.REJECTED: frozenset({Outcome.REJECTED}),
+    Standing.GRANTED: frozenset({states.Outcome.GRANTED, states.Outcome.GRANTED_IN_PART}),
+    Standing.REJECTED: frozenset({states.Outcome.REJECTED}),
 }
 # The board of the pipeline, from the left; what is decided leaves it.
 COLUMNS = (
-    ApplicationState.SUBMITTED,
-    ApplicationState.REGISTERED,
-    ApplicationState.IN_PREPARATION,
-    ApplicationState.READY_FOR_BOARD,
-    ApplicationState.ON_AGENDA,
+    states.ApplicationState.SUBMITTED,
+    states.ApplicationState.REGISTERED,
+    states.ApplicationState.IN_PREPARATION,
+    states.ApplicationState.READY_FOR_BOARD,
+    states.ApplicationState.ON_AGENDA,
 )
 
 
@@ -71,8 +58,8 @@ class Wanted:
     text: str = ""
     year: int | None = None  # of submission
     standing: Standing | None = None
-    kind: Kind | None = None
-    direction: Direction | None = None
+    kind: states.Kind | None = None
+    direction: states.Direction | None = None
     municipality: str = ""
 
     @property
@@ -107,10 +94,10 @@ class Listed(NamedTuple):
     name: str
     organisation: str
     organisation_number: str
-    kind: Kind
-    direction: Direction | None
-    state: ApplicationState
-    outcome: Outcome | None
+    kind: states.Kind
+    direction: states.Direction | None
+    state: states.ApplicationState
+    outcome: states.Outcome | None
     applied_ore: int
     granted_ore: int | None
     submitted_at: datetime | None
@@ -120,7 +107,7 @@ class Listed(NamedTuple):
     paragraph_label: str
     completion_open: bool = False
     declined_on: date | None = None
-    last_decision: DecisionKind | None = None
+    last_decision: states.DecisionKind | None = None
     topic: str | None = None
 
     @property
@@ -132,8 +119,10 @@ class Listed(NamedTuple):
     def word(self) -> str:
         """Return the state in a word, or the outcome once there is one."""
         if self.declined_on:
-            return DECLINED_WORD
-        return OUTCOME_WORDS[self.outcome] if self.outcome else OFFICE_WORDS[self.state]
+            return states.DECLINED_WORD
+        return (
+            states.OUTCOME_WORDS[self.outcome] if self.outcome else states.OFFICE_WORDS[self.state]
+        )
 
     @property
     def applicants_word(self) -> str:
@@ -147,7 +136,7 @@ class Listed(NamedTuple):
     @property
     def mark(self) -> str:
         """Return the shape that goes with the word."""
-        if self.outcome is Outcome.REJECTED:
+        if self.outcome is states.Outcome.REJECTED:
             return "rejected"
         if self.outcome and not self.declined_on:
             return "done"
@@ -179,8 +168,8 @@ def export_row(one: Listed) -> tuple[Cell, ...]:
         one.name,
         one.organisation,
         one.organisation_number,
-        KIND_WORDS[one.kind],
-        DIRECTION_WORDS[one.direction] if one.direction else "",
+        states.KIND_WORDS[one.kind],
+        states.DIRECTION_WORDS[one.direction] if one.direction else "",
         one.submitted_at.date() if one.submitted_at else None,
         one.word,
         Ore(one.applied_ore),

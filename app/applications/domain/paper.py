@@ -12,15 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from app.applications.domain.answering import (
-    COST_TEXT,
-    CUT,
-    FINANCIER,
-    YES_NO_WORDS,
-    numbers_in,
-    read_answers,
-    read_value,
-)
+from app.applications.domain import answering
 from app.applications.domain.budget import FINANCING_FORMS, payer_of
 from app.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Faults
@@ -29,7 +21,6 @@ from app.applications.domain.tailoring import AnyForm, sections
 from app.kernel import reading, texts
 from app.kernel.errors import DomainError
 from app.kernel.reading import UnreadableError
-from app.kernel.texts import folded
 
 PAPER = {
     "paper.not_word": (
@@ -68,7 +59,7 @@ def _printed(page: Section, question: Field, places: Sequence[str]) -> Field:
     if page.key == BUDGET:
         return replace(question, fields=_columns(question), help=_BUDGET_HELP[question.name])
     if question.sort is Sort.YES_NO:
-        return replace(question, choices=YES_NO_WORDS)
+        return replace(question, choices=answering.YES_NO_WORDS)
     if question.sort is Sort.MUNICIPALITIES and places:
         return replace(question, sort=Sort.CHOICES, choices={name: name for name in places})
     if question.name == "kind":
@@ -81,13 +72,19 @@ def _columns(table: Field) -> tuple[Field, ...]:
     return {
         "costs": (
             Field("category", "Slag", Sort.CHOICE, choices=table.choices),
-            Field("text", "Vad kostnaden är", Sort.LINE, required=False, limit=COST_TEXT.limit),
+            Field(
+                "text",
+                "Vad kostnaden är",
+                Sort.LINE,
+                required=False,
+                limit=answering.COST_TEXT.limit,
+            ),
             Field("financier", "Betalas av", Sort.LINE, required=False),
             Field("period", "År eller fas", Sort.LINE),
             _AMOUNT,
         ),
         "financing": (
-            FINANCIER,
+            answering.FINANCIER,
             Field("form", "Form", Sort.CHOICE, choices=FINANCING_FORMS),
             _AMOUNT,
         ),
@@ -225,7 +222,7 @@ class _Part:
         ):
             text = _shortened(whole, question.limit)
             told = f"Svaret är {len(whole)} tecken och får vara högst {question.limit}."
-            self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {CUT}.")
+            self.leave(where, f"{told} Början är med. Korta svaret, och ta bort {answering.CUT}.")
         try:
             value = _read(question, text) if _plain(text).strip("-–—") else None
         except UnreadableError as error:
@@ -238,7 +235,9 @@ class _Part:
         if not self.given:
             return None
         given = self.given | (_costs(self.given["costs"]) if "costs" in self.given else {})
-        kept, faults = read_answers(self.page, {**before, **given}, numbers_in(before))
+        kept, faults = answering.read_answers(
+            self.page, {**before, **given}, answering.numbers_in(before)
+        )
         if not faults:
             return kept
         name = "costs" if faults[0].path[0] == "periods" else str(faults[0].path[0])
@@ -270,8 +269,8 @@ def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
 
 def _shortened(text: str, limit: int) -> str:
     """Return what fits, cut between words and marked, so that it is not sent as it is."""
-    fits = text[: limit - len(CUT) - 1]
-    return f"{fits.rpartition(' ')[0].rstrip() or fits} {CUT}"
+    fits = text[: limit - len(answering.CUT) - 1]
+    return f"{fits.rpartition(' ')[0].rstrip() or fits} {answering.CUT}"
 
 
 def _one_line(text: str) -> str:
@@ -302,7 +301,7 @@ def _read(question: Field, text: str) -> Any:
             raise UnreadableError(sentence)
         return chosen[0]
     faults = Faults()
-    value = read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
+    value = answering.read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
     if faults:
         raise UnreadableError(faults[0].text)
     return value
@@ -345,7 +344,7 @@ def _choice(choices: Mapping[str, str], line: str) -> str:
 
 
 def _plain(text: str) -> str:
-    return " ".join(folded(text).casefold().split())
+    return " ".join(texts.folded(text).casefold().split())
 
 
 def _first_line(text: str) -> str:

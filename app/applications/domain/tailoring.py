@@ -15,15 +15,7 @@ from typing import Any
 
 from app.applications.domain import changing
 from app.applications.domain import form as whole
-from app.applications.domain.form import (
-    BUDGET,
-    COST_CATEGORIES,
-    LATEST_FORM,
-    Content,
-    Field,
-    Section,
-    Sort,
-)
+from app.applications.domain.form import Content, Field, Section, Sort
 from app.applications.domain.states import Direction
 
 FILES = "files"
@@ -96,7 +88,7 @@ Place = tuple[str, str]
 class Form:
     """A version of the whole form, and what is changed in it; also what the money comes with."""
 
-    version: int = LATEST_FORM
+    version: int = whole.LATEST_FORM
     start: Start = Start.WHOLE
     left_out: frozenset[str] = frozenset()
     asks: frozenset[tuple[Place, Ask]] = frozenset()
@@ -140,7 +132,7 @@ def as_answered(form: AnyForm, content: Content) -> AnyForm:
 def every_section(version: int) -> tuple[Section, ...]:
     """Return the pages that an association can choose among."""
     pages = list(whole.sections(version))
-    at = next(place for place, page in enumerate(pages) if page.key == BUDGET)
+    at = next(place for place, page in enumerate(pages) if page.key == whole.BUDGET)
     return (*pages[:at], _MORE, *pages[at:])
 
 
@@ -158,14 +150,14 @@ def _without_participants(page: Section) -> Section:
 
 
 def _page(form: Form, page: Section) -> Section:
-    own = (question.field for question in form.own_of(page.key) if page.key != BUDGET)
+    own = (question.field for question in form.own_of(page.key) if page.key != whole.BUDGET)
     return replace(page, fields=(*_fields(form, page), *own))
 
 
 def _fields(form: Form, page: Section) -> Iterator[Field]:
     for one in page.fields:
         found = one
-        if (page.key, one.name) == (BUDGET, "costs") and form.categories:
+        if (page.key, one.name) == (whole.BUDGET, "costs") and form.categories:
             found = replace(one, choices={words: words for words in form.categories})
         ask = form.ask(page.key, one.name)
         if ask is Ask.REQUIRED:
@@ -188,9 +180,9 @@ def attachments_missing(form: AnyForm, attached: Collection[str]) -> list[OwnQue
 
 def cost_categories(form: AnyForm) -> Mapping[str, str]:
     """Return the kinds of costs that can be chosen."""
-    page = section(form if isinstance(form, int) else replace(form, change=None), BUDGET)
+    page = section(form if isinstance(form, int) else replace(form, change=None), whole.BUDGET)
     costs = next((one for one in page.fields if one.name == "costs"), None) if page else None
-    return (costs.choices if costs else None) or COST_CATEGORIES
+    return (costs.choices if costs else None) or whole.COST_CATEGORIES
 
 
 _NAMES = frozenset({("organisation", "name"), ("initiative", "name"), ("initiative", "kind")})
@@ -199,7 +191,7 @@ _FOR_THE_BOARD = _NAMES | {
     ("initiative", "starts_on"),
     ("initiative", "ends_on"),
     ("purpose", "purposes"),
-    (BUDGET, "applied"),
+    (whole.BUDGET, "applied"),
 }
 
 
@@ -219,7 +211,7 @@ _READY: Mapping[Start, Mapping[str, str]] = {
         "purpose": "purposes",
         "activities": "methods",
         "parties": "parties",
-        BUDGET: "costs applied",
+        whole.BUDGET: "costs applied",
     },
     Start.IDEA: {
         "organisation": "name email",
@@ -228,14 +220,14 @@ _READY: Mapping[Start, Mapping[str, str]] = {
         "need": "need",
         "target_group": "description",
         "parties": "parties?",
-        BUDGET: "applied?",
+        whole.BUDGET: "applied?",
     },
     Start.FILE: {
         "organisation": "name organisation_number?",
         "contacts": "people?",
         "initiative": "name kind direction municipalities? starts_on ends_on summary?",
         "purpose": "purposes",
-        BUDGET: "applied",
+        whole.BUDGET: "applied",
     },
 }
 
@@ -243,7 +235,7 @@ _READY: Mapping[Start, Mapping[str, str]] = {
 _THE_FILE = OwnQuestion("Ansökan", help="Er ansökan så som ni själva har skrivit den.")
 
 
-def ready(start: Start, version: int = LATEST_FORM) -> Form:
+def ready(start: Start, version: int = whole.LATEST_FORM) -> Form:
     """Return one of the ready forms."""
     if start is Start.WHOLE:
         return Form(version)

@@ -11,32 +11,14 @@ from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
 from wtforms import Form as Plain
 from wtforms.validators import InputRequired, Optional
 
-from app.applications.domain import DECISION_WORDS, SIGNED_WORDS, DecisionKind, SignedBy
+from app.applications.domain import DECISION_WORDS, SIGNED_WORDS, DecisionKind, SignedBy, granting
 from app.applications.domain.agreeing import Payment, Report, Terms
 from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_words
 from app.applications.domain.changing import TOPIC_WORDS, Topic
-from app.applications.domain.granting import (
-    AppliedLine,
-    Cell,
-    Ruling,
-    can_be_parted,
-    cell_errors,
-    cell_name,
-    in_full,
-)
+from app.applications.domain.granting import AppliedLine, Cell, Ruling
 from app.applications.forms.applying import NumbersForm
+from app.kernel import forms
 from app.kernel.errors import sentence
-from app.kernel.forms import (
-    Day,
-    Form,
-    LongText,
-    Money,
-    ReleaseReason,
-    RunningText,
-    Text,
-    Version,
-    Whole,
-)
 from app.kernel.ui import short_date
 from app.registry.domain import MeetingAhead
 
@@ -54,27 +36,27 @@ class RulingForm(NumbersForm):
         choices={str(kind): word for kind, word in DECISION_WORDS.items()},
         coerce=DecisionKind,
     )
-    conditions = LongText(
+    conditions = forms.LongText(
         "Villkor",
         limit=_TEXT,
         description="Ett på varje rad, till exempel: Insatsen redovisar två gånger om året.",
     )
-    reasons = LongText(
+    reasons = forms.LongText(
         "Skäl",
         limit=_TEXT,
         description="Behövs vid avslag. Står i beslutet och i brevet till sökanden.",
     )
-    refer_to = LongText(
+    refer_to = forms.LongText(
         "Återremitteras till och för",
         limit=_TEXT,
         description="Fortsätt meningen: återremittera ärendet …, till exempel till "
         "utvecklingsgruppen för att beskriva målgruppen.",
     )
-    table_to = Day("Bordläggs till sammanträdet")
-    ends_on = Day(
+    table_to = forms.Day("Bordläggs till sammanträdet")
+    ends_on = forms.Day(
         "Slutdatum som beviljas", description="Ändra om det ska vara ett annat än det sökta."
     )
-    version = Version()
+    version = forms.Version()
 
     lines: Sequence[AppliedLine] = ()
     new_end: date | None = None  # that a change asks for
@@ -82,7 +64,7 @@ class RulingForm(NumbersForm):
     @property
     def cells(self) -> list[Cell]:
         """Return every line and year that can be granted in part."""
-        return sorted(in_full(self.lines)) if can_be_parted(self.lines) else []
+        return sorted(granting.in_full(self.lines)) if granting.can_be_parted(self.lines) else []
 
     @property
     def years(self) -> list[int]:
@@ -91,7 +73,7 @@ class RulingForm(NumbersForm):
 
     def cell(self, year: int, position: int) -> Any:
         """Return the field of one amount, or None where nothing is applied for."""
-        name = cell_name(year, position)
+        name = granting.cell_name(year, position)
         return self._fields.get(name)
 
     def to_values(self) -> dict[str, Any]:
@@ -120,7 +102,7 @@ class RulingForm(NumbersForm):
         fine = bool(super().validate(extra_validators))
         if self.kind.data is not DecisionKind.GRANT_IN_PART:
             return fine
-        faults = cell_errors(self.lines, self.to_values()["amounts"])
+        faults = granting.cell_errors(self.lines, self.to_values()["amounts"])
         for (year, position), error in faults.items():
             field = self.cell(year, position)
             field.errors = [*field.errors, sentence(error)]
@@ -132,16 +114,16 @@ def ruling_form(
 ) -> RulingForm:
     """Return the form with one field for each line and year, filled from a ruling."""
     fields = {
-        cell_name(year, line.position): Money(f"{line.text} {year}")
+        granting.cell_name(year, line.position): forms.Money(f"{line.text} {year}")
         for line in lines
         for year in line.years
-        if can_be_parted(lines)
+        if granting.can_be_parted(lines)
     }
     made = type(
         "RulingFormOfLines", (RulingForm,), {**fields, "lines": tuple(lines), "new_end": new_end}
     )
-    shown = ruling or Ruling(DecisionKind.GRANT, in_full(lines))
-    amounts = shown.amounts or in_full(lines)
+    shown = ruling or Ruling(DecisionKind.GRANT, granting.in_full(lines))
+    amounts = shown.amounts or granting.in_full(lines)
     form: RulingForm = made(
         data={
             "kind": shown.kind,
@@ -151,7 +133,7 @@ def ruling_form(
             "table_to": shown.table_to,
             "ends_on": shown.ends_on or new_end,
             "version": version,
-            **{cell_name(*cell): amounts.get(cell, 0) for cell in in_full(lines)},
+            **{granting.cell_name(*cell): amounts.get(cell, 0) for cell in granting.in_full(lines)},
         }
     )
     if not form.cells:
@@ -160,17 +142,17 @@ def ruling_form(
     return form
 
 
-class AgendaForm(Form):
+class AgendaForm(forms.Form):
     """Which meeting, what stands above the proposal, and which papers go with it."""
 
     meeting_id = RadioField(
         "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=int, choices={}
     )
-    background = RunningText(
+    background = forms.RunningText(
         "Bakgrund",
         description="Står ovanför förslaget på dagordningen och i protokollet.",
     )
-    presenter = Text("Föredragande")
+    presenter = forms.Text("Föredragande")
     with_brief = BooleanField("Beredningsunderlaget", default=True)
     with_application = BooleanField("Ansökan som den skickades in", default=True)
 
@@ -184,15 +166,15 @@ class AgendaForm(Form):
             self.meeting_id.data = found[0].meeting_id
 
 
-class FrameForm(Form):
+class FrameForm(forms.Form):
     """The frame of one year."""
 
-    year = Whole("År")
-    ore = Money("Ram för insatser")
-    source = Text(
+    year = forms.Whole("År")
+    ore = forms.Money("Ram för insatser")
+    source = forms.Text(
         "Beslut", description="Var ramen är beslutad, till exempel Budget 2017, § 66/2016."
     )
-    version = Version()
+    version = forms.Version()
 
 
 SPARE = 1  # empty rows after the filled ones; an emptied row is taken away
@@ -201,15 +183,15 @@ SPARE = 1  # empty rows after the filled ones; an emptied row is taken away
 class ReportRow(Plain):
     """A day when the owner reports."""
 
-    due_on = Day("Senast")
+    due_on = forms.Day("Senast")
     final = BooleanField("Slutrapport")
 
 
 class PaymentRow(Plain):
     """A planned payment."""
 
-    due_on = Day("Tidigast")
-    ore = Money("Belopp")
+    due_on = forms.Day("Tidigast")
+    ore = forms.Money("Belopp")
 
 
 class AgreementForm(NumbersForm):
@@ -220,13 +202,13 @@ class AgreementForm(NumbersForm):
     costs: FieldList[Any]
     reports = FieldList(FormField(ReportRow))
     payments = FieldList(FormField(PaymentRow))
-    terms = LongText(
+    terms = forms.LongText(
         "Villkor",
         description="En rad som börjar med bindestreck blir en punkt, med # en mellanrubrik.",
     )
-    owner_signatory = Text("Undertecknar för huvudmannen", description="Namn och titel.")
-    our_signatory = Text("Undertecknar för förbundet", description="Namn och titel.")
-    version = Version()
+    owner_signatory = forms.Text("Undertecknar för huvudmannen", description="Namn och titel.")
+    our_signatory = forms.Text("Undertecknar för förbundet", description="Namn och titel.")
+    version = forms.Version()
 
     years: Sequence[int] = ()
     granted: Mapping[int, int] = {}
@@ -301,8 +283,8 @@ def agreement_form(
     present = {cost.category: category_words(cost.category) for cost in terms.budget.costs}
     row_fields: dict[str, Any] = {
         "category": SelectField("Kostnadsslag", [Optional()], choices={**categories, **present}),
-        "text": Text("Kostnad"),
-        **{f"ore_{year}": Money(str(year)) for year in years},
+        "text": forms.Text("Kostnad"),
+        **{f"ore_{year}": forms.Money(str(year)) for year in years},
     }
     row = type("CostRow", (Plain,), row_fields)
     parts = {"costs": FieldList(FormField(row)), "years": tuple(years), "granted": granted}
@@ -341,16 +323,16 @@ def _data(terms: Terms) -> dict[str, Any]:
     }
 
 
-class LetOutForm(Form):
+class LetOutForm(forms.Form):
     """What somebody decides about a letter that may have to stay inside."""
 
-    release_reason = ReleaseReason()
+    release_reason = forms.ReleaseReason()
 
 
-class SigningForm(Form):
+class SigningForm(forms.Form):
     """When and how both parties signed, with the signed pages."""
 
-    signed_on = Day("Undertecknad den", "Ange dagen då den sista skrev under.")
+    signed_on = forms.Day("Undertecknad den", "Ange dagen då den sista skrev under.")
     signed_by = RadioField(
         "Så skrev parterna under",
         [InputRequired("Välj hur överenskommelsen undertecknades.")],
@@ -367,7 +349,7 @@ class SigningForm(Form):
 WHOLE_FORM = "whole"
 
 
-class TopicForm(Form):
+class TopicForm(forms.Form):
     """What shall change in an initiative."""
 
     topic = RadioField("Vad gäller ansökan?", [InputRequired("Välj vad ansökan gäller.")])
@@ -388,4 +370,4 @@ class DeclineForm(NumbersForm):
 
     where = "avståendet"
 
-    reason = LongText("Skäl", "Skriv varför sökanden avstår.", limit=_TEXT)
+    reason = forms.LongText("Skäl", "Skriv varför sökanden avstår.", limit=_TEXT)

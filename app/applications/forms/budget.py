@@ -12,13 +12,7 @@ from werkzeug.datastructures import MultiDict
 from wtforms import FieldList, FormField
 
 from app.applications.domain.answering import read_answers
-from app.applications.domain.budget import (
-    FINANCING_FORMS,
-    Budget,
-    budget_of,
-    payer_of,
-    payer_words,
-)
+from app.applications.domain.budget import FINANCING_FORMS, Budget, budget_of, payer_of, payer_words
 from app.applications.domain.form import COST_CATEGORIES, Answers, Section
 from app.applications.domain.refusals import Path
 from app.applications.forms.section import OneOf, RowForm, SectionForm, mark_optional

@@ -9,14 +9,8 @@ from wtforms import RadioField, SelectField, SelectMultipleField
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import CheckboxInput, ListWidget
 
-from app.applications.domain import STANCE_WORDS, Stance
-from app.applications.domain.preparing import (
-    GROUND_WORDS,
-    MEMBERS_OPINION_LIMIT,
-    PREPARING,
-    RECUSED_WORD,
-    Ground,
-)
+from app.applications.domain import STANCE_WORDS, Stance, preparing
+from app.applications.domain.preparing import Ground
 from app.applications.forms.applying import NumbersForm
 from app.kernel.forms import Day, Form, LongText, Money, Text, Version
 
@@ -72,17 +66,19 @@ class OpinionForm(NumbersForm):
 
     autosaved = True
     stance = RadioField(
-        "Er ställning", [Optional()], choices={**_WORDS, RECUSED_WORD: "Vi anmäler jäv och avstår"}
+        "Er ställning",
+        [Optional()],
+        choices={**_WORDS, preparing.RECUSED_WORD: "Vi anmäler jäv och avstår"},
     )
     ore = Money("Belopp som ni tillstyrker", description="Bara när ni tillstyrker till en del.")
     ground = RadioField(
         "Vad jävet beror på",
         [Optional()],
-        choices={**{str(k): v for k, v in GROUND_WORDS.items()}, "": "Inget jäv"},
+        choices={**{str(k): v for k, v in preparing.GROUND_WORDS.items()}, "": "Inget jäv"},
     )
     text = LongText(
         "Skäl",
-        limit=MEMBERS_OPINION_LIMIT,
+        limit=preparing.MEMBERS_OPINION_LIMIT,
         description="Skriv kort vad som väger för och emot. Nämn aldrig enskilda deltagare.",
     )
     version = Version()
@@ -97,13 +93,13 @@ class OpinionForm(NumbersForm):
             form.version.data = opinion.version_id
             form.stance.data = STANCE_WORDS[opinion.stance] if opinion.stance else None
             if opinion.ground:
-                form.stance.data = RECUSED_WORD
+                form.stance.data = preparing.RECUSED_WORD
         return form
 
     @property
     def recused(self) -> bool:
         """Say whether the organisation means to recuse itself."""
-        return bool(self.stance.data == RECUSED_WORD)
+        return bool(self.stance.data == preparing.RECUSED_WORD)
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Ask for the ground of a recusal, and about what does not go with the stance."""
@@ -117,7 +113,7 @@ class OpinionForm(NumbersForm):
         if self.ore.data and stance not in {None, Stance.GRANT_IN_PART}:
             wrong.append((self.ore, "opinion.amount_alone"))
         for field, code in wrong:
-            field.errors = [*field.errors, PREPARING[code]]
+            field.errors = [*field.errors, preparing.PREPARING[code]]
         return right and not wrong
 
     def to_values(self) -> dict[str, Any]:
@@ -143,7 +139,7 @@ class PositionForm(NumbersForm):
 
     stance = RadioField("Gruppens ställningstagande", [Optional()], choices=_WORDS)
     ore = Money("Belopp som gruppen tillstyrker", description="Bara vid tillstyrkan till en del.")
-    text = LongText("Skäl", limit=MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
+    text = LongText("Skäl", limit=preparing.MEMBERS_OPINION_LIMIT, description="Står i underlaget.")
     notes = LongText(
         "Anteckningar från mötet",
         limit=20_000,

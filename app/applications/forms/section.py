@@ -30,10 +30,9 @@ from app.applications.domain.differences import fingerprints
 from app.applications.domain.form import Answers, Field, Section, Sort
 from app.applications.domain.refusals import Fault, Lack, Path
 from app.applications.domain.tailoring import AnyForm, section
-from app.kernel import reading
+from app.kernel import partly, reading
 from app.kernel.errors import NotFound
 from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Version, Whole
-from app.kernel.partly import every, own_errors, put_back, wrong_in
 
 
 def _by_words(field: Any, text: str) -> str:
@@ -182,8 +181,8 @@ class SectionForm(Form):
             return False
         self.show(read_answers(self.page, self.content())[1])
         known = {one["name"] for one in self.left}
-        self.left += [one for one in wrong_in(self) if one["name"] not in known]
-        put_back(self, whole_rows=True)
+        self.left += [one for one in partly.wrong_in(self) if one["name"] not in known]
+        partly.put_back(self, whole_rows=True)
         return not read_answers(self.page, self.content())[1]
 
     def point_out(self, lacks: Sequence[Lack]) -> None:
@@ -198,7 +197,7 @@ class SectionForm(Form):
             field = self.field_at(fault.path)
             if field is None:
                 self.refusal_sentences.append(fault.text)
-            elif not own_errors(field):  # what cannot be read has said so already
+            elif not partly.own_errors(field):  # what cannot be read has said so already
                 field.errors = [*field.errors, fault.text]
 
     def field_at(self, path: Path) -> Any:
@@ -212,8 +211,8 @@ class SectionForm(Form):
     def summary_errors(self) -> list[tuple[str | None, str]]:
         """Return (href of the very field or None, sentence); in rows with where they stand."""
         rows: list[tuple[str | None, str]] = [(None, text) for text in self.refusal_sentences]
-        for place, field in every(self):
-            rows += [(f"#{field.id}", f"{place}{text}") for text in own_errors(field)]
+        for place, field in partly.every(self):
+            rows += [(f"#{field.id}", f"{place}{text}") for text in partly.own_errors(field)]
         return rows
 
 

@@ -23,9 +23,9 @@ from app.applications.domain import (
     Kind,
     Part,
     Stage,
+    states,
 )
 from app.applications.domain.listing import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
-from app.applications.domain.states import BOARD_SEES
 from app.applications.models import (
     Application,
     ApplicationDecision,
@@ -41,12 +41,11 @@ from app.applications.models import (
     SavedView,
     Submission,
 )
-from app.kernel import db, searching
+from app.kernel import db, searching, texts
 from app.kernel.actor import Actor, applicant, auditor, board, office
 from app.kernel.db import Statement, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
-from app.kernel.texts import folded
 from app.registry import queries as registry
 from app.registry.models import Case
 
@@ -196,7 +195,7 @@ def visible(actor: Actor) -> ColumnElement[bool]:
     if auditor(actor, None):
         ways.append(registered)
     if board(actor, None):
-        ways.append(Application.state.in_(BOARD_SEES))
+        ways.append(Application.state.in_(states.BOARD_SEES))
     if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
         assigned = select(Preparation.application_id).where(Preparation.body_id.in_(bodies))
         ways.append(and_(Application.state != ApplicationState.DRAFT, Application.id.in_(assigned)))
@@ -459,7 +458,7 @@ def named_in(
 
     It is the person when the address is one of theirs, or when every word of ``name`` is there.
     """
-    words = set(folded(name).lower().split())
+    words = set(texts.folded(name).lower().split())
     sought = {email.lower() for email in emails}
     rows = [
         *session.execute(
@@ -485,7 +484,7 @@ def named_in(
     for number, called, content in rows:
         for one in content.get("people") or ():
             own = (one.get("email") or "").lower() in sought
-            named = words and words <= set(folded(one.get("name") or "").lower().split())
+            named = words and words <= set(texts.folded(one.get("name") or "").lower().split())
             if (own or named) and (number, one) not in told:
                 told.append((number, one))
                 yield called, one

@@ -19,34 +19,17 @@ from app.applications.domain import (
     Kind,
     Outcome,
     Stage,
+    changing,
+    form,
+    granting,
+    states,
 )
 from app.applications.domain.budget import budget_of
 from app.applications.domain.calls import FrameFacts, FrameYear, frame_years
-from app.applications.domain.changing import (
-    AMOUNTS,
-    CHANGE,
-    Change,
-    Grant,
-    Line,
-    about_words,
-    asked_for,
-    difference,
-)
+from app.applications.domain.changing import Change, Grant, Line
 from app.applications.domain.differences import FieldChange, asked_otherwise
-from app.applications.domain.form import BUDGET
-from app.applications.domain.granting import (
-    GRANTING,
-    SHARED,
-    WHOLE_AMOUNT,
-    AppliedLine,
-    Matter,
-    Ruling,
-    applied_lines,
-    changed_lines,
-    granted_after,
-)
+from app.applications.domain.granting import AppliedLine, Matter, Ruling
 from app.applications.domain.open_data import Granted
-from app.applications.domain.states import GRANTED
 from app.applications.models import (
     Agreement,
     AgreementReport,
@@ -62,9 +45,8 @@ from app.applications.models import (
 )
 from app.applications.queries.applications import TOPIC, answers, section_row
 from app.applications.queries.whole import counting_answers
-from app.kernel import clock, db
+from app.kernel import clock, db, finding
 from app.kernel.errors import NotFound
-from app.kernel.finding import without_numbers
 from app.kernel.hooks import Hook
 from app.registry.models import Case
 
@@ -198,15 +180,15 @@ def lines_of(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
 
 def _lines(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
     if change := session.get_one(Application, application_id).form.change:
-        after = asked_for(change, counting_answers(session, application_id))
-        return changed_lines(difference(change.before, after))
-    section = section_row(session, application_id, BUDGET)
+        after = changing.asked_for(change, counting_answers(session, application_id))
+        return granting.changed_lines(changing.difference(change.before, after))
+    section = section_row(session, application_id, form.BUDGET)
     budget = budget_of(section.content if section else None)
-    lines = applied_lines(budget)
-    if (lines[-1].position == SHARED or budget.is_all_ours) and _ruled_in_one(
+    lines = granting.applied_lines(budget)
+    if (lines[-1].position == granting.SHARED or budget.is_all_ours) and _ruled_in_one(
         session, application_id
     ):
-        return applied_lines(budget, in_one=True)
+        return granting.applied_lines(budget, in_one=True)
     return lines
 
 
@@ -214,7 +196,7 @@ def after_change(session: Session, application: Application, change: Change) -> 
     """Return what holds by the § that granted a change."""
     row = next(one for one in rulings(session, application.id) if one.record_id)
     lines = lines_of(session, application.id)
-    return granted_after(change, matter_of(application), ruling_of(row), lines)
+    return granting.granted_after(change, matter_of(application), ruling_of(row), lines)
 
 
 def _ruled_in_one(session: Session, application_id: int) -> bool:
@@ -225,7 +207,7 @@ def _ruled_in_one(session: Session, application_id: int) -> bool:
     ruled = ruled.where(
         ApplicationDecision.application_id == application_id,
         GrantLine.position == 0,
-        GrantLine.text == WHOLE_AMOUNT,
+        GrantLine.text == granting.WHOLE_AMOUNT,
     )
     return session.scalar(ruled.limit(1)) is not None
 
@@ -315,7 +297,7 @@ def granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[in
         .where(
             ApplicationDecision.application_id.in_(application_ids),
             IN_EFFECT,
-            ApplicationDecision.kind.in_(GRANTING),
+            ApplicationDecision.kind.in_(granting.GRANTING),
         )
         .group_by(GrantLine.year)
         .order_by(GrantLine.year)
@@ -348,7 +330,11 @@ def inherited(session: Session, earlier: Application) -> dict[str, dict[str, Any
     if earlier.topic:
         days = {"starts_on": str(earlier.starts_on), "ends_on": str(earlier.ends_on)}
         found["initiative"] = found["initiative"] | days
-    return {key: one for key, one in found.items() if key not in {BUDGET, CHANGE, AMOUNTS}}
+    return {
+        key: one
+        for key, one in found.items()
+        if key not in {form.BUDGET, changing.CHANGE, changing.AMOUNTS}
+    }
 
 
 def changes_nothing(session: Session, application: Application) -> bool:
@@ -429,7 +415,7 @@ def ready(session: Session) -> list[ReadyRow]:
         .order_by(Application.id)
     )
     return [
-        ReadyRow(row.case_id, f"Ansökan om {about_words(row.topic)}, {row.name}", row.made)
+        ReadyRow(row.case_id, f"Ansökan om {changing.about_words(row.topic)}, {row.name}", row.made)
         for row in rows
         if row.case_id is not None
     ]
@@ -625,7 +611,7 @@ def _granted() -> Select[*tuple[Any, ...]]:
     return (
         select(GrantLine.year, func.sum(GrantLine.ore))
         .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
-        .where(ApplicationDecision.kind.in_(GRANTING))
+        .where(ApplicationDecision.kind.in_(granting.GRANTING))
         .group_by(GrantLine.year)
     )
 
@@ -658,7 +644,7 @@ def _proposed() -> Select[*tuple[Any, ...]]:
     )
 
 
-_GRANTED = Application.outcome.in_(GRANTED) & ~Application.moved_in
+_GRANTED = Application.outcome.in_(states.GRANTED) & ~Application.moved_in
 _UNNAMED = "Insats med sekretess"
 
 
@@ -725,19 +711,19 @@ def _row(
         raise ValueError(application.id)  # the database does not let it happen
     return Granted(
         number=number,
-        name=without_numbers(application.name) if is_open else _UNNAMED,
-        organisation=without_numbers(application.organisation) if is_open else "",
+        name=finding.without_numbers(application.name) if is_open else _UNNAMED,
+        organisation=finding.without_numbers(application.organisation) if is_open else "",
         organisation_number=application.organisation_number if is_open else "",
         kind=application.kind,
         direction=application.direction,
-        summary=without_numbers(head.get("summary") or ""),
+        summary=finding.without_numbers(head.get("summary") or ""),
         purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
         municipalities=tuple(head.get("municipalities") or ()),
         applied_ore=application.applied_ore,
         granted_ore=0 if application.declined_on else granted_ore,
         declined_on=application.declined_on,
         topic=application.topic,
-        applicant=without_numbers(application.applicant) if is_open else "",
+        applicant=finding.without_numbers(application.applicant) if is_open else "",
         decided_on=day,
         paragraph_label=application.paragraph_label,
         starts_on=application.starts_on,

@@ -10,55 +10,42 @@ from sqlalchemy.orm import Session
 
 from app.applications import notifications
 from app.applications.documents.board import Context, board_filename
-from app.applications.domain import Access, AgreementState
-from app.applications.domain.states import GRANTED
-from app.applications.domain.tailoring import cost_categories
+from app.applications.domain import Access, AgreementState, states, tailoring
 from app.applications.forms.board import AgreementForm, LetOutForm, SigningForm, agreement_form
 from app.applications.models import Agreement, Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
-from app.applications.queries import deciding
-from app.applications.queries.changing import comparison, replaced_by
-from app.applications.routes.loading import (
-    ONE,
-    if_sent,
-    login_link,
-    opened,
-    pages,
-    see_page,
-    stored,
-)
+from app.applications.queries import changing, deciding
+from app.applications.routes import loading
 from app.applications.services import agreeing, lettering
-from app.applications.services.agreeing import granted, terms_of
 from app.applications.services.changing import welcome_owner
 from app.documents.domain import DOCX
 from app.documents.engine import Rendered
-from app.kernel import db
+from app.kernel import db, settings
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.finding import Find, in_data
-from app.kernel.settings import full_address
 from app.kernel.web import Answer, download
 from app.release import queries as release_queries
 from app.release import services as release
 
-_AGREEMENT = f"{ONE}/overenskommelse"
+_AGREEMENT = f"{loading.ONE}/overenskommelse"
 _RELEASE = "release"
 
 
-@pages.route(f"{ONE}/beslutsmeddelande", methods=["GET", "POST"])
+@loading.pages.route(f"{loading.ONE}/beslutsmeddelande", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def letter(application_id: int) -> Answer:
     """Read the letter about the decision, and send it."""
     session = db.session()
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
     if request.form.get("do") == _RELEASE:
         _let_out(found, _letter(found)[1])
-        return see_page("applications.letter", found.id)
+        return loading.see_page("applications.letter", found.id)
     if request.method == "POST":
         with db.transaction() as writing:
             lettering.send_letter(writing, actor=acting(), application_id=found.id)
-        told = if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
-        return see_page("applications.letter", found.id, told)
+        told = loading.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
+        return loading.see_page("applications.letter", found.id, told)
     row, context = _letter(found)
     return render_template(
         "applications/letter.html",
@@ -67,7 +54,7 @@ def letter(application_id: int) -> Answer:
         row=row,
         sent=deciding.letter(session, row.id),
         recipients=[one for one in notifications.recipients(session, found) if one.email],
-        granting=found.outcome in GRANTED,
+        granting=found.outcome in states.GRANTED,
         agreement=deciding.agreement(session, found.id),
         inside=_inside(found, context),
         let_out_form=LetOutForm(formdata=None),
@@ -105,15 +92,15 @@ def _letter(application: Application) -> tuple[ApplicationDecision, Context]:
         raise NotFound from error
 
 
-@pages.get(f"{ONE}/beslutsmeddelande/word")
+@loading.pages.get(f"{loading.ONE}/beslutsmeddelande/word")
 @requires(READ_APPLICATION)
 def letter_document(application_id: int) -> Answer:
     """Download the letter in Word: as sent, or for the office as it would be now."""
-    found, access = opened(application_id, READ_APPLICATION)
+    found, access = loading.opened(application_id, READ_APPLICATION)
     row, context = _letter(found)
     sent = deciding.letter(db.session(), row.id)
     if sent is not None:
-        return stored(sent.file_version)
+        return loading.stored(sent.file_version)
     return _as_now(access, context, lettering.rendered_letter)
 
 
@@ -134,19 +121,22 @@ def _agreement(application: Application) -> Agreement:
     return row
 
 
-@pages.route(_AGREEMENT, methods=["GET", "POST"])
+@loading.pages.route(_AGREEMENT, methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def agreement(application_id: int) -> Answer:
     """Begin, write and read the agreement."""
     session = db.session()
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
     row = deciding.agreement(session, found.id)
     if row is None:
         return _begin(found)
     if row.state is not AgreementState.DRAFT:
         return _reading(found, row)
     form = agreement_form(
-        terms_of(row), granted(session, found), row.version_id, cost_categories(found.form)
+        agreeing.terms_of(row),
+        agreeing.granted(session, found),
+        row.version_id,
+        tailoring.cost_categories(found.form),
     )
     act = request.form.get("do", "")
     if form.is_submitted() and form.add_row(act):
@@ -158,7 +148,7 @@ def agreement(application_id: int) -> Answer:
         version=form.version.data or 0,
         terms=form.to_terms(),
     ):
-        return see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
+        return loading.see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
     return _writing(found, row, form)
 
 
@@ -166,8 +156,8 @@ def _begin(application: Application) -> Answer:
     if request.method == "POST":
         with db.transaction() as session:
             agreeing.begin_agreement(session, actor=acting(), application_id=application.id)
-        return see_page("applications.agreement", application.id)
-    may = application.outcome in GRANTED and not application.declined_on
+        return loading.see_page("applications.agreement", application.id)
+    may = application.outcome in states.GRANTED and not application.declined_on
     return render_template("applications/agreement_begin.html", application=application, may=may)
 
 
@@ -178,8 +168,8 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> A
         "applications/agreement.html",
         application=application,
         agreement=row,
-        granted=granted(session, application),
-        comparison=comparison(session, application),
+        granted=agreeing.granted(session, application),
+        comparison=changing.comparison(session, application),
         sums=form.to_terms().budget.by_period(),
         planned=sum(one.ore for one in form.to_terms().payments),
         faults=[sentence(fault) for fault in faults],
@@ -195,7 +185,7 @@ def _reading(application: Application, row: Agreement) -> Answer:
         application=application,
         agreement=row,
         d=agreeing.agreement_context(db.session(), application, row),
-        replaced_by=replaced_by(db.session(), application),
+        replaced_by=changing.replaced_by(db.session(), application),
         states=AgreementState,
         initiative=next(filter(None, leads), None),
     )
@@ -210,32 +200,32 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str]] = {
 }
 
 
-@pages.post(f"{_AGREEMENT}/steg")
+@loading.pages.post(f"{_AGREEMENT}/steg")
 @requires(HANDLE_APPLICATION)
 def agreement_step(application_id: int) -> Answer:
     """Offer the agreement, or take it back."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
     act = request.form.get("do", "")
     if act == _RELEASE:
         context = agreeing.agreement_context(db.session(), found, _agreement(found))
         _let_out(found, context)
-        return see_page("applications.agreement", found.id)
+        return loading.see_page("applications.agreement", found.id)
     if act not in _STEPS:
         raise NotFound
     step, told = _STEPS[act]
     with db.transaction() as session:
         step(session, actor=acting(), application_id=found.id)
-    return see_page("applications.agreement", found.id, if_sent(found, told))
+    return loading.see_page("applications.agreement", found.id, loading.if_sent(found, told))
 
 
-@pages.route(f"{_AGREEMENT}/lat-falla", methods=["GET", "POST"])
+@loading.pages.route(f"{_AGREEMENT}/lat-falla", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def give_up_agreement(application_id: int) -> Answer:
     """Ask, then give the agreement up."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
     row = _agreement(found)
     if row.state is AgreementState.SIGNED:
-        return see_page("applications.agreement", found.id)
+        return loading.see_page("applications.agreement", found.id)
     if request.method == "GET":
         page = "applications/agreement_give_up.html"
         offered = row.state is AgreementState.OFFERED
@@ -243,16 +233,16 @@ def give_up_agreement(application_id: int) -> Answer:
     with db.transaction() as session:
         agreeing.give_up_agreement(session, actor=acting(), application_id=found.id)
     told = "Överenskommelsen har fallit. En ny kan skrivas när parterna är överens."
-    return see_page("applications.agreement", found.id, told)
+    return loading.see_page("applications.agreement", found.id, told)
 
 
-@pages.route(f"{_AGREEMENT}/underskrift", methods=["GET", "POST"])
+@loading.pages.route(f"{_AGREEMENT}/underskrift", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def sign_agreement(application_id: int) -> Answer:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
     if _agreement(found).state is not AgreementState.OFFERED:
-        return see_page("applications.agreement", found.id)
+        return loading.see_page("applications.agreement", found.id)
     form = SigningForm()
     upload = form.file.data
     if form.validate_on_submit() and form.does(
@@ -266,7 +256,7 @@ def sign_agreement(application_id: int) -> Answer:
         told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if found.extends_id:
             told = "Överenskommelsen är undertecknad, och ändringen gäller."
-        return see_page("applications.agreement", found.id, told)
+        return loading.see_page("applications.agreement", found.id, told)
     return form.rendered("applications/agreement_sign.html", application=found)
 
 
@@ -274,27 +264,27 @@ def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
     actor = acting()
     agreeing.sign_agreement(session, actor=actor, application_id=application_id, **signed)
     initiative = next(filter(None, agreeing.leads_to(session, application_id, actor)))
-    page = full_address(initiative.href)
+    page = settings.full_address(initiative.href)
     welcome_owner(
-        session, actor=actor, application_id=application_id, link_of=login_link, page=page
+        session, actor=actor, application_id=application_id, link_of=loading.login_link, page=page
     )
 
 
-@pages.get(f"{_AGREEMENT}/word")
+@loading.pages.get(f"{_AGREEMENT}/word")
 @requires(READ_APPLICATION)
 def agreement_document(application_id: int) -> Answer:
     """Download the agreement in Word: as offered, or for the office the draft."""
-    found, access = opened(application_id, READ_APPLICATION)
+    found, access = loading.opened(application_id, READ_APPLICATION)
     row = _agreement(found)
     if row.state is not AgreementState.DRAFT and row.file_version is not None:
-        return stored(row.file_version)
+        return loading.stored(row.file_version)
     context = agreeing.agreement_context(db.session(), found, row)
     return _as_now(access, context, agreeing.rendered_agreement)
 
 
-@pages.get(f"{_AGREEMENT}/undertecknad")
+@loading.pages.get(f"{_AGREEMENT}/undertecknad")
 @requires(READ_APPLICATION)
 def signed_document(application_id: int) -> Answer:
     """Download the signed pages."""
-    found, _ = opened(application_id, READ_APPLICATION)
-    return stored(_agreement(found).signed_file)
+    found, _ = loading.opened(application_id, READ_APPLICATION)
+    return loading.stored(_agreement(found).signed_file)

@@ -11,19 +11,17 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.applications import queries
-from app.applications.domain import PART_WORDS, Access, AgreementState, ApplicationState, Outcome
+from app.applications.domain import (
+    PART_WORDS,
+    Access,
+    AgreementState,
+    ApplicationState,
+    Outcome,
+    journey,
+)
 from app.applications.domain.checking import SectionState, hindering, is_late, section_states
 from app.applications.domain.completing import titles
-from app.applications.domain.journey import (
-    OUTCOME_SENTENCES,
-    Act,
-    NextStep,
-    Seen,
-    Step,
-    applicants_steps,
-    next_act,
-    status_word,
-)
+from app.applications.domain.journey import Act, NextStep, Seen, Step
 from app.applications.domain.refusals import Lack
 from app.applications.domain.states import SETTLED, UNDECIDED, way_ahead
 from app.applications.domain.tailoring import FILES
@@ -143,7 +141,7 @@ def applicant_page(session: Session, application: Application, access: Access, a
     is_draft = application.state is ApplicationState.DRAFT
     draft = draft_of(session, application) if is_draft else None
     seen = _seen(session, application, access, draft)
-    act = next_act(seen)
+    act = journey.next_act(seen)
     may_write = actor.may(WRITE_APPLICATION, access)
     leads = actor.may(SUBMIT_APPLICATION, access)
     step = _to_write(application, draft) if draft and may_write and act is Act.WRITE else None
@@ -155,11 +153,11 @@ def applicant_page(session: Session, application: Application, access: Access, a
         if former
         else (),
         application=application,
-        word=status_word(seen),
+        word=journey.status_word(seen),
         mark=_mark(application, act),
-        steps=step_rows(applicants_steps(seen)),
+        steps=step_rows(journey.applicants_steps(seen)),
         next=step or _next(session, application, act, seen, leads=leads),
-        outcome=OUTCOME_SENTENCES.get(application.outcome) if application.outcome else None,
+        outcome=journey.OUTCOME_SENTENCES.get(application.outcome) if application.outcome else None,
         comparison=comparison(session, application),
         initiatives=list(
             filter(None, leads_to(session, application.extends_id or application.id, actor))

@@ -4,37 +4,17 @@ from __future__ import annotations
 
 from flask import flash, request
 
-from app.applications import queries
-from app.applications.domain import PART_WORDS, Access, Kind, Part
-from app.applications.domain.completing import titles
-from app.applications.domain.states import GRANTED
+from app.applications import policies, queries
+from app.applications.domain import PART_WORDS, Access, Kind, Part, completing, states
 from app.applications.forms.applying import ColleagueForm, PartForm, RemarkForm, StartForm
 from app.applications.forms.handling import ContactForm
 from app.applications.models import Application
-from app.applications.policies import (
-    APPLY,
-    COMMENT_APPLICATION,
-    READ_APPLICATION,
-    REPLACE_CONTACT,
-    SUBMIT_APPLICATION,
-)
 from app.applications.queries import applicant, changing
-from app.applications.queries.applicant import open_calls
+from app.applications.routes import loading
 from app.applications.routes.changing import to_change
-from app.applications.routes.loading import (
-    ONE,
-    application_page,
-    back_from,
-    login_link,
-    opened,
-    pages,
-    part_address,
-    see_page,
-    see_part,
-)
 from app.applications.services import collaborating as services
+from app.applications.services import drafting
 from app.applications.services.collaborating import Colleague, remarks_place, replace_contact
-from app.applications.services.drafting import create_draft
 from app.kernel import clock, db
 from app.kernel.actor import office
 from app.kernel.authz import acting, requires
@@ -42,20 +22,22 @@ from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.web import Answer, see_other
 
-_PEOPLE = f"{ONE}/medarbetare"
+_PEOPLE = f"{loading.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 _LARGEST_ID = 2_147_483_647  # no row has a larger one
 
 
-@pages.route("/ny", methods=["GET", "POST"])
-@requires(APPLY)
+@loading.pages.route("/ny", methods=["GET", "POST"])
+@requires(policies.APPLY)
 def start() -> Answer:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
     session, on_paper = db.session(), office(acting(), None)
     earlier = _earlier()
     if earlier and changing.obstacle(session, earlier, changing.in_force(session, earlier)):
-        return see_page("applications.change", earlier.id)  # which says why not
-    calls = [one for one in open_calls(session, clock.today()) if on_paper or one.open_to_all]
+        return loading.see_page("applications.change", earlier.id)  # which says why not
+    calls = [
+        one for one in applicant.open_calls(session, clock.today()) if on_paper or one.open_to_all
+    ]
     if on_paper:  # what came in time may be entered after the last day
         calls += applicant.lately_closed_calls(session, clock.today())
     form = StartForm.offering(
@@ -66,7 +48,7 @@ def start() -> Answer:
     )
     if form.validate_on_submit() and (
         made := form.makes(
-            create_draft,
+            drafting.create_draft,
             actor=acting(),
             call_id=form.call_id.data or None,
             kind=Kind(form.kind.data),
@@ -79,7 +61,7 @@ def start() -> Answer:
         told = "Ansökan är påbörjad. Allt sparas medan du skriver."
         if made.organisation and earlier is None:
             told += " Organisation och kontakter kommer från er förra ansökan. Se att de stämmer."
-        return see_page("applications.workspace", made.id, told)
+        return loading.see_page("applications.workspace", made.id, told)
     return form.rendered(
         "applications/start.html",
         calls=calls,
@@ -98,26 +80,26 @@ def _earlier() -> Application | None:
     if not 0 < earlier_id <= _LARGEST_ID:
         raise NotFound
     found, _ = to_change(earlier_id)
-    return found if found.outcome in GRANTED else None
+    return found if found.outcome in states.GRANTED else None
 
 
-@pages.route(_PEOPLE, methods=["GET", "POST"])
-@requires(READ_APPLICATION)
+@loading.pages.route(_PEOPLE, methods=["GET", "POST"])
+@requires(policies.READ_APPLICATION)
 def collaborators(application_id: int) -> Answer:
     """Show those who write the application; those who lead it invite and change."""
-    application, access = opened(application_id, READ_APPLICATION)
+    application, access = loading.opened(application_id, policies.READ_APPLICATION)
     form = ColleagueForm()
     if form.is_submitted():
-        opened(application_id, SUBMIT_APPLICATION)
+        loading.opened(application_id, policies.SUBMIT_APPLICATION)
     if form.validate_on_submit() and form.does(
         services.add_collaborator,
         actor=acting(),
         application_id=application_id,
         colleague=Colleague(*form.who, Part(form.part.data)),
-        link_of=login_link,
-        page=application_page(application_id),
+        link_of=loading.login_link,
+        page=loading.application_page(application_id),
     ):
-        return see_page("applications.collaborators", application_id, form.told)
+        return loading.see_page("applications.collaborators", application_id, form.told)
     return _people_page(application, access, form)
 
 
@@ -130,18 +112,18 @@ def _people_page(application: Application, access: Access, form: ColleagueForm) 
     return form.rendered(
         "applications/collaborators.html",
         application=application,
-        leads=acting().may(SUBMIT_APPLICATION, access),
+        leads=acting().may(policies.SUBMIT_APPLICATION, access),
         people=found,
         words=PART_WORDS,
         forms=forms,
     )
 
 
-@pages.post(f"{_PERSON}/uppgift")
-@requires(SUBMIT_APPLICATION)
+@loading.pages.post(f"{_PERSON}/uppgift")
+@requires(policies.SUBMIT_APPLICATION)
 def collaborator_part(application_id: int, person_id: int) -> Answer:
     """Change what one colleague may do."""
-    application, access = opened(application_id, SUBMIT_APPLICATION)
+    application, access = loading.opened(application_id, policies.SUBMIT_APPLICATION)
     form, refused = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
     if form.validate_on_submit() and refused.does(
         services.change_part,
@@ -150,16 +132,18 @@ def collaborator_part(application_id: int, person_id: int) -> Answer:
         person_id=person_id,
         part=Part(form.part.data),
     ):
-        return see_page("applications.collaborators", application_id, "Uppgiften är ändrad.")
+        return loading.see_page(
+            "applications.collaborators", application_id, "Uppgiften är ändrad."
+        )
     refused.refusal_sentences += [text for _, text in form.summary_errors]
     return _people_page(application, access, refused)
 
 
-@pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
-@requires(SUBMIT_APPLICATION)
+@loading.pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
+@requires(policies.SUBMIT_APPLICATION)
 def collaborator_remove(application_id: int, person_id: int) -> Answer:
     """Ask, and then let a colleague go."""
-    application, _ = opened(application_id, SUBMIT_APPLICATION)
+    application, _ = loading.opened(application_id, policies.SUBMIT_APPLICATION)
     person = services.colleague(db.session(), application_id, person_id).person
     form = Form()
     if form.validate_on_submit() and form.does(
@@ -171,13 +155,13 @@ def collaborator_remove(application_id: int, person_id: int) -> Answer:
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
         if person_id == acting().person_id:
             return see_other("applications.index")
-        return see_page("applications.collaborators", application_id)
+        return loading.see_page("applications.collaborators", application_id)
     page = "applications/collaborator_remove.html"
     return form.rendered(page, application=application, person=person)
 
 
-@pages.route(f"{ONE}/byt-kontakt", methods=["GET", "POST"])
-@requires(REPLACE_CONTACT)
+@loading.pages.route(f"{loading.ONE}/byt-kontakt", methods=["GET", "POST"])
+@requires(policies.REPLACE_CONTACT)
 def change_contact(application_id: int) -> Answer:
     """Ask who comes and who leaves; of a draft the office sees its name and its writers only."""
     session = db.session()
@@ -189,10 +173,10 @@ def change_contact(application_id: int) -> Answer:
         application_id=application_id,
         colleague=Colleague(*form.who),
         leaving_id=form.leaving.data or None,
-        link_of=login_link,
-        page=application_page(application_id),
+        link_of=loading.login_link,
+        page=loading.application_page(application_id),
     ):
-        return back_from("applications.change_contact", found, form.told)
+        return loading.back_from("applications.change_contact", found, form.told)
     return form.rendered("applications/contact.html", application=found)
 
 
@@ -202,12 +186,12 @@ def remarks_on(application_id: int, key: str) -> dict[str, object]:
     return {"key": key, "found": found, "form": RemarkForm(formdata=None)}
 
 
-@pages.post(f"{ONE}/del/<key>/kommentar")
-@requires(COMMENT_APPLICATION)
+@loading.pages.post(f"{loading.ONE}/del/<key>/kommentar")
+@requires(policies.COMMENT_APPLICATION)
 def comment(application_id: int, key: str) -> Answer:
     """Write a remark on one part."""
-    found, _ = opened(application_id, COMMENT_APPLICATION)
-    known = titles(found.form)
+    found, _ = loading.opened(application_id, policies.COMMENT_APPLICATION)
+    known = completing.titles(found.form)
     if key not in known:
         raise NotFound
     form = RemarkForm()
@@ -218,23 +202,23 @@ def comment(application_id: int, key: str) -> Answer:
         key=key,
         text=form.text.data or "",
     ):
-        return see_part(application_id, key, "Kommentaren är sparad.")
+        return loading.see_part(application_id, key, "Kommentaren är sparad.")
     return form.rendered(
         "applications/comment.html",
         application=found,
         title=known[key],
         key=key,
-        back=part_address(application_id, key),
+        back=loading.part_address(application_id, key),
     )
 
 
-@pages.post(f"{ONE}/kommentar/<int:comment_id>/klar")
-@requires(COMMENT_APPLICATION)
+@loading.pages.post(f"{loading.ONE}/kommentar/<int:comment_id>/klar")
+@requires(policies.COMMENT_APPLICATION)
 def settle_comment(application_id: int, comment_id: int) -> Answer:
     """Mark a remark as settled."""
-    opened(application_id, COMMENT_APPLICATION)
+    loading.opened(application_id, policies.COMMENT_APPLICATION)
     with db.transaction() as session:
         settled = services.settle_comment(
             session, actor=acting(), application_id=application_id, comment_id=comment_id
         )
-    return see_part(application_id, settled.key, "Kommentaren är markerad som klar.")
+    return loading.see_part(application_id, settled.key, "Kommentaren är markerad som klar.")

@@ -7,24 +7,21 @@ from collections.abc import Sequence
 from flask import flash, request
 from sqlalchemy.orm import Session
 
-from app.applications import queries
+from app.applications import notifications, queries
 from app.applications.documents.board import board_filename
 from app.applications.domain import DECISION_WORDS, ApplicationState, DecisionKind
 from app.applications.domain.granting import AppliedLine, Ruling, clauses, in_full, tidied
 from app.applications.forms.board import AgendaForm, FrameForm, RulingForm, ruling_form
 from app.applications.models import Application, ApplicationDecision
-from app.applications.notifications import letter_place
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
-from app.applications.queries import deciding
-from app.applications.queries.changing import comparison
+from app.applications.queries import changing, deciding
 from app.applications.routes.loading import ONE, opened, pages
 from app.applications.services import calls, lettering, proposing
 from app.applications.services import deciding as decisions
 from app.documents.domain import DOCX
-from app.kernel import clock, db
+from app.kernel import clock, db, money
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
 from app.kernel.web import Answer, download, see_done, see_other
 from app.registry.services import places_of
 
@@ -34,7 +31,7 @@ Change = tuple[str, str, str]
 
 def in_short(ruling: Ruling) -> str:
     """Return a ruling in a line: "Bevilja till en del, 300 000 kr"."""
-    amount = f", {kronor(ruling.total)}" if ruling.total else ""
+    amount = f", {money.kronor(ruling.total)}" if ruling.total else ""
     return f"{DECISION_WORDS[ruling.kind]}{amount}"
 
 
@@ -70,8 +67,8 @@ def _amounts(before: Ruling, after: Ruling, lines: Sequence[AppliedLine]) -> lis
     return [
         (
             f"{texts.get(position, 'Belopp')} {year}",
-            kronor(before.amounts.get((year, position), 0)),
-            kronor(after.amounts.get((year, position), 0)),
+            money.kronor(before.amounts.get((year, position), 0)),
+            money.kronor(after.amounts.get((year, position), 0)),
         )
         for year, position in sorted({*before.amounts, *after.amounts})
     ]
@@ -89,7 +86,7 @@ def proposal(application_id: int) -> Answer:
     row = deciding.proposal(db.session(), found.id)
     form = _form(found, row)
     if _saves(form) and form.does(
-        form.explaining(letter_place(found), proposing.save_proposal),
+        form.explaining(notifications.letter_place(found), proposing.save_proposal),
         actor=acting(),
         application_id=found.id,
         version=form.version.data or 0,
@@ -151,7 +148,7 @@ def _ruling_page(
         full=in_full(form.lines),
         previewed=form.is_submitted() and ruling is not None,
         earlier=deciding.chain(session, application)[1:],
-        comparison=comparison(session, application, ruling=ruling),
+        comparison=changing.comparison(session, application, ruling=ruling),
         otherwise=deciding.asked_changes(session, application),
         **values,
     )
@@ -251,7 +248,7 @@ def decision(application_id: int) -> Answer:
     form = _form(found, stated, instead=row)
     if _saves(form) and (
         made := form.makes(
-            form.explaining(letter_place(found), decisions.state_decision),
+            form.explaining(notifications.letter_place(found), decisions.state_decision),
             actor=acting(),
             application_id=found.id,
             version=form.version.data or 0,

@@ -6,8 +6,7 @@ from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for
 
-from app.applications.domain import ApplicationState
-from app.applications.domain.asking import START_HELP, START_WORDS
+from app.applications.domain import ApplicationState, asking
 from app.applications.domain.calls import CALL_WORDS, CallState, call_state
 from app.applications.domain.tailoring import Start
 from app.applications.forms.applying import NamedForm
@@ -55,7 +54,7 @@ def call(call_id: int) -> Answer:
         "applications/call.html",
         **_row(found),
         applications=queries.applications_in(session, call_id),
-        asks=f"{START_WORDS[found.form.start]}, {counted(found.form)}.",
+        asks=f"{asking.START_WORDS[found.form.start]}, {counted(found.form)}.",
         entries=history.events(session, found),
     )
 
@@ -68,7 +67,7 @@ def call_new() -> Answer:
     tailored = [one.call for one in queries.calls(db.session(), clock.today()) if one.call.own_form]
     earlier = {str(one.id): one for one in tailored[:_EARLIER_FORMS]}
     form.start.choices = {
-        **{str(start): words for start, words in START_WORDS.items()},
+        **{str(start): words for start, words in asking.START_WORDS.items()},
         **{key: f"Samma som i {one.title}" for key, one in earlier.items()},
     }
     if form.validate_on_submit() and (
@@ -81,7 +80,7 @@ def call_new() -> Answer:
     ):
         told = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
         return see_done(told, "applications.call", call_id=made.id)
-    return form.rendered("applications/call_form.html", start_help=START_HELP)
+    return form.rendered("applications/call_form.html", start_help=asking.START_HELP)
 
 
 @pages.route(f"{_ONE}/andra", methods=["GET", "POST"])

@@ -9,11 +9,10 @@ from app.applications.domain.changing import TOPIC_HELP, Topic, declined
 from app.applications.forms.board import WHOLE_FORM, DeclineForm, TopicForm
 from app.applications.models import Application
 from app.applications.policies import APPLY, DECLINE_GRANT, READ_APPLICATION, WRITE_APPLICATION
-from app.applications.queries import changing, deciding
-from app.applications.queries.applications import readable
+from app.applications.queries import applications, changing, deciding
 from app.applications.routes.loading import ONE, opened, pages, see_page, see_part
+from app.applications.services import agreeing
 from app.applications.services import changing as services
-from app.applications.services.agreeing import leads_to
 from app.kernel import db
 from app.kernel.actor import office
 from app.kernel.authz import acting, requires
@@ -61,8 +60,8 @@ def change(application_id: int) -> Answer:
         return see_part(made.id, "change", "Ansökan är påbörjad. Allt sparas medan du skriver.")
     session = db.session()
     drafts = changing.drafts(session, [now.applications[-1].id if now else found.id])
-    own = readable(session, acting(), [one.id for one in drafts])
-    initiative = next(filter(None, leads_to(session, found.id, acting())), None)
+    own = applications.readable(session, acting(), [one.id for one in drafts])
+    initiative = next(filter(None, agreeing.leads_to(session, found.id, acting())), None)
     return form.rendered(
         "applications/change.html",
         drafts=[one for one in drafts if one.id in own],

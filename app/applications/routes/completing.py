@@ -7,7 +7,7 @@ from typing import Any
 from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import notifications, policies, queries
 from app.applications.domain import Access, CompletionState
 from app.applications.domain.completing import every_title, lead_in, suggested_due, titles
 from app.applications.domain.differences import changed, day_words, marked
@@ -17,26 +17,9 @@ from app.applications.forms.handling import CompletionForm, DismissForm, Parties
 from app.applications.forms.talking import WordsForm
 from app.applications.models import Application, CompletionRequest, Submission
 from app.applications.notifications import letter_place
-from app.applications.policies import (
-    HANDLE_APPLICATION,
-    OVERRULE_APPLICATION,
-    READ_APPLICATION,
-    SUBMIT_APPLICATION,
-    WRITE_APPLICATION,
-)
 from app.applications.queries import applicant
 from app.applications.queries.whole import completion_request, completion_requests, open_request
-from app.applications.routes.loading import (
-    ONE,
-    back_from,
-    done,
-    if_sent,
-    opened,
-    pages,
-    part_address,
-    see_page,
-    stored,
-)
+from app.applications.routes import loading
 from app.applications.services import completing, handling
 from app.applications.services.submitting import lacks_of
 from app.kernel import clock, db
@@ -44,18 +27,18 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.web import Answer
 
-_ONE = f"{ONE}/komplettering/<int:number>"
+_ONE = f"{loading.ONE}/komplettering/<int:number>"
 
 
-@pages.route(f"{ONE}/komplettering/ny", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
+@loading.pages.route(f"{loading.ONE}/komplettering/ny", methods=["GET", "POST"])
+@requires(policies.HANDLE_APPLICATION)
 def completion_new(application_id: int) -> Answer:
     """Write what is missing, part by part, and send it."""
     session = db.session()
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
     if waiting := open_request(session, application_id):
         flash("En begäran om komplettering väntar redan på svar.", "info")
-        return see_page("applications.completion", application_id, number=waiting.number)
+        return loading.see_page("applications.completion", application_id, number=waiting.number)
     known = titles(found.form)
     form = CompletionForm.for_parts(
         known, due_on=suggested_due(clock.today()), suggested=_suggested(session, found)
@@ -68,8 +51,8 @@ def completion_new(application_id: int) -> Answer:
             **form.to_values(),
         )
     ):
-        told = if_sent(found, "Begäran är skickad och registrerad i ärendet.")
-        return see_page("applications.completion", application_id, told, number=made.number)
+        told = loading.if_sent(found, "Begäran är skickad och registrerad i ärendet.")
+        return loading.see_page("applications.completion", application_id, told, number=made.number)
     return form.rendered(
         "applications/completion_new.html",
         application=found,
@@ -78,12 +61,12 @@ def completion_new(application_id: int) -> Answer:
     )
 
 
-@pages.route(f"{ONE}/hela-ansokan", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
+@loading.pages.route(f"{loading.ONE}/hela-ansokan", methods=["GET", "POST"])
+@requires(policies.HANDLE_APPLICATION)
 def ask_for_whole(application_id: int) -> Answer:
     """Let an idea become an application."""
     session = db.session()
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
     calls = {str(row.call.id): row.call for row in applicant.calls(session, clock.today())}
     form = WholeForm.choosing(calls.values(), suggested_due(clock.today()))
     if form.validate_on_submit():
@@ -96,8 +79,10 @@ def ask_for_whole(application_id: int) -> Answer:
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):
-            told = if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
-            return see_page("applications.completion", application_id, told, number=made.number)
+            told = loading.if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
+            return loading.see_page(
+                "applications.completion", application_id, told, number=made.number
+            )
     return form.rendered(
         "applications/ask_for_whole.html",
         application=found,
@@ -115,11 +100,11 @@ def _suggested(session: Session, application: Application) -> dict[str, str]:
     return {key: "\n".join(found) for key, found in texts.items()}
 
 
-@pages.get(_ONE)
-@requires(READ_APPLICATION)
+@loading.pages.get(_ONE)
+@requires(policies.READ_APPLICATION)
 def completion(application_id: int, number: int) -> Answer:
     """Show what is asked for: the applicant changes it, the office waits for it."""
-    found, access = opened(application_id, READ_APPLICATION)
+    found, access = loading.opened(application_id, policies.READ_APPLICATION)
     asked = completion_request(db.session(), application_id, number)
     return _completion_page(found, access, asked, WordsForm())
 
@@ -129,44 +114,48 @@ def _completion_page(
 ) -> Answer:
     session, actor = db.session(), acting()
     waits = asked.state is CompletionState.OPEN and access.can_be_written
-    writes = waits and actor.may(WRITE_APPLICATION, access)
+    writes = waits and actor.may(policies.WRITE_APPLICATION, access)
     return form.rendered(
         "applications/completion.html",
         application=found,
         asked=asked,
         waits=waits,
         writes=writes,
-        sends=waits and actor.may(SUBMIT_APPLICATION, access),
-        office=actor.may(HANDLE_APPLICATION, access),
+        sends=waits and actor.may(policies.SUBMIT_APPLICATION, access),
+        office=actor.may(policies.HANDLE_APPLICATION, access),
         today=clock.today(),
         lead_in=lead_in(day_words(asked.due_on)),
         titles=every_title(found.form_version),
         changed=completing.changed_keys(session, found, asked) if writes else (),
         lacks=[
-            {"text": one.text, "href": part_address(found.id, one.section), "kind": "missing"}
+            {
+                "text": one.text,
+                "href": loading.part_address(found.id, one.section),
+                "kind": "missing",
+            }
             for one in (completing.still_missing(session, found, asked) if writes else ())
         ],
-        part_address=part_address,
+        part_address=loading.part_address,
     )
 
 
-@pages.get(f"{_ONE}/begaran.docx")
-@requires(READ_APPLICATION)
+@loading.pages.get(f"{_ONE}/begaran.docx")
+@requires(policies.READ_APPLICATION)
 def completion_document(application_id: int, number: int) -> Answer:
     """Answer with the request as it was sent, in Word."""
-    opened(application_id, READ_APPLICATION)
-    return stored(completion_request(db.session(), application_id, number).file_version)
+    loading.opened(application_id, policies.READ_APPLICATION)
+    return loading.stored(completion_request(db.session(), application_id, number).file_version)
 
 
-@pages.route(f"{_ONE}/ta-tillbaka", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
+@loading.pages.route(f"{_ONE}/ta-tillbaka", methods=["GET", "POST"])
+@requires(policies.HANDLE_APPLICATION)
 def completion_withdraw(application_id: int, number: int) -> Answer:
     """Ask, then take the request back."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
     asked = completion_request(db.session(), application_id, number)
     if asked.state is not CompletionState.OPEN:
         flash("Begäran väntar inte på svar längre.", "info")
-        return see_page("applications.completion", application_id, number=number)
+        return loading.see_page("applications.completion", application_id, number=number)
     if request.method == "GET":
         page = "applications/completion_withdraw.html"
         return render_template(page, application=found, asked=asked)
@@ -175,15 +164,15 @@ def completion_withdraw(application_id: int, number: int) -> Answer:
             session, actor=acting(), application_id=application_id, number=number
         )
     told = "Begäran är tillbakatagen. Den sökande har fått ett brev om det."
-    return see_page("applications.workspace", application_id, told)
+    return loading.see_page("applications.workspace", application_id, told)
 
 
-@pages.post(f"{_ONE}/svara")
-@requires(SUBMIT_APPLICATION)
+@loading.pages.post(f"{_ONE}/svara")
+@requires(policies.SUBMIT_APPLICATION)
 def completion_answer(application_id: int, number: int) -> Answer:
     """Send the completed application; ask first when a part that was asked about is as before."""
     session = db.session()
-    found, access = opened(application_id, SUBMIT_APPLICATION)
+    found, access = loading.opened(application_id, policies.SUBMIT_APPLICATION)
     asked = completion_request(session, application_id, number)
     form = WordsForm()
     words = form.text.data or ""
@@ -204,25 +193,27 @@ def completion_answer(application_id: int, number: int) -> Answer:
     ):
         return _completion_page(found, access, asked, form)
     told = "Kompletteringen är skickad. Ett kvitto kommer med e-post."
-    return see_page("applications.workspace", application_id, told)
+    return loading.see_page("applications.workspace", application_id, told)
 
 
-@pages.post(f"{_ONE}/granskad")
-@requires(HANDLE_APPLICATION)
+@loading.pages.post(f"{_ONE}/granskad")
+@requires(policies.HANDLE_APPLICATION)
 def completion_read(application_id: int, number: int) -> Answer:
     """Note that the office has looked at the answer."""
-    opened(application_id, HANDLE_APPLICATION)
+    loading.opened(application_id, policies.HANDLE_APPLICATION)
     with db.transaction() as session:
         completing.mark_read(session, actor=acting(), application_id=application_id, number=number)
-    return see_page("applications.workspace", application_id, "Kompletteringen är granskad.")
+    return loading.see_page(
+        "applications.workspace", application_id, "Kompletteringen är granskad."
+    )
 
 
-@pages.get(f"{ONE}/skillnad/<int:number>")
-@requires(READ_APPLICATION)
+@loading.pages.get(f"{loading.ONE}/skillnad/<int:number>")
+@requires(policies.READ_APPLICATION)
 def difference(application_id: int, number: int) -> str:
     """Show what one submission changed in the one before it, side by side."""
     session = db.session()
-    found, access = opened(application_id, READ_APPLICATION)
+    found, access = loading.opened(application_id, policies.READ_APPLICATION)
     after = queries.submission(session, application_id, number)
     before = queries.submission(session, application_id, number - 1)
     requests = completion_requests(session, application_id)
@@ -235,7 +226,7 @@ def difference(application_id: int, number: int) -> str:
         after=after,
         asked=asked,
         titles=every_title(found.form_version),
-        reads=unread and acting().may(HANDLE_APPLICATION, access),
+        reads=unread and acting().may(policies.HANDLE_APPLICATION, access),
         sections=_sections(before, after),
         files=_files(before, after),
     )
@@ -262,21 +253,21 @@ def _files(before: Submission, after: Submission) -> list[tuple[str, str]]:
     return removed + [(title, "Ny") for key, title in later.items() if key not in earlier]
 
 
-@pages.post(f"{ONE}/registrera")
-@requires(HANDLE_APPLICATION)
+@loading.pages.post(f"{loading.ONE}/registrera")
+@requires(policies.HANDLE_APPLICATION)
 def register(application_id: int) -> Answer:
     """Take the application up for preparation."""
-    opened(application_id, HANDLE_APPLICATION)
-    registered = done(handling.register, actor=acting(), application_id=application_id)
+    loading.opened(application_id, policies.HANDLE_APPLICATION)
+    registered = loading.done(handling.register, actor=acting(), application_id=application_id)
     told = "Ansökan är registrerad." if registered else ""
-    return see_page("applications.workspace", application_id, told)
+    return loading.see_page("applications.workspace", application_id, told)
 
 
-@pages.route(f"{ONE}/avskriv", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
+@loading.pages.route(f"{loading.ONE}/avskriv", methods=["GET", "POST"])
+@requires(policies.HANDLE_APPLICATION)
 def dismiss(application_id: int) -> Answer:
     """Ask why, then write the application off."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
+    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
     form = DismissForm()
     if form.validate_on_submit() and form.does(
         form.explaining(letter_place(found), handling.dismiss),
@@ -284,26 +275,26 @@ def dismiss(application_id: int) -> Answer:
         application_id=application_id,
         reason=form.reason.data or "",
     ):
-        return see_page("applications.workspace", application_id, "Ansökan är avskriven.")
+        return loading.see_page("applications.workspace", application_id, "Ansökan är avskriven.")
     return form.rendered("applications/dismiss.html", application=found)
 
 
-@pages.post(f"{ONE}/reservera")
-@requires(HANDLE_APPLICATION)
+@loading.pages.post(f"{loading.ONE}/reservera")
+@requires(policies.HANDLE_APPLICATION)
 def reserve(application_id: int) -> Answer:
     """Count the amount as reserved in the frame, or no longer (rule FRAME)."""
-    opened(application_id, HANDLE_APPLICATION)
+    loading.opened(application_id, policies.HANDLE_APPLICATION)
     reserved = request.form.get("reserverad") == "ja"
     told = "Beloppet räknas " + ("" if reserved else "inte längre ") + "som reserverat i ramen."
-    if not done(
+    if not loading.done(
         handling.set_reserved, actor=acting(), application_id=application_id, reserved=reserved
     ):
         told = ""
-    return see_page("applications.workspace", application_id, told)
+    return loading.see_page("applications.workspace", application_id, told)
 
 
-@pages.route(f"{ONE}/parter", methods=["GET", "POST"])
-@requires(OVERRULE_APPLICATION)
+@loading.pages.route(f"{loading.ONE}/parter", methods=["GET", "POST"])
+@requires(policies.OVERRULE_APPLICATION)
 def override_parties(application_id: int) -> Answer:
     """Ask why, then let one slag of parties through (rule F5); drafts too, by their name only."""
     found = queries.application(db.session(), application_id)
@@ -317,5 +308,5 @@ def override_parties(application_id: int) -> Answer:
         reason=form.reason.data or "",
     ):
         told = "Ansökan kan nu skickas in med ett slags part."
-        return back_from("applications.override_parties", found, told)
+        return loading.back_from("applications.override_parties", found, told)
     return form.rendered("applications/parties.html", application=found)

@@ -11,13 +11,11 @@ from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
 from app.applications import services
-from app.applications.domain import Access
-from app.applications.domain.answering import read_answers
+from app.applications.domain import Access, answering, differences
 from app.applications.domain.budget import disagreement
 from app.applications.domain.changing import AMOUNTS, Change, amount_name, by_year
 from app.applications.domain.checking import Progress, SectionState, progress, section_states
 from app.applications.domain.completing import titles
-from app.applications.domain.differences import shown_section
 from app.applications.domain.form import BUDGET, Answers, Section, Sort
 from app.applications.domain.refusals import Lack
 from app.applications.domain.tailoring import FILES, AnyForm, as_answered, attachments
@@ -27,19 +25,9 @@ from app.applications.forms.budget import BudgetForm, budget_form, moved_form
 from app.applications.forms.section import SectionForm, form_of, packed
 from app.applications.models import Application, ApplicationSection
 from app.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRITE_APPLICATION
-from app.applications.queries import applicant
-from app.applications.queries.applicant import attached_files
-from app.applications.queries.changing import in_force
+from app.applications.queries import applicant, changing
+from app.applications.routes import loading
 from app.applications.routes.applying import remarks_on
-from app.applications.routes.loading import (
-    ONE,
-    opened,
-    pages,
-    part_address,
-    see_page,
-    see_part,
-    stored,
-)
 from app.applications.services.drafting import names_place
 from app.applications.services.submitting import lacks_of
 from app.documents import services as documents
@@ -96,13 +84,13 @@ class Parts:
 
     def _link(self, key: str | None) -> tuple[str, str] | None:
         """Return (address, title) of a part."""
-        return (part_address(self.application.id, key), self.titles[key]) if key else None
+        return (loading.part_address(self.application.id, key), self.titles[key]) if key else None
 
     def _item(self, key: str, *, current: bool) -> dict[str, Any]:
         kind, word = self._mark(key)
         if number := self.waiting.get(key, 0):
             word = f"{word}, {number} {'kommentar' if number == 1 else 'kommentarer'}"
-        address = part_address(self.application.id, key)
+        address = loading.part_address(self.application.id, key)
         text = self.titles[key]
         return {"href": address, "text": text, "state": kind, "word": word, "current": current}
 
@@ -130,18 +118,18 @@ def _parts(application: Application, access: Access, rows: Rows) -> Parts:
         writable=applicant.writable_sections(session, application, access),
         asked=applicant.asked_for(session, application.id) if access.completion_open else {},
         waiting=applicant.unsettled_comments(session, application.id),
-        files=len(attached_files(session, application.id)),
+        files=len(applicant.attached_files(session, application.id)),
     )
 
 
-_PAGE = f"{ONE}/del/<key>"
+_PAGE = f"{loading.ONE}/del/<key>"
 
 
-@pages.get(_PAGE)
+@loading.pages.get(_PAGE)
 @requires(COMMENT_APPLICATION)
 def section(application_id: int, key: str) -> Answer:
     """Show one part: for writing to those who may, for reading to the others."""
-    found, access = opened(application_id, COMMENT_APPLICATION)
+    found, access = loading.opened(application_id, COMMENT_APPLICATION)
     rows = applicant.section_rows(db.session(), found.id)
     page = _page_of(found, key, rows)
     parts = _parts(found, access, rows)
@@ -150,16 +138,16 @@ def section(application_id: int, key: str) -> Answer:
     return render_template(
         "applications/section_read.html",
         page=page,
-        answers=shown_section(page, _answers(rows, key)),
+        answers=differences.shown_section(page, _answers(rows, key)),
         **parts.around(key),
     )
 
 
-@pages.post(_PAGE)
+@loading.pages.post(_PAGE)
 @requires(WRITE_APPLICATION)
 def save_section(application_id: int, key: str) -> Answer:
     """Save one part, for a person or for autosave; rows are added and moved here without script."""
-    found, access = opened(application_id, COMMENT_APPLICATION)
+    found, access = loading.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     rows = applicant.section_rows(db.session(), found.id)
     page = _page_of(found, key, rows)
@@ -183,7 +171,7 @@ def save_section(application_id: int, key: str) -> Answer:
         if wants_json():
             return _kept(page, form, row)
         flash(f"Delen {page.title} är sparad.", "success")
-        return _onwards(found, access, key) if act == "next" else see_part(found.id, key)
+        return _onwards(found, access, key) if act == "next" else loading.see_part(found.id, key)
     if wants_json():
         return unsaved(form)
     return _shown(page, _parts(found, access, rows), form)
@@ -222,7 +210,7 @@ def _kept(page: Section, form: SectionForm, row: ApplicationSection) -> Answer:
 
     The next save still builds on the old version then.
     """
-    mine, _ = read_answers(page, form.content())
+    mine, _ = answering.read_answers(page, form.content())
     version = row.version_id if row.content == mine else form.version.data or 0
     return saved(form, version=version, hidden={"seen": packed(mine)})
 
@@ -233,11 +221,11 @@ def _onwards(application: Application, access: Access, key: str) -> Answer:
     writable = applicant.writable_sections(session, application, access)
     for following in keys[keys.index(key) + 1 :]:
         if following == FILES and application.topic and not access.handed_in:  # none is asked for
-            return see_page("applications.check", application.id)
+            return loading.see_page("applications.check", application.id)
         if following in writable:
-            return see_part(application.id, following)
+            return loading.see_part(application.id, following)
     number = applicant.open_request_number(session, application.id)
-    return see_page("applications.completion", application.id, number=number)
+    return loading.see_page("applications.completion", application.id, number=number)
 
 
 def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
@@ -245,7 +233,7 @@ def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
         form.point_out(parts.of(page.key))
     around = parts.around(page.key)
     if page.key == AMOUNTS and (change := parts.application.form.change):
-        now = in_force(db.session(), parts.application)
+        now = changing.in_force(db.session(), parts.application)
         around |= {
             "change": change,
             "now": now,
@@ -280,23 +268,23 @@ def _years(change: Change, application: Application, form: SectionForm) -> dict[
     }
 
 
-_FILES = f"{ONE}/bilagor"
+_FILES = f"{loading.ONE}/bilagor"
 _FILE = f"{_FILES}/<int:file_id>"
 
 
-@pages.get(_FILES)
+@loading.pages.get(_FILES)
 @requires(COMMENT_APPLICATION)
 def files(application_id: int) -> Answer:
     """Show the attachments and take new ones."""
-    found, access = opened(application_id, COMMENT_APPLICATION)
+    found, access = loading.opened(application_id, COMMENT_APPLICATION)
     return _files_page(found, access, AttachmentForm.wanting(attachments(found.form)))
 
 
-@pages.post(_FILES)
+@loading.pages.post(_FILES)
 @requires(WRITE_APPLICATION)
 def add_files(application_id: int) -> Answer:
     """Keep several files at once, all of them or none."""
-    found, access = opened(application_id, COMMENT_APPLICATION)
+    found, access = loading.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     form = AttachmentForm.wanting(attachments(found.form))
     if (
@@ -305,7 +293,7 @@ def add_files(application_id: int) -> Answer:
         and form.does(form.explaining(names_place(found.id), _add_files), form, found.id)
     ):
         told = "Bilagan är tillagd." if len(form.file.data) == 1 else "Bilagorna är tillagda."
-        return see_page("applications.files", found.id, told)
+        return loading.see_page("applications.files", found.id, told)
     return _files_page(found, access, form)
 
 
@@ -330,19 +318,19 @@ def _can_be_kept(form: AttachmentForm) -> bool:
     return not form.summary_errors
 
 
-@pages.get(_FILE)
+@loading.pages.get(_FILE)
 @requires(READ_APPLICATION)
 def file(application_id: int, file_id: int) -> Answer:
     """Give one attachment."""
-    opened(application_id, READ_APPLICATION)
-    return stored(applicant.attachment(db.session(), application_id, file_id).file_version)
+    loading.opened(application_id, READ_APPLICATION)
+    return loading.stored(applicant.attachment(db.session(), application_id, file_id).file_version)
 
 
-@pages.route(f"{_FILE}/ta-bort", methods=["GET", "POST"])
+@loading.pages.route(f"{_FILE}/ta-bort", methods=["GET", "POST"])
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> Answer:
     """Ask, then take an attachment off."""
-    found, access = opened(application_id, COMMENT_APPLICATION)
+    found, access = loading.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     if FILES not in applicant.writable_sections(db.session(), found, access):
         raise NotFound
@@ -353,7 +341,7 @@ def remove_file(application_id: int, file_id: int) -> Answer:
                 session, actor=acting(), application_id=application_id, file_id=file_id
             )
         told = f"Bilagan ”{attached.title}” är borttagen."
-        return see_page("applications.files", application_id, told)
+        return loading.see_page("applications.files", application_id, told)
     return render_template("applications/remove_file.html", application=found, attached=attached)
 
 
@@ -362,7 +350,7 @@ def _files_page(application: Application, access: Access, form: AttachmentForm) 
     parts = _parts(application, access, applicant.section_rows(session, application.id))
     return form.rendered(
         "applications/files.html",
-        files=attached_files(session, application.id),
+        files=applicant.attached_files(session, application.id),
         wanted=attachments(application.form),
         lacks=parts.of(FILES),
         may_write=FILES in parts.writable and acting().may(WRITE_APPLICATION, access),

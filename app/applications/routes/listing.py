@@ -13,31 +13,11 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS
-from app.applications.domain.listing import (
-    COLUMNS,
-    EXPORT_HEAD,
-    SPAN_WORDS,
-    Bar,
-    Listed,
-    Span,
-    Wanted,
-    bars,
-    export_row,
-    first_year,
-    merged,
-    span_of,
-)
+from app.applications import policies
+from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS, listing
+from app.applications.domain.listing import Bar, Listed, Span, Wanted
 from app.applications.domain.open_data import CSV_HEAD, Funder, as_360giving, csv_row
 from app.applications.forms.handling import Choices, ListForm, ViewForm
-from app.applications.policies import (
-    APPLY,
-    EXPORT_APPLICATIONS,
-    READ_PUBLIC,
-    SEE_APPLICATIONS,
-    SEE_MONEY,
-    sees_others,
-)
 from app.applications.queries import applications
 from app.applications.queries import deciding as queries
 from app.applications.routes.loading import pages
@@ -59,7 +39,7 @@ _CARDS = 8  # of one column; the rest are in the table
 
 
 @pages.get("")
-@requires(SEE_APPLICATIONS)
+@requires(policies.SEE_APPLICATIONS)
 def index() -> str:
     """Show the applications that one may see; an applicant has a page of her own kind."""
     return _index_page(request.args, ViewForm())
@@ -86,7 +66,7 @@ def _index_page(query: Query, view_form: ViewForm) -> str:
     wanted = _wanted(query, choices)
     page = min(max(1, request.args.get("sida", 1, type=int)), _LAST_PAGE)
     found = applications.applications(session, actor, wanted, page=page)
-    others = sees_others(actor, None)
+    others = policies.sees_others(actor, None)
     whole = others and not wanted.narrows and page == 1
     return render_template(
         "applications/index.html",
@@ -100,8 +80,8 @@ def _index_page(query: Query, view_form: ViewForm) -> str:
         views=applications.views(session, actor.person_id),
         calls=applications.open_calls(session, clock.today()),
         sees_others=others,
-        may_apply=actor.may(APPLY),
-        may_export=actor.may(EXPORT_APPLICATIONS),
+        may_apply=actor.may(policies.APPLY),
+        may_export=actor.may(policies.EXPORT_APPLICATIONS),
         prepares=preparatory(actor, None),
         register=bool(way("registry.index")),
         reads_groups=any(holds(actor, None) for holds in (office, auditor, preparatory)),
@@ -114,7 +94,7 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
     An empty one says something only to those who see every application.
     """
     everything = office(actor, None) or auditor(actor, None)
-    by_state = {state: [one for one in found if one.state is state] for state in COLUMNS}
+    by_state = {state: [one for one in found if one.state is state] for state in listing.COLUMNS}
     return [
         (OFFICE_WORDS[state], cards[:_CARDS], max(0, len(cards) - _CARDS))
         for state, cards in by_state.items()
@@ -123,22 +103,22 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
 
 
 @pages.get("/export.<any(xlsx, csv):suffix>")
-@requires(EXPORT_APPLICATIONS)
+@requires(policies.EXPORT_APPLICATIONS)
 def export(suffix: str) -> Response:
     """Send the list as it is narrowed, as a workbook or as CSV for Excel."""
     session = db.session()
     wanted = _wanted(request.args, _choices(session))
-    rows = map(export_row, applications.applications(session, acting(), wanted, page=None))
+    rows = map(listing.export_row, applications.applications(session, acting(), wanted, page=None))
     today = clock.today()
     name = f"ansokningar-{today.isoformat()}.{suffix}"
     if suffix == "csv":
-        return download(as_csv(EXPORT_HEAD, rows), filename=name, media_type=CSV)
-    content = as_xlsx("Ansökningar", EXPORT_HEAD, rows, made_on=today)
+        return download(as_csv(listing.EXPORT_HEAD, rows), filename=name, media_type=CSV)
+    content = as_xlsx("Ansökningar", listing.EXPORT_HEAD, rows, made_on=today)
     return download(content, filename=name, media_type=XLSX)
 
 
 @pages.post("/urval")
-@requires(SEE_APPLICATIONS)
+@requires(policies.SEE_APPLICATIONS)
 def save_view() -> Response | str | tuple[str, int]:
     """Keep the present choice of filters under a name."""
     form, wanted = ViewForm(), _wanted(request.form, _choices(db.session()))
@@ -152,7 +132,7 @@ def save_view() -> Response | str | tuple[str, int]:
 
 
 @pages.post("/urval/<int:view_id>/ta-bort")
-@requires(SEE_APPLICATIONS)
+@requires(policies.SEE_APPLICATIONS)
 def remove_view(view_id: int) -> Response:
     """Forget one of one's own views."""
     with db.transaction() as session:
@@ -161,13 +141,13 @@ def remove_view(view_id: int) -> Response:
 
 
 @pages.get("/statistik")
-@requires(SEE_MONEY)
+@requires(policies.SEE_MONEY)
 def statistics() -> str:
     """Show sums per year, kind, direction and kommun, of the latest years or of all."""
     session = db.session()
-    span = span_of(request.args.get("tid", ""))
-    first = first_year(span, clock.today())
-    years = merged(
+    span = listing.span_of(request.args.get("tid", ""))
+    first = listing.first_year(span, clock.today())
+    years = listing.merged(
         applications.applied_by_year(session, first), applications.granted_by_year(session, first)
     )
     sums = applications.by_kind(session, first)
@@ -176,10 +156,10 @@ def statistics() -> str:
         earlier=queries.any_moved_in(session),
         spans=[
             {"label": word, "href": url_for(".statistics", tid=one), "current": one is span}
-            for one, word in SPAN_WORDS.items()
+            for one, word in listing.SPAN_WORDS.items()
         ],
         first=None if span is Span.ALL else first,
-        years=bars(sorted(years)),
+        years=listing.bars(sorted(years)),
         kinds=_followed(
             _bars((KIND_WORDS[one.kind], one.applied, one.granted) for one in sums),
             "kind",
@@ -216,7 +196,7 @@ def _bars(rows: Iterable[tuple[str, int, int]]) -> tuple[Bar, ...]:
     for label, applied, granted in rows:
         before = found.get(label, (0, 0))
         found[label] = (before[0] + applied, before[1] + granted)
-    return bars(found.items())
+    return listing.bars(found.items())
 
 
 grants = Blueprint("grants", __name__)
@@ -224,7 +204,7 @@ _PLACE = "/beviljade-insatser"
 
 
 @grants.get(_PLACE, endpoint="index")
-@requires(READ_PUBLIC)
+@requires(policies.READ_PUBLIC)
 def granted() -> str:
     """List what has been granted, a year at a time."""
     session = db.session()
@@ -248,7 +228,7 @@ def granted() -> str:
 
 
 @grants.get(f"{_PLACE}.json")
-@requires(READ_PUBLIC)
+@requires(policies.READ_PUBLIC)
 def as_json() -> Response:
     """Send everything that has been granted, by the 360Giving standard's names."""
     session = db.session()
@@ -258,7 +238,7 @@ def as_json() -> Response:
 
 
 @grants.get(f"{_PLACE}.csv")
-@requires(READ_PUBLIC)
+@requires(policies.READ_PUBLIC)
 def as_table() -> Response:
     """Send the same as a table that Excel opens."""
     funder = _funder()

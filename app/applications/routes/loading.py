@@ -9,14 +9,12 @@ from flask import Blueprint, Response, flash, url_for
 from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
-from app.applications.domain import Access, ApplicationState, Part
-from app.applications.domain.tailoring import FILES
+from app.applications.domain import Access, ApplicationState, Part, tailoring
 from app.applications.models import Application
-from app.kernel import db
+from app.kernel import db, settings
 from app.kernel.actor import Permission
 from app.kernel.authz import acting
 from app.kernel.errors import DomainError, NotFound, sentences
-from app.kernel.settings import full_address
 from app.kernel.web import download_stored, see_other
 
 if TYPE_CHECKING:
@@ -59,7 +57,7 @@ def _removed(session: Session, application: Application, facts: Access) -> str:
 
 def part_address(application_id: int, key: str, field: str = "") -> str:
     """Return the address of a part of an application, at one of its fields when it is named."""
-    if key == FILES:
+    if key == tailoring.FILES:
         return url_for("applications.files", application_id=application_id)
     anchor = field or None
     return url_for("applications.section", application_id=application_id, key=key, _anchor=anchor)
@@ -86,7 +84,7 @@ def if_sent(application: Application, told: str) -> str:
 
 def see_part(application_id: int, key: str, told: str = "") -> Response:
     """Send the browser on to a part of an application, where ``told`` stands above it."""
-    if key == FILES:
+    if key == tailoring.FILES:
         return see_page("applications.files", application_id, told)
     return see_page("applications.section", application_id, told, key=key)
 
@@ -118,7 +116,7 @@ def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.
 
 def page_address(endpoint: str, **values: object) -> str:
     """Return the whole address of a page."""
-    return full_address(url_for(endpoint, **values))  # type: ignore[arg-type]
+    return settings.full_address(url_for(endpoint, **values))  # type: ignore[arg-type]
 
 
 def application_page(application_id: int) -> str:

@@ -7,26 +7,18 @@ from dataclasses import dataclass
 from flask import render_template, request
 from sqlalchemy.orm import Session
 
+from app.applications.domain import states
 from app.applications.domain.preparing import Ground
-from app.applications.domain.states import (
-    DIRECTION_WORDS,
-    Access,
-    ApplicationState,
-    OpinionState,
-)
+from app.applications.domain.states import Access, ApplicationState, OpinionState
 from app.applications.forms.preparing import OpinionForm, SendForm
 from app.applications.models import Application, Opinion
 from app.applications.notifications import letter_place
 from app.applications.policies import GIVE_OPINION
-from app.applications.queries import preparing
-from app.applications.queries.applicant import attached_files
-from app.applications.queries.changing import comparison
+from app.applications.queries import applicant, changing, preparing, whole
 from app.applications.queries.preparing import OpinionRow, Standing
-from app.applications.queries.whole import counting_answers
 from app.applications.routes.loading import ONE, opened, pages, see_page
 from app.applications.services import preparing as services
 from app.applications.services.opinions import check_whole, may_see
-from app.applications.services.preparing import own_hints
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
@@ -140,14 +132,16 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
         "applications/opinion.html",
         desk=desk,
         application=application,
-        answers=counting_answers(session, application.id),
+        answers=whole.counting_answers(session, application.id),
         kind_word=application.kind_words,
-        comparison=comparison(session, application),
-        direction_word=DIRECTION_WORDS[application.direction] if application.direction else "",
+        comparison=changing.comparison(session, application),
+        direction_word=states.DIRECTION_WORDS[application.direction]
+        if application.direction
+        else "",
         years=preparing.applied_years(session, application.id),
-        files=attached_files(session, application.id),
+        files=applicant.attached_files(session, application.id),
         visible=may_see(session, actor=actor, access=desk.access, round_=desk.standing),
-        hints=own_hints(
+        hints=services.own_hints(
             session,
             access=desk.access,
             person_id=actor.person_id,

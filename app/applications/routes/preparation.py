@@ -24,14 +24,7 @@ from app.applications.notifications import letter_place
 from app.applications.policies import HANDLE_APPLICATION, KEEP_GROUPS, READ_GROUPS, READ_PREPARATION
 from app.applications.queries import access, application, preparing
 from app.applications.queries.preparing import Standing
-from app.applications.routes.loading import (
-    ONE,
-    opened,
-    page_address,
-    pages,
-    see_page,
-    stored,
-)
+from app.applications.routes import loading
 from app.applications.services import opinions as meetings
 from app.applications.services import preparing as services
 from app.applications.services.lettering import brief
@@ -49,15 +42,15 @@ from app.kernel.words import counted
 if TYPE_CHECKING:
     from app.association.models import Body
 
-_PAGE = f"{ONE}/beredning"
+_PAGE = f"{loading.ONE}/beredning"
 _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPARATION})
 
 
-@pages.get(_PAGE)
+@loading.pages.get(_PAGE)
 @requires(READ_PREPARATION)
 def preparation(application_id: int) -> Answer:
     """Show every round: who has answered, what they said, where the group stands."""
-    return _preparation_page(*opened(application_id, READ_PREPARATION), Form())
+    return _preparation_page(*loading.opened(application_id, READ_PREPARATION), Form())
 
 
 def _preparation_page(application: Application, access: Access, form: Form) -> Answer:
@@ -78,7 +71,7 @@ def _preparation_page(application: Application, access: Access, form: Form) -> A
 
 def _in_state(application_id: int, *states: ApplicationState) -> Application:
     """Return the application when it is where the office's page belongs; raises NotFound."""
-    application, _ = opened(application_id, HANDLE_APPLICATION)
+    application, _ = loading.opened(application_id, HANDLE_APPLICATION)
     if application.state not in states:
         raise NotFound
     return application
@@ -89,7 +82,7 @@ def _groups() -> list[Body]:
     return [body for body in found if body.kind is BodyKind.PREPARATORY]
 
 
-@pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
+@loading.pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def prepare(application_id: int) -> Answer:
     """Choose which group prepares the application, and by when."""
@@ -104,13 +97,13 @@ def prepare(application_id: int) -> Answer:
             body_id=int(form.body_id.data),
             meets_on=form.meets_on.data,
             due_on=form.due_on.data,
-            link=page_address("applications.opinion", application_id=application_id),
+            link=loading.page_address("applications.opinion", application_id=application_id),
         )
     ):
         asked = len(made.opinions)
         words = counted(asked, "en medlem", "medlemmar")
         told = f"Ansökan bereds nu, och {words} är ombedda att yttra sig."
-        return see_page("applications.preparation", application_id, told)
+        return loading.see_page("applications.preparation", application_id, told)
     session, today = db.session(), clock.today()
     return form.rendered(
         "applications/prepare.html",
@@ -124,7 +117,7 @@ def prepare(application_id: int) -> Answer:
     )
 
 
-@pages.route(f"{_PAGE}/tid", methods=["GET", "POST"])
+@loading.pages.route(f"{_PAGE}/tid", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def preparation_times(application_id: int) -> Answer:
     """Move the group's meeting or the last day for opinions."""
@@ -137,7 +130,7 @@ def preparation_times(application_id: int) -> Answer:
         meets_on=form.meets_on.data,
         due_on=form.due_on.data,
     ):
-        return see_page("applications.preparation", application_id, "Tiden är ändrad.")
+        return loading.see_page("applications.preparation", application_id, "Tiden är ändrad.")
     page = "applications/preparation_times.html"
     return form.rendered(page, application=application, standing=standing)
 
@@ -151,7 +144,7 @@ def _open_round(application_id: int) -> tuple[Application, Standing]:
     return application, standing
 
 
-@pages.route(f"{_PAGE}/stallningstagande", methods=["GET", "POST"])
+@loading.pages.route(f"{_PAGE}/stallningstagande", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def position(application_id: int) -> Answer:
     """Write where the group stands, beside what its members have said."""
@@ -165,11 +158,11 @@ def position(application_id: int) -> Answer:
         **form.to_values(),
     ):
         told = "Gruppens ställningstagande är sparat."
-        return see_page("applications.preparation", application_id, told)
+        return loading.see_page("applications.preparation", application_id, told)
     return form.rendered("applications/position.html", application=application, standing=standing)
 
 
-@pages.route(f"{_PAGE}/utan", methods=["GET", "POST"])
+@loading.pages.route(f"{_PAGE}/utan", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def preparation_skip(application_id: int) -> Answer:
     """Ask why, then send the application on to the board without preparation."""
@@ -182,34 +175,34 @@ def preparation_skip(application_id: int) -> Answer:
         reason=form.reason.data or "",
     ):
         told = "Ansökan är klar för styrelsen, utan beredning."
-        return see_page("applications.workspace", application_id, told)
+        return loading.see_page("applications.workspace", application_id, told)
     return form.rendered("applications/preparation_skip.html", application=application)
 
 
-@pages.post(f"{_PAGE}/klar")
+@loading.pages.post(f"{_PAGE}/klar")
 @requires(HANDLE_APPLICATION)
 def preparation_close(application_id: int) -> Answer:
     """End the preparation: the application is ready for the board."""
-    application, access = opened(application_id, HANDLE_APPLICATION)
+    application, access = loading.opened(application_id, HANDLE_APPLICATION)
     form = Form()
     if form.does(services.close, actor=acting(), application_id=application_id):
         told = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
-        return see_page("applications.workspace", application_id, told)
+        return loading.see_page("applications.workspace", application_id, told)
     return _preparation_page(application, access, form)
 
 
-@pages.post(f"{_PAGE}/ta-tillbaka")
+@loading.pages.post(f"{_PAGE}/ta-tillbaka")
 @requires(HANDLE_APPLICATION)
 def preparation_take_back(application_id: int) -> Answer:
     """Take the application back to its group."""
-    application, access = opened(application_id, HANDLE_APPLICATION)
+    application, access = loading.opened(application_id, HANDLE_APPLICATION)
     form = Form()
     if form.does(services.take_back, actor=acting(), application_id=application_id):
-        return see_page("applications.preparation", application_id, "Ansökan bereds igen.")
+        return loading.see_page("applications.preparation", application_id, "Ansökan bereds igen.")
     return _preparation_page(application, access, form)
 
 
-@pages.route(f"{_PAGE}/underlag", methods=["GET", "POST"])
+@loading.pages.route(f"{_PAGE}/underlag", methods=["GET", "POST"])
 @requires(READ_PREPARATION)
 def preparation_brief(application_id: int) -> Answer:
     """Show the brief to the board as things stand, and make it in Word for the office."""
@@ -223,7 +216,7 @@ def preparation_brief(application_id: int) -> Answer:
         and form.does(services.make_brief, actor=acting(), application_id=application_id)
     ):
         told = "Underlaget är gjort och registrerat i ärendet."
-        return see_page("applications.preparation_brief", application_id, told)
+        return loading.see_page("applications.preparation_brief", application_id, told)
     stored_brief = preparing.stored_brief(session, application.case_id or 0)
     shown = brief(session, application)
     return form.rendered(
@@ -239,19 +232,19 @@ def preparation_brief(application_id: int) -> Answer:
 def _briefed(application_id: int) -> tuple[Application, Access]:
     """Return the application for somebody who may see its members' opinions."""
     session = db.session()
-    application, access = opened(application_id, READ_PREPARATION)
+    application, access = loading.opened(application_id, READ_PREPARATION)
     latest = preparing.standing(session, application_id)
     if latest is not None and not may_see(session, actor=acting(), access=access, round_=latest):
         raise NotFound
     return application, access
 
 
-@pages.get(f"{_PAGE}/underlag.docx")
+@loading.pages.get(f"{_PAGE}/underlag.docx")
 @requires(READ_PREPARATION)
 def preparation_document(application_id: int) -> Answer:
     """Give the latest brief as it was made."""
     application, _ = _briefed(application_id)
-    return stored(preparing.stored_brief(db.session(), application.case_id or 0))
+    return loading.stored(preparing.stored_brief(db.session(), application.case_id or 0))
 
 
 _LIST = "/grupper"
@@ -291,7 +284,7 @@ def _reported(meeting_id: int) -> GroupMeeting:
     return found
 
 
-@pages.get(_LIST)
+@loading.pages.get(_LIST)
 @requires(READ_GROUPS)
 def group_meetings() -> Answer:
     """List the meetings of the groups that the person may read of."""
@@ -307,7 +300,7 @@ def group_meetings() -> Answer:
     )
 
 
-@pages.route(f"{_LIST}/ny", methods=["GET", "POST"])
+@loading.pages.route(f"{_LIST}/ny", methods=["GET", "POST"])
 @requires(KEEP_GROUPS)
 def group_meeting_new() -> Answer:
     """Note a meeting of a group."""
@@ -325,7 +318,7 @@ def group_meeting_new() -> Answer:
     return form.rendered("applications/group_meeting_new.html")
 
 
-@pages.route(_ONE, methods=["GET", "POST"])
+@loading.pages.route(_ONE, methods=["GET", "POST"])
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> Answer:
     """Show a group's meeting, and save the office's notes from it."""
@@ -362,7 +355,7 @@ def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool
     )
 
 
-@pages.post(f"{_ONE}/arende")
+@loading.pages.post(f"{_ONE}/arende")
 @requires(KEEP_GROUPS)
 def group_matter(meeting_id: int) -> Answer:
     """Take a matter up in the meeting, or off it."""
@@ -379,7 +372,7 @@ def group_matter(meeting_id: int) -> Answer:
     return see_other("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
 
 
-@pages.route(f"{_ONE}/rapport", methods=["GET", "POST"])
+@loading.pages.route(f"{_ONE}/rapport", methods=["GET", "POST"])
 @requires(READ_GROUPS)
 def group_report(meeting_id: int) -> Answer:
     """Show the group's report as things stand, and make it in Word for the office."""
@@ -405,8 +398,8 @@ def group_report(meeting_id: int) -> Answer:
     )
 
 
-@pages.get(f"{_ONE}/rapport.docx")
+@loading.pages.get(f"{_ONE}/rapport.docx")
 @requires(READ_GROUPS)
 def group_report_file(meeting_id: int) -> Answer:
     """Give the group's report as it was made."""
-    return stored(_reported(meeting_id).file_version)
+    return loading.stored(_reported(meeting_id).file_version)

@@ -10,29 +10,15 @@ from flask import render_template
 
 from app.applications import queries
 from app.applications.documents.application import rebuilt_context
-from app.applications.domain import Access, ApplicationState
-from app.applications.domain.checking import PARTIES_CODE
-from app.applications.domain.completing import titles
+from app.applications.domain import Access, ApplicationState, checking, completing, states
 from app.applications.domain.refusals import Lack
-from app.applications.domain.states import receipt_sentences, way_ahead
 from app.applications.forms.applying import PaperForm, SubmitForm, WithdrawForm
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
-from app.applications.queries import deciding
-from app.applications.queries.changing import comparison
+from app.applications.queries import changing, deciding
+from app.applications.routes import loading
 from app.applications.routes.applicant_page import draft_of, too_late
-from app.applications.routes.loading import (
-    ONE,
-    application_page,
-    opened,
-    page_address,
-    pages,
-    part_address,
-    see_page,
-    stored,
-)
 from app.applications.services import submitting as services
-from app.applications.services.submitting import draft, draft_context, promised
 from app.documents.domain import DOCX
 from app.kernel import db
 from app.kernel.authz import acting, requires
@@ -42,13 +28,13 @@ from app.kernel.web import Answer, download
 
 def _writable(application_id: int) -> tuple[Application, Access]:
     """Return an application whose answers can change now; one that is locked has no draft."""
-    application, access = opened(application_id, READ_APPLICATION)
+    application, access = loading.opened(application_id, READ_APPLICATION)
     if not access.can_be_written:
         raise NotFound
     return application, access
 
 
-@pages.get(f"{ONE}/kontroll")
+@loading.pages.get(f"{loading.ONE}/kontroll")
 @requires(READ_APPLICATION)
 def check(application_id: int) -> Answer:
     """List what is missing and what is pointed out, page by page."""
@@ -56,7 +42,7 @@ def check(application_id: int) -> Answer:
     application, access = _writable(application_id)
     found = draft_of(session, application)
     may_write = acting().may(WRITE_APPLICATION, access)
-    known = titles(application.form)
+    known = completing.titles(application.form)
     return render_template(
         "applications/check.html",
         application=application,
@@ -67,7 +53,7 @@ def check(application_id: int) -> Answer:
         hinders=len(found.hinders),
         warnings=any(one.level == "warning" for one in found.lacks),
         may_submit=acting().may(SUBMIT_APPLICATION, access),
-        comparison=comparison(
+        comparison=changing.comparison(
             session, application, content=queries.answers(session, application.id)
         ),
         otherwise=deciding.asked_changes(session, application),
@@ -77,21 +63,21 @@ def check(application_id: int) -> Answer:
 
 def _override_address(application_id: int, hinders: Sequence[Lack]) -> str:
     """Return where the office lets one slag of parties through, when that is asked for (F5)."""
-    if not any(one.code == PARTIES_CODE for one in hinders):
+    if not any(one.code == checking.PARTIES_CODE for one in hinders):
         return ""
-    return page_address("applications.override_parties", application_id=application_id)
+    return loading.page_address("applications.override_parties", application_id=application_id)
 
 
 def _lack(application_id: int, one: Lack, *, linked: bool = True) -> dict[str, str]:
     error = one.level == "error"
     return {
         "text": one.text if error else f"Anmärkning: {one.text}",
-        "href": part_address(application_id, one.section, one.field) if linked else "",
+        "href": loading.part_address(application_id, one.section, one.field) if linked else "",
         "kind": "missing" if error else "warning",
     }
 
 
-@pages.get(f"{ONE}/forhandsgranska")
+@loading.pages.get(f"{loading.ONE}/forhandsgranska")
 @requires(READ_APPLICATION)
 def preview(application_id: int) -> Answer:
     """Show the application as it would be sent."""
@@ -99,47 +85,47 @@ def preview(application_id: int) -> Answer:
     return render_template(
         "applications/preview.html",
         application=application,
-        d=draft_context(db.session(), application),
+        d=services.draft_context(db.session(), application),
         may_submit=acting().may(SUBMIT_APPLICATION, access),
     )
 
 
-@pages.get(f"{ONE}/forhandsgranska.docx")
+@loading.pages.get(f"{loading.ONE}/forhandsgranska.docx")
 @requires(READ_APPLICATION)
 def preview_document(application_id: int) -> Answer:
     """Give the Word document as it would be sent; nothing is kept."""
     application, _ = _writable(application_id)
-    made = draft(db.session(), application)
+    made = services.draft(db.session(), application)
     return download(made.rendered.content, filename=made.filename, media_type=DOCX)
 
 
-@pages.route(f"{ONE}/skicka-in", methods=["GET", "POST"])
+@loading.pages.route(f"{loading.ONE}/skicka-in", methods=["GET", "POST"])
 @requires(SUBMIT_APPLICATION)
 def submit(application_id: int) -> Answer:
     """Ask, and then send the application in."""
     session = db.session()
-    application, _ = opened(application_id, SUBMIT_APPLICATION)
+    application, _ = loading.opened(application_id, SUBMIT_APPLICATION)
     if application.state is not ApplicationState.DRAFT:
-        return see_page("applications.receipt", application_id)
+        return loading.see_page("applications.receipt", application_id)
     kind = PaperForm if application.on_paper else SubmitForm
     form = kind.asking(about_nothing=deciding.changes_nothing(session, application))
     if form.validate_on_submit() and form.does(
         services.submit,
         actor=acting(),
         application_id=application_id,
-        link=application_page(application_id),
+        link=loading.application_page(application_id),
         **_on_paper(form),
     ):
-        return see_page("applications.receipt", application_id)
+        return loading.see_page("applications.receipt", application_id)
     found = draft_of(session, application)
     return form.rendered(
         "applications/submit.html",
         application=application,
         hinders=[_lack(application_id, one) for one in found.hinders],
         warnings=[_lack(application_id, one) for one in found.lacks if one.level == "warning"],
-        comparison=comparison(session, application),
+        comparison=changing.comparison(session, application),
         late=not application.on_paper and too_late(application),
-        way=way_ahead(promised(session, application, if_sent_now=True)),
+        way=states.way_ahead(services.promised(session, application, if_sent_now=True)),
     )
 
 
@@ -154,16 +140,18 @@ def _on_paper(form: SubmitForm) -> dict[str, Any]:
     }
 
 
-@pages.get(f"{ONE}/kvitto")
+@loading.pages.get(f"{loading.ONE}/kvitto")
 @requires(READ_APPLICATION)
 def receipt(application_id: int) -> Answer:
     """Show that the application has come in: numbers, fingerprint, the days that are known."""
     session = db.session()
-    application, access = opened(application_id, READ_APPLICATION)
+    application, access = loading.opened(application_id, READ_APPLICATION)
     sent = queries.submissions(session, application_id)
     if not sent or application.case is None:
         raise NotFound
-    said = receipt_sentences(application.case.number, promised(session, application))
+    said = states.receipt_sentences(
+        application.case.number, services.promised(session, application)
+    )
     return render_template(
         "applications/receipt.html",
         application=application,
@@ -173,12 +161,12 @@ def receipt(application_id: int) -> Answer:
     )
 
 
-@pages.get(f"{ONE}/inskickad/<int:number>")
+@loading.pages.get(f"{loading.ONE}/inskickad/<int:number>")
 @requires(READ_APPLICATION)
 def submission(application_id: int, number: int) -> Answer:
     """Show one sending as it was frozen."""
     session = db.session()
-    application, _ = opened(application_id, READ_APPLICATION)
+    application, _ = loading.opened(application_id, READ_APPLICATION)
     found = queries.submission(session, application_id, number)
     return render_template(
         "applications/submission.html",
@@ -189,19 +177,19 @@ def submission(application_id: int, number: int) -> Answer:
     )
 
 
-@pages.get(f"{ONE}/inskickad/<int:number>.docx")
+@loading.pages.get(f"{loading.ONE}/inskickad/<int:number>.docx")
 @requires(READ_APPLICATION)
 def submission_document(application_id: int, number: int) -> Answer:
     """Give the Word document of one sending, byte by byte as it was frozen."""
-    opened(application_id, READ_APPLICATION)
-    return stored(queries.submission(db.session(), application_id, number).file_version)
+    loading.opened(application_id, READ_APPLICATION)
+    return loading.stored(queries.submission(db.session(), application_id, number).file_version)
 
 
-@pages.route(f"{ONE}/aterta", methods=["GET", "POST"])
+@loading.pages.route(f"{loading.ONE}/aterta", methods=["GET", "POST"])
 @requires(SUBMIT_APPLICATION)
 def withdraw(application_id: int) -> Answer:
     """Ask, and then take the application back."""
-    application, _ = opened(application_id, SUBMIT_APPLICATION)
+    application, _ = loading.opened(application_id, SUBMIT_APPLICATION)
     form = WithdrawForm()
     if form.validate_on_submit() and form.does(
         services.withdraw,
@@ -209,5 +197,5 @@ def withdraw(application_id: int) -> Answer:
         application_id=application_id,
         reason=form.reason.data or "",
     ):
-        return see_page("applications.workspace", application_id, "Ansökan är återtagen.")
+        return loading.see_page("applications.workspace", application_id, "Ansökan är återtagen.")
     return form.rendered("applications/withdraw.html", application=application)

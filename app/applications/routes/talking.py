@@ -6,17 +6,11 @@ from datetime import date
 
 from flask import flash
 
-from app.applications.domain import Access
-from app.applications.domain.differences import day_words
+from app.applications import policies
+from app.applications.domain import Access, differences
 from app.applications.forms.talking import AnswerForm, QuestionForm
 from app.applications.models import Application
 from app.applications.notifications import letter_place
-from app.applications.policies import (
-    ANSWER_QUESTION,
-    ASK_OFFICE,
-    READ_APPLICATION,
-    READ_QUESTIONS,
-)
 from app.applications.queries import talking as queries
 from app.applications.routes.loading import ONE, opened, pages, see_page
 from app.applications.services import talking as services
@@ -28,13 +22,13 @@ _ALL = f"{ONE}/fragor"
 
 
 @pages.route(_ALL, methods=["GET", "POST"])
-@requires(READ_QUESTIONS)
+@requires(policies.READ_QUESTIONS)
 def questions(application_id: int) -> Answer:
     """Show what has been asked and answered; those on the applicant's side ask here."""
-    found, access = opened(application_id, READ_QUESTIONS)
+    found, access = opened(application_id, policies.READ_QUESTIONS)
     form = QuestionForm()
     if form.is_submitted():
-        opened(application_id, ASK_OFFICE)
+        opened(application_id, policies.ASK_OFFICE)
     day = services.last_day(db.session(), found)
     if day is None:
         del form.wanted_until
@@ -57,7 +51,7 @@ def questions(application_id: int) -> Answer:
 
 
 def _about(day: date) -> str:
-    return f"Fyll bara i om ni inte hinner till den {day_words(day)}."
+    return f"Fyll bara i om ni inte hinner till den {differences.day_words(day)}."
 
 
 def _around(application: Application, access: Access) -> dict[str, object]:
@@ -65,17 +59,17 @@ def _around(application: Application, access: Access) -> dict[str, object]:
     actor = acting()
     return {
         "application": application,
-        "reads": actor.may(READ_APPLICATION, access),
-        "asks": actor.may(ASK_OFFICE, access),
-        "answers": actor.may(ANSWER_QUESTION, access),
+        "reads": actor.may(policies.READ_APPLICATION, access),
+        "asks": actor.may(policies.ASK_OFFICE, access),
+        "answers": actor.may(policies.ANSWER_QUESTION, access),
     }
 
 
 @pages.route(f"{_ALL}/<int:question_id>", methods=["GET", "POST"])
-@requires(ANSWER_QUESTION)
+@requires(policies.ANSWER_QUESTION)
 def question(application_id: int, question_id: int) -> Answer:
     """Answer one question, maybe with more time."""
-    found, access = opened(application_id, ANSWER_QUESTION)
+    found, access = opened(application_id, policies.ANSWER_QUESTION)
     asked = queries.question(db.session(), application_id, question_id)
     if asked.answered_at is not None:
         flash("Frågan är besvarad.", "info")

@@ -9,17 +9,8 @@ from flask import make_response, redirect, render_template, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
-from app.applications import queries
-from app.applications.domain import (
-    DIRECTION_WORDS,
-    OFFICE_WORDS,
-    OUTCOME_WORDS,
-    PENDING,
-    Access,
-    ApplicationState,
-    CompletionState,
-    DecisionKind,
-)
+from app.applications import domain, policies, queries
+from app.applications.domain import Access, ApplicationState, CompletionState, DecisionKind
 from app.applications.domain.budget import budget_of
 from app.applications.domain.checking import PARTIES_CODE
 from app.applications.domain.completing import every_title, titles
@@ -30,14 +21,6 @@ from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps
 from app.applications.domain.states import DECLINED_WORD, GRANTED
 from app.applications.domain.tailoring import FILES, Start
 from app.applications.models import Application
-from app.applications.policies import (
-    GIVE_OPINION,
-    HANDLE_APPLICATION,
-    READ_APPLICATION,
-    READ_PREPARATION,
-    SEE_MONEY,
-    WRITE_APPLICATION,
-)
 from app.applications.queries import deciding, preparing, whole
 from app.applications.queries.changing import comparison
 from app.applications.queries.preparing import asked_of
@@ -129,11 +112,11 @@ def _next(
 
 
 def _viewpoint(actor: Actor, access: Access) -> Viewpoint:
-    if actor.may(HANDLE_APPLICATION, access):
+    if actor.may(policies.HANDLE_APPLICATION, access):
         return Viewpoint.OFFICE
-    if access.on_paper and actor.may(WRITE_APPLICATION, access):
+    if access.on_paper and actor.may(policies.WRITE_APPLICATION, access):
         return Viewpoint.OFFICE
-    return Viewpoint.GROUP if actor.may(GIVE_OPINION, access) else Viewpoint.READER
+    return Viewpoint.GROUP if actor.may(policies.GIVE_OPINION, access) else Viewpoint.READER
 
 
 def _unread(asked: Sequence[AskedRow]) -> AskedRow | None:
@@ -191,7 +174,9 @@ def _lacks(application: Application, access: Access, content: Content) -> Iterat
 def application_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way to the application that the case is about."""
     found = queries.application_of_case(session, case.id)
-    if found is None or not actor.may(READ_APPLICATION, access := queries.access(session, found)):
+    if found is None or not actor.may(
+        policies.READ_APPLICATION, access := queries.access(session, found)
+    ):
         return CasePanel()
     link = PanelLink(
         found.name or "Ansökan utan namn",
@@ -207,12 +192,12 @@ def preparation_panel(
     session: Session, application: Application, access: Access, actor: Actor
 ) -> Markup | None:
     """Return who has said what in the latest round, or None before there is any to see."""
-    if not actor.may(READ_PREPARATION, access):
+    if not actor.may(policies.READ_PREPARATION, access):
         return None
     standing = preparing.standing(session, application.id)
     if standing is None:
         return None
-    speaks = actor.may(GIVE_OPINION, access)
+    speaks = actor.may(policies.GIVE_OPINION, access)
     return ui.part(
         "applications/_preparation_panel.html",
         application=application,
@@ -227,13 +212,13 @@ def board_panel(
 ) -> Markup | None:
     """Return proposal, agenda, decision, letter and agreement for the application's page."""
     known = {*proposing.PROPOSABLE, ApplicationState.DECIDED, ApplicationState.CLOSED}
-    if application.state not in known or not actor.may(READ_PREPARATION, access):
+    if application.state not in known or not actor.may(policies.READ_PREPARATION, access):
         return None
     row = deciding.proposal(session, application.id)
     stated = deciding.decision(session, application.id)
     in_effect = deciding.latest_in_effect(session, application.id)
     ruling = deciding.ruling_of(row) if row else None
-    sees_money = actor.may(SEE_MONEY)
+    sees_money = actor.may(policies.SEE_MONEY)
     if ruling is None and sees_money:  # the frame is shown as if all were granted
         ruling = Ruling(DecisionKind.GRANT, in_full(deciding.lines_of(session, application.id)))
     on_agenda = application.state is ApplicationState.ON_AGENDA
@@ -241,7 +226,7 @@ def board_panel(
         "applications/_board_panel.html",
         application=application,
         place=_decided_at(session, application, actor),
-        handles=actor.may(HANDLE_APPLICATION, access),
+        handles=actor.may(policies.HANDLE_APPLICATION, access),
         proposed=worded(session, application, row),
         row=row,
         stated=stated,
@@ -266,11 +251,11 @@ def matter_panel(session: Session, case_id: int, actor: Actor) -> CasePanel:
     if application is None:
         return CasePanel()
     access = queries.access(session, application)
-    if not actor.may(READ_PREPARATION, access):
+    if not actor.may(policies.READ_PREPARATION, access):
         return CasePanel()
     name = f"{application.name}, {application.organisation}"
     links = [PanelLink(name, url_for("applications.workspace", application_id=application.id))]
-    if actor.may(HANDLE_APPLICATION, access):
+    if actor.may(policies.HANDLE_APPLICATION, access):
         links += _for_the_office(session, application)
     return CasePanel(application.about, tuple(links))
 
@@ -294,7 +279,7 @@ _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 
 
 @pages.get(ONE)
-@requires(READ_APPLICATION)
+@requires(policies.READ_APPLICATION)
 def workspace(application_id: int) -> Answer:
     """Show one application: to its writers their own page, to all others the whole of it."""
     session, actor = db.session(), acting()
@@ -302,15 +287,15 @@ def workspace(application_id: int) -> Answer:
     if found.moved_in:  # its page is the initiative's
         for link in filter(None, leads_to(session, application_id, actor)):
             return make_response(redirect(link.href))
-    found, access = opened(application_id, READ_APPLICATION)
-    office = actor.may(HANDLE_APPLICATION, access)
+    found, access = opened(application_id, policies.READ_APPLICATION)
+    office = actor.may(policies.HANDLE_APPLICATION, access)
     if actor.person_id in {*access.parts, *access.former} and not office:
         return applicant_page(session, found, access, actor)
     content = whole.counting_answers(session, found.id)
     asked = whole.asked(session, found.id)
     progress = whole.handled(session, found)
     budget = budget_of(content.get(BUDGET))
-    pending = found.state in PENDING
+    pending = found.state in domain.PENDING
     whose = (session, found, access, actor)
     return render_template(
         "applications/workspace.html",
@@ -361,12 +346,12 @@ def _state(application: Application, access: Access) -> tuple[str, str]:
     if application.declined_on:
         return "skipped", DECLINED_WORD
     if application.outcome is not None:
-        return mark if application.outcome in GRANTED else "rejected", OUTCOME_WORDS[
+        return mark if application.outcome in GRANTED else "rejected", domain.OUTCOME_WORDS[
             application.outcome
         ]
-    if access.completion_open and application.state in PENDING:
+    if access.completion_open and application.state in domain.PENDING:
         return "warning", "Väntar på komplettering"
-    return mark, OFFICE_WORDS[application.state]
+    return mark, domain.OFFICE_WORDS[application.state]
 
 
 def _decided_at(session: Session, application: Application, actor: Actor) -> str:
@@ -386,7 +371,7 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
         ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
         ("Ansökan gäller", application.kind_words),
-        ("Inriktning", DIRECTION_WORDS[direction] if direction else ""),
+        ("Inriktning", domain.DIRECTION_WORDS[direction] if direction else ""),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Huvudman", "" if application.topic else parties.get("owner") or ""),
         ("Samverkande parter", ", ".join(row.get("name") or "" for row in rows)),

@@ -19,48 +19,26 @@ from app.applications.domain import (
     ApplicationState,
     Part,
     SignedBy,
+    agreeing,
+    budget,
+    states,
 )
-from app.applications.domain.agreeing import (
-    CANCELLING_TERMS,
-    USUAL_TERMS,
-    Payment,
-    Report,
-    SignedAgreement,
-    Terms,
-    changed_budget,
-    changed_payments,
-    changed_reports,
-    conditions_of,
-    granted_lines,
-    shortcomings,
-    usual_payments,
-    usual_reports,
-)
-from app.applications.domain.budget import (
-    ASSOCIATION,
-    Budget,
-    Cost,
-    answers_of,
-    budget_of,
-    category_words,
-)
+from app.applications.domain.agreeing import Payment, Report, SignedAgreement, Terms, granted_lines
+from app.applications.domain.budget import Budget, Cost
 from app.applications.domain.changing import Change, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
-from app.applications.domain.states import GRANTED
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
 from app.applications.queries import changing, deciding
 from app.applications.services.drafting import refuse_personal_numbers
 from app.applications.services.recording import advance, keep_scan, note, put_in_case
 from app.association import queries as association
+from app.documents import domain, kinds
 from app.documents import services as documents
-from app.documents.domain import JPEG, PDF, PNG
 from app.documents.engine import Rendered
-from app.documents.kinds import OVERENSKOMMELSE
-from app.kernel import clock, editing, history
+from app.kernel import clock, editing, history, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook, PanelLink
-from app.kernel.money import kronor
 from app.registry.domain import Direction
 
 
@@ -88,12 +66,12 @@ def usual_terms(session: Session, application: Application) -> Terms:
         budget=_granted_budget(session, application, by_year),
         reports=tuple(
             one
-            for one in usual_reports(starts_on, ends_on, form.reports)
+            for one in agreeing.usual_reports(starts_on, ends_on, form.reports)
             if one.due_on > promised_until
         ),
-        payments=usual_payments(by_year, starts_on),
+        payments=agreeing.usual_payments(by_year, starts_on),
         terms="\n\n".join(
-            filter(None, (_conditions(session, application), form.terms or USUAL_TERMS))
+            filter(None, (_conditions(session, application), form.terms or agreeing.USUAL_TERMS))
         ),
         owner_signatory=named,
         our_signatory=deciding.last_signatory(session),
@@ -108,12 +86,12 @@ def _changed_terms(session: Session, application: Application, change: Change) -
     before, after = change.before, deciding.after_change(session, application, change)
     old, today, cancels = now.terms, clock.today(), change.topic is Topic.CANCEL
     rhythm = application.form.reports
-    reports = changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
-    texts = (_conditions(session, application), CANCELLING_TERMS if cancels else old.terms)
+    reports = agreeing.changed_reports(old.reports, before, after, today=today, rhythm=rhythm)
+    texts = (_conditions(session, application), agreeing.CANCELLING_TERMS if cancels else old.terms)
     return Terms(
-        budget=changed_budget(old.budget, after.plus(now.moved_since(change))),
+        budget=agreeing.changed_budget(old.budget, after.plus(now.moved_since(change))),
         reports=() if cancels else reports,
-        payments=changed_payments(old.payments, before, after, today=today),
+        payments=agreeing.changed_payments(old.payments, before, after, today=today),
         terms="\n\n".join(filter(None, texts)),
         owner_signatory=old.owner_signatory,
         our_signatory=old.our_signatory,
@@ -126,7 +104,7 @@ def _conditions(session: Session, application: Application) -> str:
     if decided is None:
         return ""
     row, paragraph = decided
-    found = conditions_of(paragraph.clauses, deciding.ruling_of(row).conditions)
+    found = agreeing.conditions_of(paragraph.clauses, deciding.ruling_of(row).conditions)
     return "\n".join(["Styrelsens villkor:", *(f"- {one}" for one in found)]) if found else ""
 
 
@@ -137,14 +115,14 @@ def _granted_budget(session: Session, application: Application, by_year: dict[in
     for line in row.lines if row else ():
         _, amounts = lines.setdefault(line.position, (line.text, {}))
         amounts[str(line.year)] = line.ore
-    applied = budget_of(queries.answers(session, application.id).get("budget"))
+    applied = budget.budget_of(queries.answers(session, application.id).get("budget"))
     categories = {
-        cost.text or category_words(cost.category): cost.category for cost in applied.costs
+        cost.text or budget.category_words(cost.category): cost.category for cost in applied.costs
     }
     return Budget(
         periods=tuple(str(year) for year in sorted(by_year)),
         costs=tuple(
-            Cost(categories.get(text, "other"), text, ASSOCIATION, amounts)
+            Cost(categories.get(text, "other"), text, budget.ASSOCIATION, amounts)
             for _, (text, amounts) in sorted(lines.items())
         ),
         applied=by_year,
@@ -154,7 +132,7 @@ def _granted_budget(session: Session, application: Application, by_year: dict[in
 def terms_of(row: Agreement) -> Terms:
     """Return an agreement as a value."""
     return Terms(
-        budget=budget_of(row.budget),
+        budget=budget.budget_of(row.budget),
         reports=tuple(Report(one.due_on, one.final) for one in row.reports),
         payments=tuple(Payment(one.due_on, one.ore) for one in row.payments),
         terms=row.terms,
@@ -177,7 +155,7 @@ agreement_signed: Hook[[Session, Actor, SignedAgreement], None] = Hook(
 )
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
 
-SCANS = frozenset({PDF, JPEG, PNG})
+SCANS = frozenset({domain.PDF, domain.JPEG, domain.PNG})
 
 
 def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -187,7 +165,7 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         DomainError: ``agreement.not_granted``, ``agreement.exists``.
     """
     application = queries.application(session, application_id)
-    if application.outcome not in GRANTED:
+    if application.outcome not in states.GRANTED:
         raise DomainError("agreement.not_granted")
     if application.declined_on:
         raise DomainError("change.declined")
@@ -203,7 +181,7 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
 
 def write_terms(row: Agreement, terms: Terms) -> None:
     """Put terms into an agreement's row."""
-    row.budget = answers_of(terms.budget)
+    row.budget = budget.answers_of(terms.budget)
     row.terms = terms.terms
     row.owner_signatory, row.our_signatory = terms.owner_signatory, terms.our_signatory
     row.reports = [AgreementReport(due_on=one.due_on, final=one.final) for one in terms.reports]
@@ -249,7 +227,7 @@ def _opened(session: Session, application_id: int) -> Agreement:
 def faults(session: Session, application: Application, row: Agreement) -> list[DomainError]:
     """Return everything that keeps the agreement from being offered, each on its form field."""
     of_change = [*overdrawn(session, row), *_against_paragraph(session, row)]
-    return of_change + shortcomings(
+    return of_change + agreeing.shortcomings(
         terms_of(row),
         granted=granted(session, application),
         starts_on=application.starts_on or clock.today(),
@@ -269,7 +247,7 @@ def overdrawn(session: Session, row: Agreement) -> list[DomainError]:
 
 
 def _lines(row: Agreement) -> dict[Line, int]:
-    return {(one.text, one.year): one.ore for one in granted_lines([budget_of(row.budget)])}
+    return {(one.text, one.year): one.ore for one in granted_lines([budget.budget_of(row.budget)])}
 
 
 def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
@@ -282,7 +260,7 @@ def _against_paragraph(session: Session, row: Agreement) -> list[DomainError]:
     )
     decided, written = after.amounts, _lines(row)
     return [
-        DomainError("agreement.line", text=text, year=year, decided=kronor(ore))
+        DomainError("agreement.line", text=text, year=year, decided=money.kronor(ore))
         for (text, year), ore in decided.items()
         if written.get((text, year)) != ore
     ]
@@ -310,7 +288,7 @@ def agreement_context(session: Session, application: Application, row: Agreement
 
 def rendered_agreement(session: Session, context: papers.Context) -> Rendered:
     """Return the agreement in Word."""
-    return documents.fill(session, OVERENSKOMMELSE, context)
+    return documents.fill(session, kinds.OVERENSKOMMELSE, context)
 
 
 def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -328,7 +306,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     context = agreement_context(session, application, row)
     file = row.file_version = documents.make(
         session,
-        OVERENSKOMMELSE,
+        kinds.OVERENSKOMMELSE,
         context,
         actor=actor,
         filename=papers.board_filename(context),

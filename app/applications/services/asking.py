@@ -6,10 +6,8 @@ from collections.abc import Mapping
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import asking
-from app.applications.domain.answering import read_answers
+from app.applications.domain import answering, asking, differences
 from app.applications.domain.asking import START_WORDS
-from app.applications.domain.differences import both_texts, merge
 from app.applications.domain.form import Answers, Section
 from app.applications.domain.refusals import AnswersRefused
 from app.applications.domain.tailoring import Form, Start, ready, stored
@@ -51,13 +49,13 @@ def change_form(
     form = found.form
     page = asking.about_part(form, part) if part else asking.about_parts(form)
     theirs = asking.answers_about_part(form, part) if part else asking.answers_about_parts(form)
-    kept, faults = read_answers(page, content)
+    kept, faults = answering.read_answers(page, content)
     if faults:
         raise AnswersRefused(faults)
     if found.version_id != version:
-        merged = merge(page, kept, read_answers(page, theirs)[0], seen)
+        merged = differences.merge(page, kept, answering.read_answers(page, theirs)[0], seen)
         if merged.disputed:
-            fields = both_texts(page, merged, content, theirs)
+            fields = differences.both_texts(page, merged, content, theirs)
             editing.ensure_current(session, found, version=version, fields=fields)
         kept = merged.answers
     changed = asking.with_part(form, part, kept) if part else asking.with_parts(form, kept)

@@ -10,18 +10,11 @@ from datetime import date
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
+from app.accounts import domain
 from app.accounts import queries as accounts
-from app.accounts.domain import fold_email, hash_token
 from app.applications import notifications
-from app.applications.domain.calls import (
-    SIGN_UP_KEPT,
-    SIGN_UP_LIFE,
-    SIGN_UP_WINDOW,
-    SIGN_UPS_PER_ADDRESS,
-    SIGN_UPS_PER_EMAIL,
-    CallState,
-    call_state,
-)
+from app.applications.domain import calls
+from app.applications.domain.calls import CallState
 from app.applications.domain.tailoring import Start, ready, stored
 from app.applications.models import Application, Call, FundFrame, SignUp
 from app.applications.queries import deciding as queries
@@ -30,10 +23,9 @@ from app.applications.queries.applicant import days_of, public_call, sign_up, si
 from app.applications.services.collaborating import Colleague, let_in, mail_invited
 from app.applications.services.drafting import create_draft
 from app.applications.services.recording import note
-from app.kernel import clock, editing, history
+from app.kernel import clock, editing, history, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict
-from app.kernel.money import kronor
 
 
 @dataclass(frozen=True, slots=True)
@@ -187,11 +179,11 @@ def ask_for_link(
     call = public_call(session, call_id)
     _refuse_closed(call)
     now = clock.now()
-    since = now - SIGN_UP_WINDOW
-    if sign_ups_since(session, since, address=asker.address) >= SIGN_UPS_PER_ADDRESS:
+    since = now - calls.SIGN_UP_WINDOW
+    if sign_ups_since(session, since, address=asker.address) >= calls.SIGN_UPS_PER_ADDRESS:
         raise DomainError("application.too_many_sign_ups")
-    email = fold_email(asker.email)
-    if sign_ups_since(session, since, email=email) >= SIGN_UPS_PER_EMAIL:
+    email = domain.fold_email(asker.email)
+    if sign_ups_since(session, since, email=email) >= calls.SIGN_UPS_PER_EMAIL:
         return
     user = accounts.user_by_email(session, email)
     known = user is not None and (user.password_hash is not None or user.closed_at is not None)
@@ -202,9 +194,9 @@ def ask_for_link(
         family_name=asker.family_name.strip(),
         email=email,
         address=asker.address,
-        token_hash=hash_token(token) if token else None,
+        token_hash=domain.hash_token(token) if token else None,
         created_at=now,
-        expires_at=now + SIGN_UP_LIFE,
+        expires_at=now + calls.SIGN_UP_LIFE,
     )
     session.add(made)
     session.flush()
@@ -215,13 +207,13 @@ def ask_for_link(
 
 
 def _refuse_closed(call: Call) -> None:
-    if call_state(days_of(call), clock.today()) is not CallState.OPEN:
+    if calls.call_state(days_of(call), clock.today()) is not CallState.OPEN:
         raise DomainError("application.call_closed")
 
 
 def tidy(session: Session) -> None:
     """Forget the questions that are too old to be gone on with; the worker calls it."""
-    session.execute(delete(SignUp).where(SignUp.created_at < clock.now() - SIGN_UP_KEPT))
+    session.execute(delete(SignUp).where(SignUp.created_at < clock.now() - calls.SIGN_UP_KEPT))
 
 
 def usable_sign_up(session: Session, token: str) -> SignUp:
@@ -230,7 +222,7 @@ def usable_sign_up(session: Session, token: str) -> SignUp:
     Raises:
         DomainError: the link is unknown, has been used, or has expired.
     """
-    found = sign_up(session, hash_token(token))
+    found = sign_up(session, domain.hash_token(token))
     if found is None:
         raise DomainError("application.sign_up_unknown")
     if found.consumed_at is not None:
@@ -303,9 +295,9 @@ def set_frame(
     elif (found.ore, found.source) == (ore, source):
         return found
     elif version != found.version_id:
-        fields = [("ore", "Ram", kronor(ore), kronor(found.ore))]
+        fields = [("ore", "Ram", money.kronor(ore), money.kronor(found.ore))]
         raise EditConflict(fields, version=found.version_id)
     found.ore, found.source = ore, source
-    sentence = f"satte ramen för {year} till {kronor(ore)}"
+    sentence = f"satte ramen för {year} till {money.kronor(ore)}"
     _note(session, actor, found, "set", sentence, before=before, source=source)
     return found

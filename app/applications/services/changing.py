@@ -14,14 +14,10 @@ from app.applications.domain import ApplicationEvent, Part
 from app.applications.domain.changing import Change, Topic, as_text, declined
 from app.applications.domain.differences import day_words
 from app.applications.models import Application
-from app.applications.queries import changing, deciding
-from app.applications.queries.applicant import application_for_update
-from app.applications.services import agreeing, collaborating, proposing
-from app.applications.services.drafting import create_draft, refuse_personal_numbers
-from app.applications.services.recording import advance, news, put_in_case
+from app.applications.queries import applicant, changing, deciding
+from app.applications.services import agreeing, collaborating, drafting, proposing, recording
+from app.documents import domain, kinds
 from app.documents import services as documents
-from app.documents.domain import in_a_name
-from app.documents.kinds import ANSOKAN
 from app.kernel import clock
 from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
@@ -45,7 +41,7 @@ def begin_change(
     if topic is Topic.CANCEL and now.begun:
         raise DomainError("change.begun")
     change = Change(topic, now.grant, now.begun, tuple(now.moved.items()))
-    made = create_draft(
+    made = drafting.create_draft(
         session,
         actor=actor,
         kind=change.kind,
@@ -111,30 +107,30 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     Raises:
         DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     if not application.awaits_agreement:
         raise DomainError("change.cannot_decline")
     if not may_decline(session, actor, application):
         raise DomainError("change.given_back")
     place, code = notifications.letter_place(application), "grant.personal_number"
-    refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
+    drafting.refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
     if deciding.agreement(session, application.id) is not None:
         agreeing.give_up_agreement(session, actor=actor, application_id=application.id)
     sentence = "anmälde att sökanden avstår från det som beviljades"
-    advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
+    recording.advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
     application.declined_on = clock.today()
     context = papers.declining_context(session, application, by=actor.name, reason=reason)
     title = f"{context['dokumenttyp']}, {application.name}"
     file = documents.make(
         session,
-        ANSOKAN,
+        kinds.ANSOKAN,
         context,
-        replace(ANSOKAN.properties(context, clock.now()), title=title),
+        replace(kinds.ANSOKAN.properties(context, clock.now()), title=title),
         actor=actor,
-        filename=f"{context['dokumenttyp']} {in_a_name(application.name)}.docx",
+        filename=f"{context['dokumenttyp']} {domain.in_a_name(application.name)}.docx",
         title=title,
     )
-    put_in_case(session, actor, application, Direction.IN, title, [file.id])
+    recording.put_in_case(session, actor, application, Direction.IN, title, [file.id])
     then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
     notifications.mail(
         session,
@@ -145,7 +141,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         file=file,
         attached="Anmälan är bifogad som Word-dokument.",
     )
-    news(session, actor, application, title)
+    recording.news(session, actor, application, title)
     return application
 
 

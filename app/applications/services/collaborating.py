@@ -13,11 +13,9 @@ from app.accounts import queries as accounts
 from app.accounts import services as people
 from app.accounts.services import PersonFacts
 from app.applications import notifications, queries
-from app.applications.domain import PART_WORDS, Part
-from app.applications.domain.completing import titles
+from app.applications.domain import PART_WORDS, Part, completing
 from app.applications.models import Application, Collaborator, SectionComment
 from app.applications.queries import applicant
-from app.applications.queries.applicant import INVITED, application_for_update
 from app.applications.services.drafting import refuse_personal_numbers
 from app.applications.services.recording import note
 from app.association import queries as association
@@ -150,7 +148,7 @@ def mail_invited(
     name = f"ansökan {application.name}" if application.name else "en ansökan om medfinansiering"
     invited = f"{actor.name} har bjudit in dig" if actor else "Du är inbjuden"
     what = f"{invited} att arbeta med {name}. Din uppgift: {PART_WORDS[colleague.part]}."
-    heading, text = INVITED, f"{what}\n\nHär är ansökan: {page}"
+    heading, text = applicant.INVITED, f"{what}\n\nHär är ansökan: {page}"
     if application.moved_in:
         heading = f"Du är kontakt för insatsen {application.name}"
         text = f"{invited} att lämna rapporter och rekvirera medel på insatsens sida: {page}"
@@ -176,7 +174,7 @@ def change_part(
         DomainError: ``application.last_to_submit``.
         NotFound: the person does not work with the application.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     found = _found(session, application_id, person_id, leaves=part is not Part.SUBMIT)
     if found.part is part:
         return
@@ -195,7 +193,7 @@ def remove_collaborator(
         DomainError: ``application.last_to_submit``.
         NotFound: the person does not work with the application.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     found = _found(session, application_id, person_id, leaves=True)
     sentence = f"tog bort {found.person.name} från ansökan"
     session.delete(found)
@@ -230,7 +228,7 @@ def replace_contact(
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     told = notifications.recipients(session, application)
     person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
     if person.id == leaving_id:
@@ -274,7 +272,7 @@ def add_comment(
         NotFound: when the application has no such part.
     """
     application = queries.application(session, application_id)
-    title = titles(application.form).get(key)
+    title = completing.titles(application.form).get(key)
     if title is None:
         raise NotFound
     if not text.strip():

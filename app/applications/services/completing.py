@@ -9,45 +9,16 @@ from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
 from app.applications.documents.application import completion_context
-from app.applications.domain import CompletionEvent, CompletionState
+from app.applications.domain import CompletionEvent, CompletionState, completing, tailoring
 from app.applications.domain.checking import hindering
-from app.applications.domain.completing import (
-    Letter,
-    check_request,
-    every_title,
-    invitation_text,
-    request_text,
-)
+from app.applications.domain.completing import Letter
 from app.applications.domain.differences import changed
 from app.applications.domain.refusals import Lack
-from app.applications.domain.tailoring import (
-    FILES,
-    Form,
-    Start,
-    attachments,
-    sections,
-    stored,
-)
+from app.applications.domain.tailoring import Form, Start
 from app.applications.models import Application, CompletionPoint, CompletionRequest
-from app.applications.queries.applicant import (
-    application_for_update,
-    attached_files,
-    last_submission_number,
-)
-from app.applications.queries.whole import (
-    completion_request,
-    completion_requests,
-    every_file,
-    open_request,
-)
+from app.applications.queries import applicant, whole
+from app.applications.services import recording
 from app.applications.services.drafting import refuse_personal_numbers, write_head
-from app.applications.services.recording import (
-    advance_request,
-    keep_text,
-    news,
-    note,
-    put_in_case,
-)
 from app.applications.services.submitting import freeze, lacks_of, register_sending
 from app.documents import services as documents
 from app.documents.kinds import KOMPLETTERING
@@ -81,7 +52,7 @@ def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None
     files = _put_back_files(session, application, sent["files"])
     if texts or files:
         sentence = "lät ansökan vara som den var inskickad; det som inte skickats sparas här"
-        note(session, actor, application, "restored", sentence, replaced=texts)
+        recording.note(session, actor, application, "restored", sentence, replaced=texts)
 
 
 def _put_back_files(
@@ -89,7 +60,7 @@ def _put_back_files(
 ) -> bool:
     """Take off what has been added since, put on what has been taken off; say whether any was."""
     wanted = {one["sha256"] for one in sent}
-    files = every_file(session, application.id)
+    files = whole.every_file(session, application.id)
     attached = [file for file in files if file.removed_at is None]
     added = [file for file in attached if file.file_version.sha256 not in wanted]
     lost = wanted - {file.file_version.sha256 for file in attached}
@@ -121,8 +92,8 @@ def request(
     Raises:
         DomainError: on ``points`` or ``due_on``; ``completion.not_now``, ``.already_open``.
     """
-    application = application_for_update(session, application_id)
-    check_request(
+    application = applicant.application_for_update(session, application_id)
+    completing.check_request(
         form=application.form,
         state=application.state,
         points=points,
@@ -132,7 +103,7 @@ def request(
     place, code = notifications.letter_place(application), "completion.personal_number"
     text = "\n\n".join([*(text for _, text in points), message])
     refuse_personal_numbers(session, text, place=place, field="points", code=code, mailed=True)
-    earlier = completion_requests(session, application.id)
+    earlier = whole.completion_requests(session, application.id)
     if any(one.state is CompletionState.OPEN for one in earlier):
         raise DomainError("completion.already_open")
     made = CompletionRequest(
@@ -142,7 +113,7 @@ def request(
         message=message.strip(),
         sent_at=clock.now(),
         sent_by=actor.name,
-        before_number=last_submission_number(session, application.id),
+        before_number=applicant.last_submission_number(session, application.id),
         points=[
             CompletionPoint(position=place, key=key, text=text.strip())
             for place, (key, text) in enumerate(points, start=1)
@@ -172,13 +143,13 @@ def ask_for_whole(
     Raises:
         DomainError: ``completion.no_idea``, and what :func:`request` says no to.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     if application.form.start is not Start.IDEA:
         raise DomainError("completion.no_idea")
-    application.form_version, application.own_form = form.version, stored(form)
-    points = [(page.key, page.lead) for page in sections(form)]
-    wanted = "\n".join(f"Lägg till bilagan ”{one.label}”." for one in attachments(form))
-    points.append((FILES, wanted or "Lägg till de bilagor som ni vill skicka med."))
+    application.form_version, application.own_form = form.version, tailoring.stored(form)
+    points = [(page.key, page.lead) for page in tailoring.sections(form)]
+    wanted = "\n".join(f"Lägg till bilagan ”{one.label}”." for one in tailoring.attachments(form))
+    points.append((tailoring.FILES, wanted or "Lägg till de bilagor som ni vill skicka med."))
     return request(
         session,
         actor=actor,
@@ -204,13 +175,13 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
         title=f"Begäran om komplettering {made.number}, {application.name}",
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
-    put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    recording.put_in_case(session, actor, application, Direction.OUT, content, [file.id])
     notifications.mail(
         session,
         application,
         f"{'Skriv hela' if after_idea else 'Komplettera'} ansökan senast {due_on}: "
         f"{application.name}",
-        (invitation_text if after_idea else request_text)(letter_of(made)),
+        (completing.invitation_text if after_idea else completing.request_text)(letter_of(made)),
         file=file,
         attached="Begäran är också bifogad som Word-dokument.",
     )
@@ -218,7 +189,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
 
 def letter_of(made: CompletionRequest) -> Letter:
     """Return what the mails of a request say; its address is the installation's own."""
-    known = every_title(made.application.form_version)
+    known = completing.every_title(made.application.form_version)
     base = settings().base_url.rstrip("/")
     return Letter(
         due_on=made.due_on,
@@ -237,10 +208,10 @@ def withdraw_request(
         NotFound: when there is no such request.
         DomainError: when it has been answered or withdrawn already.
     """
-    application = application_for_update(session, application_id)
-    found = completion_request(session, application_id, number)
+    application = applicant.application_for_update(session, application_id)
+    found = whole.completion_request(session, application_id, number)
     sentence = "tog tillbaka begäran om komplettering"
-    advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
+    recording.advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
     restore(session, actor=actor, found=found)
     notifications.mail(
         session,
@@ -265,8 +236,8 @@ def answer(
             words either; on ``text`` for a personnummer.
     """
     text = text.strip()
-    application = application_for_update(session, application_id)
-    found = open_request(session, application_id)
+    application = applicant.application_for_update(session, application_id)
+    found = whole.open_request(session, application_id)
     if found is None:
         raise DomainError("completion.none_open")
     changes = changed_keys(session, application, found)
@@ -282,9 +253,13 @@ def answer(
     found.answered_at, found.answer_number = made.submitted_at, made.number
     found.answer_text = text
     sentence = f"kompletterade ansökan, inskickning {made.number}"
-    advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
+    recording.advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
     content = f"Komplettering av ansökan, inskickning {made.number}"
-    words = [keep_text(session, actor, "Svar på begäran om komplettering", text).id] if text else []
+    words = (
+        [recording.keep_text(session, actor, "Svar på begäran om komplettering", text).id]
+        if text
+        else []
+    )
     register_sending(session, actor, application, made, content, also=words)
     notifications.mail(
         session,
@@ -294,7 +269,7 @@ def answer(
         f"Inskickning: nummer {made.number}\nKontrollsumma (SHA-256): {made.sha256}",
     )
     sentence = f"Komplettering av ansökan {application.name}"
-    news(session, actor, application, sentence, f"/skillnad/{made.number}")
+    recording.news(session, actor, application, sentence, f"/skillnad/{made.number}")
     return found
 
 
@@ -315,11 +290,11 @@ def changed_keys(
     before = queries.submission(session, application.id, found.before_number).content
     now = queries.answers(session, application.id)
     earlier = [one["sha256"] for one in before["files"]]
-    files = [one.file_version.sha256 for one in attached_files(session, application.id)]
+    files = [one.file_version.sha256 for one in applicant.attached_files(session, application.id)]
     asked = {point.key for point in found.points}
     changed = {key for key in asked if (before["sections"].get(key) or {}) != (now.get(key) or {})}
     # An attachment may be what was asked for on any page.
-    return frozenset(changed | ({FILES} if files != earlier else set()))
+    return frozenset(changed | ({tailoring.FILES} if files != earlier else set()))
 
 
 def mark_read(
@@ -331,7 +306,7 @@ def mark_read(
         NotFound: when there is no such request.
         DomainError: ``completion.not_answered``.
     """
-    found = completion_request(session, application_id, number)
+    found = whole.completion_request(session, application_id, number)
     if found.state is not CompletionState.ANSWERED:
         raise DomainError("completion.not_answered")
     if found.read_at is None:

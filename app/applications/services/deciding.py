@@ -9,22 +9,15 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.applications import queries
-from app.applications.domain import (
-    ApplicationEvent,
-    ApplicationState,
-    DecisionKind,
-    Stage,
-)
+from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, Stage, states
 from app.applications.domain.granting import OUTCOMES, Cell, Ruling, same_words
-from app.applications.domain.states import UNDECIDED
 from app.applications.models import Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import deciding
 from app.applications.services.proposing import checked, composed, write_ruling
 from app.applications.services.recording import advance, note
-from app.kernel import clock
+from app.kernel import clock, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
 from app.registry import services as registry
 from app.registry.domain import DecisionRecorded
 
@@ -112,7 +105,7 @@ def returns_itself(session: Session, case_id: int) -> bool:
     Tabled or referred back, it goes its own way to a meeting again: nobody else puts it in a queue.
     """
     application = queries.application_of_case(session, case_id)
-    return application is not None and application.state in UNDECIDED
+    return application is not None and application.state in states.UNDECIDED
 
 
 def is_the_same(
@@ -139,11 +132,11 @@ def _apply(
     event, what = {
         DecisionKind.GRANT: (
             ApplicationEvent.DECIDE,
-            f"bevilja {kronor(total) if total > 0 else 'ansökan'}",
+            f"bevilja {money.kronor(total) if total > 0 else 'ansökan'}",
         ),
         DecisionKind.GRANT_IN_PART: (
             ApplicationEvent.DECIDE,
-            f"bevilja ansökan till en del, {kronor(total)}",
+            f"bevilja ansökan till en del, {money.kronor(total)}",
         ),
         DecisionKind.REJECT: (ApplicationEvent.DECIDE, "avslå ansökan"),
         DecisionKind.REFER_BACK: (ApplicationEvent.REFER_BACK, "återremittera ärendet"),

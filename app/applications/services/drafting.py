@@ -40,27 +40,14 @@ from app.applications.models import (
     Collaborator,
     SavedView,
 )
-from app.applications.queries import applications, changing, deciding
-from app.applications.queries.applicant import (
-    application_for_update,
-    attached_files,
-    attachment,
-    last_sent_by,
-)
+from app.applications.queries import applicant, applications, changing, deciding
 from app.applications.queries.applicant import call as call_by_id
 from app.applications.services.recording import note
 from app.documents import services as documents
 from app.documents.domain import annex_title
-from app.kernel import clock
+from app.kernel import clock, finding
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict, NotFound
-from app.kernel.finding import (
-    MASKED,
-    in_data,
-    in_text,
-    personal_number_spans,
-    personal_numbers,
-)
 from app.kernel.words import counted
 from app.release import queries as release_queries
 from app.release import services as release
@@ -126,7 +113,7 @@ def create_draft(
         )
     if earlier is not None:
         _inherit(session, actor, earlier, made)
-    elif as_last_time and (last := last_sent_by(session, actor)):
+    elif as_last_time and (last := applicant.last_sent_by(session, actor)):
         _take_over_who(session, actor, last, made)
     note(session, actor, made, "draft_created", "började skriva en ansökan")
     return made
@@ -219,7 +206,7 @@ def save_section(
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
         NotFound: when the form has no such page.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     page = section(application.form, key)
     if page is None:
         raise NotFound
@@ -303,7 +290,7 @@ def _note_vouched(
 
 def _refuse_number(reason: str) -> None:
     """Refuse a reason that itself has something like a personnummer."""
-    if personal_number_spans(reason):
+    if finding.personal_number_spans(reason):
         raise DomainError("release.holds_number", field="what_number")
 
 
@@ -378,9 +365,9 @@ def refuse_personal_numbers(
 
 def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
     """Yield what looks like a personnummer and that nobody has explained."""
-    found = [text[start:end] for start, end in personal_number_spans(text)]
-    for number in found if mailed else personal_numbers(text):
-        if release_queries.undecided(session, in_text(number, place=place, where="")):
+    found = [text[start:end] for start, end in finding.personal_number_spans(text)]
+    for number in found if mailed else finding.personal_numbers(text):
+        if release_queries.undecided(session, finding.in_text(number, place=place, where="")):
             yield number
 
 
@@ -395,14 +382,14 @@ def explain(
         DomainError: ``release.holds_number`` on ``what_number``.
     """
     _refuse_number(reason)
-    finds = in_data(dict(texts), place=place, where=where)
+    finds = finding.in_data(dict(texts), place=place, where=where)
     release.still_inside(session, actor=actor, finds=finds, reason=reason, is_none=True)
 
 
 def masked(session: Session, text: str, *, place: str) -> str:
     """Return a text that is mailed without anybody looking at it, as :func:`explain` allows."""
     for number in _undecided(session, text, place, mailed=True):
-        text = text.replace(number, MASKED)
+        text = text.replace(number, finding.MASKED)
     return text
 
 
@@ -430,10 +417,10 @@ def add_file(
             personnummer in its name (rule F4);
             ``application.too_many_files``, ``application.not_writable``.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
     media_type = documents.check_upload(filename, content)
-    if len(attached_files(session, application_id)) >= MAX_FILES:
+    if len(applicant.attached_files(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     refuse_personal_numbers(
         session,
@@ -473,9 +460,9 @@ def remove_file(
         NotFound: when this application has no such attachment.
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
-    found = attachment(session, application_id, file_id)
+    found = applicant.attachment(session, application_id, file_id)
     found.removed_at = clock.now()
     note(session, actor, application, "file_removed", f"tog bort bilagan ”{found.title}”")
     return found

@@ -5,12 +5,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Session
 
 from app.applications import notifications
-from app.applications.domain import (
-    ApplicationEvent,
-    ApplicationState,
-    CompletionEvent,
-)
-from app.applications.domain.states import SETTLED
+from app.applications.domain import ApplicationEvent, ApplicationState, CompletionEvent, states
 from app.applications.models import Application
 from app.applications.queries.applicant import application_for_update
 from app.applications.queries.whole import open_request
@@ -95,7 +90,7 @@ def set_reserved(
         DomainError: ``application.not_pending`` for one that is decided or has ended.
     """
     application = application_for_update(session, application_id)
-    if application.state in SETTLED | {ApplicationState.DRAFT}:
+    if application.state in states.SETTLED | {ApplicationState.DRAFT}:
         raise DomainError("application.not_pending")
     if application.reserved is not reserved:
         application.reserved = reserved
@@ -116,7 +111,7 @@ def override_parties(
     """
     reason = _given(reason)
     application = application_for_update(session, application_id)
-    if application.state in SETTLED:
+    if application.state in states.SETTLED:
         raise DomainError("application.not_pending")
     application.parties_override = reason
     sentence = f"godtog att bara ett slags part deltar: {reason}"

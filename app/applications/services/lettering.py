@@ -6,32 +6,21 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import domain, notifications, queries
 from app.applications.documents import board as papers
-from app.applications.documents.board import (
-    Context,
-    brief_context,
-    brief_filename,
-)
-from app.applications.domain import (
-    PENDING,
-    ApplicationEvent,
-    ApplicationState,
-    DecisionKind,
-)
-from app.applications.domain.calls import with_and_without
+from app.applications.documents.board import Context
+from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, calls
 from app.applications.domain.granting import GRANTING, Ruling, clauses, in_full, inside
 from app.applications.models import Application, ApplicationDecision, DecisionLetter
 from app.applications.queries import deciding, preparing
 from app.applications.services.recording import advance, note, put_in_case
 from app.association import queries as association
+from app.documents import kinds
 from app.documents import services as documents
 from app.documents.engine import Rendered
-from app.documents.kinds import BEREDNINGSUNDERLAG, BESLUTSMEDDELANDE, TJANSTESKRIVELSE
-from app.kernel import clock
+from app.kernel import clock, settings
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.settings import full_address
 from app.registry import services as registry
 from app.registry.domain import Direction
 
@@ -56,7 +45,7 @@ def official_letter(session: Session, application: Application) -> tuple[papers.
     ruling = deciding.ruling_of(row)
     years = deciding.room(session, application=application, ruling=ruling)
     context = papers.official_letter_context(session, application, ruling, frame=years)
-    return context, documents.fill(session, TJANSTESKRIVELSE, context)
+    return context, documents.fill(session, kinds.TJANSTESKRIVELSE, context)
 
 
 def letter(
@@ -81,7 +70,7 @@ def letter(
 
 def rendered_letter(session: Session, context: papers.Context) -> Rendered:
     """Return the letter in Word."""
-    return documents.fill(session, BESLUTSMEDDELANDE, context)
+    return documents.fill(session, kinds.BESLUTSMEDDELANDE, context)
 
 
 def _gist(context: papers.Context, row: ApplicationDecision) -> str:
@@ -106,7 +95,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         raise DomainError("agreement.letter_sent")
     file = documents.make(
         session,
-        BESLUTSMEDDELANDE,
+        kinds.BESLUTSMEDDELANDE,
         context,
         actor=actor,
         filename=papers.board_filename(context),
@@ -117,7 +106,7 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         number=context["dnr"],
         opening=context["inledning"],
         where=context["beslutet"],
-        link=full_address(f"/ansokningar/{application.id}"),
+        link=settings.full_address(f"/ansokningar/{application.id}"),
     )
     appeal = context["overklagande"] if row.kind in _REFUSED else ""  # rule A5
     count = notifications.mail(
@@ -174,14 +163,14 @@ def brief(session: Session, application: Application) -> Context:
     takes = counted = deciding.takes(session, application, asked)
     if application.state is ApplicationState.ON_AGENDA:
         counted = takes if grants else {}
-    elif application.state not in PENDING:
+    elif application.state not in domain.PENDING:
         takes = counted = deciding.granted_by_year(session, [application.id])
     matter = deciding.matter_of(application)
-    return brief_context(
+    return papers.brief_context(
         session,
         application,
         today=clock.today(),
-        frame=with_and_without(known, takes=takes, counted=counted)
+        frame=calls.with_and_without(known, takes=takes, counted=counted)
         if any(year.frame is not None for year in known)
         else (),
         lead=association.charter(session).proposal_words.strip().rstrip(":"),
@@ -207,10 +196,10 @@ def make_brief(session: Session, *, actor: Actor, application_id: int) -> FileVe
         return earlier
     made = documents.make(
         session,
-        BEREDNINGSUNDERLAG,
+        kinds.BEREDNINGSUNDERLAG,
         context,
         actor=actor,
-        filename=brief_filename(application),
+        filename=papers.brief_filename(application),
         after=earlier,
     )
     registry.register_record(

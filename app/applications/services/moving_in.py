@@ -10,69 +10,54 @@ from typing import Any
 from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
-from app.applications import queries
-from app.applications.domain import (
-    AgreementState,
-    ApplicationState,
-    DecisionKind,
-    Direction,
-    Kind,
-    Outcome,
-    Stage,
-)
-from app.applications.domain.form import LATEST_FORM
-from app.applications.domain.granting import WHOLE_AMOUNT
+from app.applications import domain, models, queries
+from app.applications.domain import form, granting
 from app.applications.domain.moving_in import EarlierGrant
-from app.applications.models import (
-    Agreement,
-    Application,
-    ApplicationDecision,
-    ApplicationSection,
-    GrantLine,
-)
 from app.applications.services.agreeing import write_terms
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 
 
-def carry(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int) -> Agreement:
+def carry(
+    session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
+) -> models.Agreement:
     """Keep a grant with its amounts and terms; the caller writes the log."""
     total, by = sum(grant.ore.values()), actor.name if actor else history.SYSTEM
-    carrier = Application(
+    carrier = models.Application(
         moved_in=True,
         case_id=case_id,
-        form_version=LATEST_FORM,
-        state=ApplicationState.CLOSED,
+        form_version=form.LATEST_FORM,
+        state=domain.ApplicationState.CLOSED,
         name=grant.name,
         organisation=grant.owner,
         direction=grant.direction,
         starts_on=grant.starts_on,
         ends_on=grant.ends_on,
         created_at=clock.now(),
-        outcome=Outcome.GRANTED,
+        outcome=domain.Outcome.GRANTED,
         applied_ore=total,
         granted_ore=total,
         paragraph_label=grant.label,
         decided_on=grant.decided_on,
     )
-    decision = ApplicationDecision(
+    decision = models.ApplicationDecision(
         moved_in=True,
         application=carrier,
         round=1,
-        stage=Stage.DECISION,
-        kind=DecisionKind.GRANT,
+        stage=domain.Stage.DECISION,
+        kind=domain.DecisionKind.GRANT,
         written_at=clock.now(),
         written_by=by,
         lines=[
-            GrantLine(year=year, position=0, text=WHOLE_AMOUNT, ore=ore)
+            models.GrantLine(year=year, position=0, text=granting.WHOLE_AMOUNT, ore=ore)
             for year, ore in grant.ore.items()
         ],
     )
-    agreement = Agreement(
+    agreement = models.Agreement(
         moved_in=True,
         application=carrier,
         number=1,
-        state=AgreementState.SIGNED,
+        state=domain.AgreementState.SIGNED,
         signed_on=grant.paid_from,
     )
     write_terms(agreement, grant.terms)
@@ -80,7 +65,7 @@ def carry(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id
     session.flush()
     about = {
         "name": grant.name,
-        "kind": str(Kind.NEW),
+        "kind": str(domain.Kind.NEW),
         "direction": str(grant.direction),
         "starts_on": grant.starts_on.isoformat(),
         "ends_on": grant.ends_on.isoformat(),
@@ -91,7 +76,12 @@ def carry(session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id
 
 
 def describe(
-    session: Session, *, actor: Actor, carrier: Application, direction: Direction, goals: list[Any]
+    session: Session,
+    *,
+    actor: Actor,
+    carrier: models.Application,
+    direction: domain.Direction,
+    goals: list[Any],
 ) -> None:
     """Keep the direction and the goals where a later change inherits them."""
     carrier.direction = direction
@@ -100,18 +90,18 @@ def describe(
 
 
 def _answer(
-    session: Session, by: str, carrier: Application, key: str, answers: dict[str, Any]
+    session: Session, by: str, carrier: models.Application, key: str, answers: dict[str, Any]
 ) -> None:
     row = queries.section_row(session, carrier.id, key)
-    row = row or ApplicationSection(application_id=carrier.id, key=key, content={})
+    row = row or models.ApplicationSection(application_id=carrier.id, key=key, content={})
     row.content, row.saved_at, row.saved_by = row.content | answers, clock.now(), by
     session.add(row)
 
 
-def drop(session: Session, carrier: Application) -> None:
+def drop(session: Session, carrier: models.Application) -> None:
     """Remove what :func:`carry` made."""
-    session.execute(delete(ApplicationSection).filter_by(application_id=carrier.id))
-    for model in (Agreement, ApplicationDecision):
+    session.execute(delete(models.ApplicationSection).filter_by(application_id=carrier.id))
+    for model in (models.Agreement, models.ApplicationDecision):
         session.delete(session.scalars(select(model).filter_by(application_id=carrier.id)).one())
     session.flush()
     session.delete(carrier)

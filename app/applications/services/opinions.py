@@ -7,18 +7,9 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.documents.board import (
-    report_context,
-    report_filename,
-)
-from app.applications.domain import (
-    OPINION_MACHINE,
-    Access,
-    ApplicationState,
-    OpinionEvent,
-    OpinionState,
-    Stance,
-)
+from app.applications import domain
+from app.applications.documents import board
+from app.applications.domain import Access, ApplicationState, OpinionEvent, OpinionState, Stance
 from app.applications.domain.preparing import RECUSED_WORD, Ground, check_stance, sees_opinions
 from app.applications.domain.states import SETTLED, STANCE_WORDS
 from app.applications.models import Application, GroupMeeting, Opinion, Preparation
@@ -210,7 +201,7 @@ def _give(
         session,
         actor=actor,
         subject=found,
-        machine=OPINION_MACHINE,
+        machine=domain.OPINION_MACHINE,
         event=event,
         facts=None,
         sentence=sentence,
@@ -361,13 +352,13 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
         raise DomainError("group.in_future", day=meeting.held_on.isoformat())
     if not meeting.present:
         raise DomainError("group.nobody_present")
-    context = report_context(session, meeting)
+    context = board.report_context(session, meeting)
     version = meeting.file_version = documents.make(
         session,
         GRUPPRAPPORT,
         context,
         actor=actor,
-        filename=report_filename(meeting),
+        filename=board.report_filename(meeting),
         after=meeting.file_version,
     )
     for case_id in _cases(session, actor, meeting, version):

@@ -14,16 +14,15 @@ from app.applications.models import Call
 from app.applications.queries import applicant
 from app.applications.services.drafting import save_section
 from app.applications.services.recording import note
+from app.documents import domain, kinds
 from app.documents import services as documents
-from app.documents.domain import DOCX, in_a_name
 from app.documents.engine.blocks import blocks
-from app.documents.kinds import ANSOKNINGSBLANKETT
 from app.documents.services import RenderedFile
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.sealing import queries
 from app.sealing import services as sealing
-from app.sealing.queries import export_of_bytes
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -33,14 +32,14 @@ def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
     """Return the empty Word form; nothing is kept."""
     context = blank_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
-    properties = ANSOKNINGSBLANKETT.properties(context, dated)
-    rendered = documents.fill(session, ANSOKNINGSBLANKETT, context, properties)
-    return RenderedFile(f"Blankett {in_a_name(context['rubrik'])}.docx", rendered)
+    properties = kinds.ANSOKNINGSBLANKETT.properties(context, dated)
+    rendered = documents.fill(session, kinds.ANSOKNINGSBLANKETT, context, properties)
+    return RenderedFile(f"Blankett {domain.in_a_name(context['rubrik'])}.docx", rendered)
 
 
 def blank_pdf(session: Session, call: Call) -> FileVersion | None:
     """Return the PDF of what a call asks now, once the worker has made it."""
-    export = export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
+    export = queries.export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
     return export.file_version if export else None
 
 
@@ -52,14 +51,14 @@ def queue_pdfs(session: Session) -> None:
     """
     for call in applicant.public_calls(session, clock.today()):
         made = blank(session, call.form, call)
-        if export_of_bytes(session, made.rendered.sha256) is None:
+        if queries.export_of_bytes(session, made.rendered.sha256) is None:
             source = documents.store(
                 session,
                 actor=None,
-                kind=ANSOKNINGSBLANKETT.name,
-                title=f"{ANSOKNINGSBLANKETT.title}, {call.title}",
+                kind=kinds.ANSOKNINGSBLANKETT.name,
+                title=f"{kinds.ANSOKNINGSBLANKETT.title}, {call.title}",
                 filename=made.filename,
-                media_type=DOCX,
+                media_type=domain.DOCX,
                 content=made.rendered.content,
             )
             sealing.ask(session, source=source, sealed=False)
@@ -75,7 +74,7 @@ def bring_in(
     Raises:
         DomainError: on ``file`` when it is no filled-in form; ``application.not_writable``.
     """
-    if documents.check_upload(filename, content) != DOCX:
+    if documents.check_upload(filename, content) != domain.DOCX:
         raise DomainError("paper.not_word", field="file")
     filled = blocks(content)
     application = applicant.application_for_update(session, application_id)

@@ -8,35 +8,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications import queries
-from app.applications.domain import (
-    APPLICATION_MACHINE,
-    PENDING,
-    ApplicationEvent,
-    ApplicationFacts,
-    ApplicationState,
-    DecisionKind,
-    Stage,
-)
-from app.applications.domain.changing import as_text
-from app.applications.domain.granting import (
-    GRANTING,
-    Cell,
-    Ruling,
-    asked,
-    check_ruling,
-    clauses,
-    tidied,
-    with_end,
-)
+from app.applications import domain, notifications, queries
+from app.applications.domain import changing, granting
+from app.applications.domain.granting import Cell, Ruling
 from app.applications.domain.tailoring import Start
 from app.applications.models import Application, ApplicationDecision, GrantLine
-from app.applications.notifications import letter_place
 from app.applications.queries import deciding, preparing
 from app.applications.queries.changing import comparison
-from app.applications.services import lettering
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.recording import advance, note
+from app.applications.services import drafting, lettering, recording
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -46,7 +25,9 @@ from app.registry.domain import AgendaMatter, MeetingAhead, Paper
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
-PROPOSABLE = (PENDING - {ApplicationState.SUBMITTED}) | {ApplicationState.ON_AGENDA}
+PROPOSABLE = (domain.PENDING - {domain.ApplicationState.SUBMITTED}) | {
+    domain.ApplicationState.ON_AGENDA
+}
 
 
 def save_proposal(
@@ -55,7 +36,7 @@ def save_proposal(
     actor: Actor,
     application_id: int,
     version: int,
-    kind: DecisionKind,
+    kind: domain.DecisionKind,
     amounts: Mapping[Cell, int] | None = None,
     conditions: Sequence[str] = (),
     reasons: str = "",
@@ -76,9 +57,11 @@ def save_proposal(
         raise DomainError("board.no_proposal_now")
     wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to, ends_on)
     ruling = checked(session, application, wanted)
-    row = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
+    row = write_ruling(session, actor, application, domain.Stage.PROPOSAL, ruling, version)
     texts = list(composed(session, application, ruling))
-    note(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts)
+    recording.note(
+        session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts
+    )
     return row
 
 
@@ -92,23 +75,23 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
         DomainError: on the field that is wrong (rules PART, A5, F3, F4).
     """
     lines = deciding.lines_of(session, application.id)
-    ruling = tidied(wanted, lines)
-    check_ruling(ruling, lines)
+    ruling = granting.tidied(wanted, lines)
+    granting.check_ruling(ruling, lines)
     waiting = deciding.waiting_paragraph(session, application) if application.topic else None
     attested = waiting.clauses if waiting else ()
-    ruling = with_end(ruling, deciding.matter_of(application), attested=attested)
+    ruling = granting.with_end(ruling, deciding.matter_of(application), attested=attested)
     texts = {
         "reasons": ruling.reasons,
         "conditions": "\n".join(ruling.conditions),
         "refer_to": ruling.refer_to,
     }
-    place, code = letter_place(application), "grant.personal_number"
+    place, code = notifications.letter_place(application), "grant.personal_number"
     for field, text in texts.items():
-        refuse_personal_numbers(session, text, place=place, field=field, code=code)
+        drafting.refuse_personal_numbers(session, text, place=place, field=field, code=code)
     purpose = queries.answers(session, application.id).get("purpose", {})
     # A short change keeps the purpose, which for a grant from before the move was tried then.
     tried = application.topic and deciding.chain(session, application)[-1].moved_in
-    if ruling.kind in GRANTING and not (purpose.get("purposes") or tried):
+    if ruling.kind in granting.GRANTING and not (purpose.get("purposes") or tried):
         raise DomainError("grant.no_purpose", field="kind")
     return ruling
 
@@ -117,7 +100,7 @@ def write_ruling(
     session: Session,
     actor: Actor | None,
     application: Application,
-    stage: Stage,
+    stage: domain.Stage,
     ruling: Ruling,
     version: int,
 ) -> ApplicationDecision:
@@ -157,7 +140,7 @@ def write_ruling(
 def composed(session: Session, application: Application, ruling: Ruling) -> tuple[str, ...]:
     """Return the att-satser of a ruling, without the word "att"."""
     matter = deciding.matter_of(application)
-    return clauses(ruling, matter, deciding.lines_of(session, application.id))
+    return granting.clauses(ruling, matter, deciding.lines_of(session, application.id))
 
 
 def meetings_ahead(session: Session) -> tuple[MeetingAhead, ...]:
@@ -184,11 +167,13 @@ def put_on_agenda(
     """
     application = queries.application(session, application_id)
     row = deciding.proposal(session, application.id)
-    placed = application.state is ApplicationState.ON_AGENDA
+    placed = application.state is domain.ApplicationState.ON_AGENDA
     if not placed:
         waits = queries.access(session, application).completion_open
-        facts = ApplicationFacts(completion_open=waits, proposal_made=row is not None)
-        APPLICATION_MACHINE.next(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
+        facts = domain.ApplicationFacts(completion_open=waits, proposal_made=row is not None)
+        domain.APPLICATION_MACHINE.next(
+            application.state, domain.ApplicationEvent.PUT_ON_AGENDA, facts
+        )
     meeting = next((m for m in meetings_ahead(session) if m.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")
@@ -217,11 +202,11 @@ def _advance_on(
     A cancelled meeting that is held after all has it again whatever is waited for.
     """
     sentence = f"lade ärendet på dagordningen den {held_on.isoformat()}"
-    advance(
+    recording.advance(
         session,
         actor,
         application,
-        ApplicationEvent.PUT_ON_AGENDA,
+        domain.ApplicationEvent.PUT_ON_AGENDA,
         sentence,
         proposal_made=True,
         completion_open=False,
@@ -250,7 +235,7 @@ def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> A
         DomainError: ``board.not_on_agenda``, or ``board.meeting_begun``: then the § decides.
     """
     application = queries.application(session, application_id)
-    if application.state is not ApplicationState.ON_AGENDA:
+    if application.state is not domain.ApplicationState.ON_AGENDA:
         raise DomainError("board.not_on_agenda")
     if not any(registry.matter_taken_off(session, actor, deciding.case_id_of(application))):
         raise DomainError("board.meeting_begun")
@@ -263,7 +248,7 @@ def lost(session: Session, actor: Actor | None, case_id: int) -> None:
     Nothing happens to one that is not on an agenda, or whose § has come back already.
     """
     application = queries.application_of_case(session, case_id)
-    if application is None or application.state is not ApplicationState.ON_AGENDA:
+    if application is None or application.state is not domain.ApplicationState.ON_AGENDA:
         return
     if deciding.waiting_paragraph(session, application) is not None:
         return
@@ -271,7 +256,9 @@ def lost(session: Session, actor: Actor | None, case_id: int) -> None:
     if row is not None:
         row.meeting_on = None
     sentence = "tog ärendet från dagordningen; det är åter klart för styrelsen"
-    advance(session, actor, application, ApplicationEvent.TAKE_OFF_AGENDA, sentence)
+    recording.advance(
+        session, actor, application, domain.ApplicationEvent.TAKE_OFF_AGENDA, sentence
+    )
 
 
 def moved(session: Session, case_id: int, held_on: date) -> None:
@@ -291,7 +278,7 @@ def regained(session: Session, actor: Actor | None, case_id: int, held_on: date)
     if application is None:
         return True
     row = deciding.proposal(session, application.id)
-    if application.state is not ApplicationState.READY_FOR_BOARD or row is None:
+    if application.state is not domain.ApplicationState.READY_FOR_BOARD or row is None:
         return False
     row.meeting_on = held_on
     _advance_on(session, actor, application, held_on)
@@ -325,8 +312,8 @@ def background(session: Session, application: Application) -> str:
     found = preparing.standing(session, application.id)
     table = comparison(session, application)
     parts = (
-        asked(deciding.matter_of(application), application.applied_ore),
-        f"Ansökan innebär följande.\n\n{as_text(table)}"
+        granting.asked(deciding.matter_of(application), application.applied_ore),
+        f"Ansökan innebär följande.\n\n{changing.as_text(table)}"
         if table
         else answers.get("initiative", {}).get("summary"),
         found.sentence if found else "",
@@ -353,7 +340,7 @@ def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bo
         DomainError: what :func:`proposing.put_on_agenda` raises, above all ``board.no_proposal``.
     """
     application = queries.application_of_case(session, case_id)
-    if application is None or application.state is not ApplicationState.READY_FOR_BOARD:
+    if application is None or application.state is not domain.ApplicationState.READY_FOR_BOARD:
         return False
     brief = lettering.make_brief(session, actor=actor, application_id=application.id)
     put_on_agenda(

@@ -8,13 +8,8 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import (
-    APPLICATION_MACHINE,
-    COMPLETION_MACHINE,
-    ApplicationEvent,
-    ApplicationFacts,
-    CompletionEvent,
-)
+from app.applications import domain
+from app.applications.domain import ApplicationEvent, ApplicationFacts, CompletionEvent
 from app.applications.models import Application, CompletionRequest
 from app.applications.queries.deciding import case_id_of
 from app.applications.queries.whole import open_request
@@ -54,7 +49,7 @@ def advance(
         session,
         actor=actor,
         subject=application,
-        machine=APPLICATION_MACHINE,
+        machine=domain.APPLICATION_MACHINE,
         event=event,
         facts=ApplicationFacts(**known),
         sentence=sentence,
@@ -74,7 +69,7 @@ def advance_request(
         session,
         actor=actor,
         subject=found,
-        machine=COMPLETION_MACHINE,
+        machine=domain.COMPLETION_MACHINE,
         event=event,
         facts=None,
         sentence=sentence,

@@ -9,16 +9,14 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
-from app.applications.domain import OpinionState, Part
-from app.applications.domain.completing import reminder_text
+from app.applications.domain import OpinionState, Part, completing
 from app.applications.domain.differences import day_words
 from app.applications.models import Agreement, Application, CompletionRequest, Preparation
 from app.applications.queries import awaiting
 from app.applications.services.completing import letter_of
 from app.applications.services.drafting import masked
 from app.association import queries as association
-from app.kernel import clock
-from app.kernel.settings import full_address
+from app.kernel import clock, settings
 from app.reminders.services import Awaited, Letter
 
 _DRAFT_DAYS = (-7, -2)
@@ -41,7 +39,7 @@ def _page(application: Application, path: str = "") -> str:
 
 
 def _link(application: Application, path: str = "") -> str:
-    return full_address(_page(application, path))
+    return settings.full_address(_page(application, path))
 
 
 def _name(application: Application) -> str:
@@ -99,7 +97,7 @@ def _completion_letter(session: Session, found: CompletionRequest, today: date) 
     return _letter(
         session,
         application,
-        reminder_text(letter_of(found), late=today > found.due_on),
+        completing.reminder_text(letter_of(found), late=today > found.due_on),
         heading=f"komplettera ansökan {application.name}",
         people=_applicants(session, application),
     )

@@ -8,45 +8,24 @@ from datetime import date, datetime, time
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import domain, notifications, queries
 from app.applications.documents import application as papers
-from app.applications.domain import (
-    APPLICATION_MACHINE,
-    ApplicationEvent,
-    ApplicationFacts,
-    ApplicationState,
-    CompletionEvent,
-    Promise,
-    changing,
-)
-from app.applications.domain.checking import fingerprint, hindering, is_late, missing, ready_from
-from app.applications.domain.completing import titles
+from app.applications.domain import changing, checking, completing
 from app.applications.domain.form import Content
 from app.applications.domain.refusals import Lack, error
 from app.applications.domain.states import UNDECIDED, receipt_sentences, written_day, written_moment
 from app.applications.domain.tailoring import Start, attachments
 from app.applications.models import Application, ApplicationFile, Submission
-from app.applications.queries.applicant import (
-    application_for_update,
-    attached_files,
-    last_submission_number,
-)
+from app.applications.queries import applicant
 from app.applications.queries.changing import in_force, obstacle_to_sending
 from app.applications.queries.preparing import open_preparation
 from app.applications.queries.whole import board_day, group_and_day, open_request
+from app.applications.services import recording
 from app.applications.services.opinions import leave_meeting
 from app.applications.services.preparing import call_off
-from app.applications.services.recording import (
-    advance,
-    advance_request,
-    keep_scan,
-    news,
-    note,
-    put_in_case,
-)
 from app.applications.services.talking import register_earlier
+from app.documents import kinds
 from app.documents import services as documents
-from app.documents.kinds import ANSOKAN
 from app.documents.services import RenderedFile
 from app.kernel import clock, errors, history
 from app.kernel.actor import Actor
@@ -64,9 +43,9 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
     files = _attachments(session, application)
     sections = queries.answers(session, application.id)
     content = {"sections": sections, "files": [asdict(one) for one in files]}
-    number = last_submission_number(session, application.id) + 1
+    number = applicant.last_submission_number(session, application.id) + 1
     by = actor.name if actor else history.SYSTEM
-    sending = papers.Sending(number, clock.now(), by, fingerprint(content))
+    sending = papers.Sending(number, clock.now(), by, checking.fingerprint(content))
     context = papers.application_context(session, application, sections, files, sending=sending)
     made = Submission(
         application_id=application.id,
@@ -79,9 +58,9 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
         submitted_by=by,
         file_version=documents.make(
             session,
-            ANSOKAN,
+            kinds.ANSOKAN,
             context,
-            ANSOKAN.properties(context, sending.at),
+            kinds.ANSOKAN.properties(context, sending.at),
             actor=actor,
             filename=papers.application_filename(application, number),
             title=f"Ansökan {application.name}".strip(),
@@ -95,7 +74,7 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
 def _attachments(session: Session, application: Application) -> list[papers.AttachedFile]:
     return [
         papers.AttachedFile(one.title, one.file_version.filename, one.file_version.sha256)
-        for one in attached_files(session, application.id)
+        for one in applicant.attached_files(session, application.id)
     ]
 
 
@@ -104,7 +83,9 @@ def draft(session: Session, application: Application) -> RenderedFile:
     context = draft_context(session, application)
     # Dated to the day, so that the same answers give the same bytes all day.
     made_at = datetime.combine(clock.today(), time(), clock.STOCKHOLM)
-    rendered = documents.fill(session, ANSOKAN, context, ANSOKAN.properties(context, made_at))
+    rendered = documents.fill(
+        session, kinds.ANSOKAN, context, kinds.ANSOKAN.properties(context, made_at)
+    )
     return RenderedFile(papers.application_filename(application, 0), rendered)
 
 
@@ -117,8 +98,10 @@ def draft_context(session: Session, application: Application) -> papers.Context:
 
 def lacks_of(session: Session, application: Application, content: Content) -> tuple[Lack, ...]:
     """Return what ``content``, the answers of the application, lacks today; see ``missing``."""
-    files = attached_files(session, application.id) if attachments(application.form) else []
-    found = missing(
+    files = (
+        applicant.attached_files(session, application.id) if attachments(application.form) else []
+    )
+    found = checking.missing(
         application.form,
         content,
         today=clock.today(),
@@ -127,7 +110,7 @@ def lacks_of(session: Session, application: Application, content: Content) -> tu
     )
     if application.extends_id is None:
         return found
-    order = list(titles(application.form))
+    order = list(completing.titles(application.form))
     found += tuple(_lacks_of_change(session, application, content, order[0]))
     return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
 
@@ -147,23 +130,25 @@ def _lacks_of_change(
         yield from changing.whole_form_lacks(now.grant, content, starts_as=starts_as)
 
 
-_PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
+_PREPARED = frozenset({domain.ApplicationState.READY_FOR_BOARD, domain.ApplicationState.ON_AGENDA})
 
 
-def promised(session: Session, application: Application, *, if_sent_now: bool = False) -> Promise:
+def promised(
+    session: Session, application: Application, *, if_sent_now: bool = False
+) -> domain.Promise:
     """Return who prepares it and when, and when the board is thought to take it up.
 
     ``if_sent_now`` asks what a draft could be promised today. Before it stands on an agenda the
     board's day is the first planned meeting that leaves time for preparation; what is not planned
     is left out, and so is everything once it is decided.
     """
-    draft = application.state is ApplicationState.DRAFT
+    draft = application.state is domain.ApplicationState.DRAFT
     if application.state not in UNDECIDED and not (if_sent_now and draft):
-        return Promise()
+        return domain.Promise()
     if application.form.start is Start.IDEA:  # the office reads it; it comes to no decision
-        return Promise()
+        return domain.Promise()
     body, day = group_and_day(session, application.id) or ("", None)
-    return Promise(
+    return domain.Promise(
         prepared_by=body,
         prepared_on=day,
         board_on=_board(session, application, day),
@@ -173,11 +158,11 @@ def promised(session: Session, application: Application, *, if_sent_now: bool = 
 
 
 def _board(session: Session, application: Application, prepared_on: date | None) -> date | None:
-    if application.state is ApplicationState.ON_AGENDA:
+    if application.state is domain.ApplicationState.ON_AGENDA:
         return board_day(session, application.id)
     today = clock.today()
     came = application.submitted_at
-    first = ready_from(clock.day_of(came)) if came else ready_from(today)
+    first = checking.ready_from(clock.day_of(came)) if came else checking.ready_from(today)
     waited_for = open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
     answers = registry.meetings_ahead(session, earliest)
@@ -213,13 +198,13 @@ def submit(
         DomainError: what is missing, after the last day (the application's machine); on
             ``received_on``, ``late_reason`` or ``scan``.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     if application.extends_id is not None:  # of two changes sent at once, one sees the other
-        application_for_update(session, application.extends_id)
+        applicant.application_for_update(session, application.extends_id)
     came_on = _came_on(application, received_on, late_reason, scan)
     reason = late_reason.strip()
     facts = submission_facts(session, application, came_on, let_in=bool(reason))
-    APPLICATION_MACHINE.next(application.state, ApplicationEvent.SUBMIT, facts)
+    domain.APPLICATION_MACHINE.next(application.state, domain.ApplicationEvent.SUBMIT, facts)
     heading = f"{application.about}, {application.name}"
     case = application.case = registry.open_case(
         session,
@@ -241,22 +226,24 @@ def submit(
     register_sending(session, actor, application, made, heading, also=scanned, dated=came_on)
     register_earlier(session, application)
     sentence = "skickade in ansökan" + (", efter sista dagen" if reason else "")
-    advance(session, actor, application, ApplicationEvent.SUBMIT, sentence, reason=reason)
+    recording.advance(
+        session, actor, application, domain.ApplicationEvent.SUBMIT, sentence, reason=reason
+    )
     _mail_receipt(session, application, made, case.number, link)
     what = f"Ny ansökan: {application.name}, {application.organisation}"
-    news(session, actor, application, what)
+    recording.news(session, actor, application, what)
     return made
 
 
 def submission_facts(
     session: Session, application: Application, came_on: date, *, let_in: bool = False
-) -> ApplicationFacts:
+) -> domain.ApplicationFacts:
     """Return what the machine asks before an application may be sent; see ``ApplicationFacts``."""
     closes_on = application.call.closes_on if application.call else None
-    late = is_late(came_on, closes_on=closes_on, reopened_until=application.reopened_until)
+    late = checking.is_late(came_on, closes_on=closes_on, reopened_until=application.reopened_until)
     lacks = lacks_of(session, application, queries.answers(session, application.id))
-    hinders = hindering(lacks, parties_override=bool(application.parties_override))
-    return ApplicationFacts(missing=len(hinders), after_last_day=late and not let_in)
+    hinders = checking.hindering(lacks, parties_override=bool(application.parties_override))
+    return domain.ApplicationFacts(missing=len(hinders), after_last_day=late and not let_in)
 
 
 def register_sending(
@@ -270,9 +257,11 @@ def register_sending(
     dated: date | None = None,
 ) -> None:
     """Put a sending in the register with its attachments (rules O1, O2)."""
-    attached = [one.file_version_id for one in attached_files(session, application.id)]
+    attached = [one.file_version_id for one in applicant.attached_files(session, application.id)]
     files, registrar = [made.file_version_id, *also, *attached], _registrar(actor, application)
-    put_in_case(session, registrar, application, Direction.IN, content, files, dated=dated)
+    recording.put_in_case(
+        session, registrar, application, Direction.IN, content, files, dated=dated
+    )
 
 
 def _came_on(
@@ -304,7 +293,7 @@ def _keep_scan(session: Session, actor: Actor, application: Application, scan: S
     except DomainError as error:
         raise DomainError(error.code, field="scan", **error.details) from None
     title = f"Ansökan {application.name}, så som den kom in"
-    return keep_scan(session, actor, title, scan.filename, media_type, scan.content).id
+    return recording.keep_scan(session, actor, title, scan.filename, media_type, scan.content).id
 
 
 def _attach_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> None:
@@ -353,8 +342,8 @@ def reopen(
     Raises:
         DomainError: on ``until`` or ``reason``; ``application.only_drafts`` for one that is sent.
     """
-    application = application_for_update(session, application_id)
-    if application.state is not ApplicationState.DRAFT:
+    application = applicant.application_for_update(session, application_id)
+    if application.state is not domain.ApplicationState.DRAFT:
         raise DomainError("application.only_drafts")
     if until < clock.today():
         raise DomainError("application.reopen_past", field="until", day=until)
@@ -363,7 +352,7 @@ def reopen(
         raise DomainError("application.reason_missing", field="reason")
     application.reopened_until = until
     day, sentence = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
-    note(session, actor, application, "reopen", sentence, until=day, reason=reason)
+    recording.note(session, actor, application, "reopen", sentence, until=day, reason=reason)
     where = f"\n\nSkicka in den här: {link}" if link else ""
     notifications.mail(
         session,
@@ -386,32 +375,34 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         DomainError: ``application.board_treats_it`` from the day of the meeting; what the
             application's machine says no to.
     """
-    application = application_for_update(session, application_id)
+    application = applicant.application_for_update(session, application_id)
     reason = reason.strip()
     _leave_agenda(session, actor, application)
     if asked := open_request(session, application.id):
         sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
-        advance_request(session, actor, asked, CompletionEvent.WITHDRAW, sentence)
-    event = ApplicationEvent.WITHDRAW
-    advance(session, actor, application, event, "återtog ansökan", reason=reason)
+        recording.advance_request(session, actor, asked, domain.CompletionEvent.WITHDRAW, sentence)
+    event = domain.ApplicationEvent.WITHDRAW
+    recording.advance(session, actor, application, event, "återtog ansökan", reason=reason)
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    put_in_case(session, _registrar(actor, application), application, Direction.IN, content)
+    recording.put_in_case(
+        session, _registrar(actor, application), application, Direction.IN, content
+    )
     notifications.mail(
         session,
         application,
         f"Ansökan är återtagen: {application.name}",
         f"{actor.name} har återtagit ansökan. Den behandlas inte längre.",
     )
-    news(session, actor, application, f"Ansökan {application.name} är återtagen")
+    recording.news(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := open_preparation(session, application.id):
         call_off(session, application=application, preparation=preparation)
         leave_meeting(preparation)
 
 
 def _leave_agenda(session: Session, actor: Actor, application: Application) -> None:
-    if application.state is not ApplicationState.ON_AGENDA or application.case_id is None:
+    if application.state is not domain.ApplicationState.ON_AGENDA or application.case_id is None:
         return
     day = board_day(session, application.id)
     if day is None:

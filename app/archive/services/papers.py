@@ -11,28 +11,13 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.archive import queries
-from app.archive.domain import (
-    ActFacts,
-    AgentFacts,
-    AggregationFacts,
-    FileFacts,
-    MarkFacts,
-    PackageFacts,
-    RecordFacts,
-    RecordKind,
-    folder_of,
-    identifier_of,
-    package_name,
-    slug,
-)
+from app.archive import domain, queries
 from app.association import queries as association
 from app.correction import queries as correction
 from app.delegation import queries as delegation
 from app.documents import queries as documents
 from app.earlier import queries as earlier
-from app.kernel import clock
-from app.kernel.occasion import told_apart
+from app.kernel import clock, occasion
 from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
 from app.per_capsulam import queries as per_capsulam
 from app.publication import queries as publication
@@ -64,15 +49,15 @@ class Paper:
     """One document: what its PDF is made of, what goes beside it, and who signed."""
 
     key: str  # "minutes_version 3"
-    kind: RecordKind
+    kind: domain.RecordKind
     title: str
     decided_on: date
     source: FileVersion
     sealed: bool
     others: tuple[Other, ...]
     created: datetime
-    agents: tuple[AgentFacts, ...] = ()
-    acts: tuple[ActFacts, ...] = ()
+    agents: tuple[domain.AgentFacts, ...] = ()
+    acts: tuple[domain.ActFacts, ...] = ()
     notes: tuple[str, ...] = ()
     corrects: str = ""  # the key of another paper
     e_signed: bool = False
@@ -90,12 +75,12 @@ class Bundle:
     held_on: date
     case_number: str
     papers: tuple[Paper, ...]
-    marks: tuple[MarkFacts, ...] = ()
+    marks: tuple[domain.MarkFacts, ...] = ()
 
 
-def mark_of(case: Case) -> MarkFacts:
+def mark_of(case: Case) -> domain.MarkFacts:
     """Return the confidentiality mark of a case (rule O3)."""
-    return MarkFacts(
+    return domain.MarkFacts(
         regulation=case.confidentiality_provision,
         explanation=f"Ärende {case.number} är sekretessmarkerat av "
         f"{case.confidentiality_authority} den {case.confidentiality_marked_on}.",
@@ -146,15 +131,15 @@ def _delegated(one: DelegatedDecision) -> Paper:
     name, role = name_and_role(one.decided_by)
     return Paper(
         key=f"delegated_decision {one.id}",
-        kind=RecordKind.DELEGATED,
+        kind=domain.RecordKind.DELEGATED,
         title=f"{one.label}: {one.heading}",
         decided_on=one.decided_on,
         source=file,
         sealed=False,
         others=(Other(file, "original", _AS_MADE),),
         created=file.created_at,
-        agents=(AgentFacts("main_signatory", name, role),),
-        acts=(ActFacts(one.ground, "beslut", (("decision_date", one.decided_on),)),),
+        agents=(domain.AgentFacts("main_signatory", name, role),),
+        acts=(domain.ActFacts(one.ground, "beslut", (("decision_date", one.decided_on),)),),
         notes=(*one.clauses, *_notified(one.notified_in, one.notified_on)),
         sha256=file.sha256,
     )
@@ -165,15 +150,15 @@ def _per_capsulam(one: PerCapsulamDecision, file: FileVersion, day: date) -> Pap
     carried = "Frågan bifölls" if one.carried else "Frågan avslogs"
     return Paper(
         key=f"per_capsulam_decision {one.id}",
-        kind=RecordKind.PER_CAPSULAM,
+        kind=domain.RecordKind.PER_CAPSULAM,
         title=f"{one.label}: {one.heading}",
         decided_on=day,
         source=file,
         sealed=True,
         others=(Other(file, "original", _AS_MADE),),
         created=file.created_at,
-        agents=tuple(AgentFacts("other_signatory", v.name, v.role) for v in one.voters),
-        acts=(ActFacts(f"{carried} per capsulam", "beslut", (("decision_date", day),)),),
+        agents=tuple(domain.AgentFacts("other_signatory", v.name, v.role) for v in one.voters),
+        acts=(domain.ActFacts(f"{carried} per capsulam", "beslut", (("decision_date", day),)),),
         notes=(*one.clauses, *_notified(one.notified_in, one.notified_on)),
         e_signed=True,
         sha256=one.frozen_sha256 or "",
@@ -197,7 +182,9 @@ def _earlier(session: Session, year: int) -> Iterator[Bundle]:
         records = [row for row in registry.records(session, one.case_id) if row.moved_in]
         marks = [mark_of(one.case)] if one.case.confidentiality_provision else []
         marks += [
-            MarkFacts(row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}.")
+            domain.MarkFacts(
+                row.provision, f"Sekretessmarkerat av {row.authority} den {row.marked_on}."
+            )
             for row in records
             if row.provision
         ]
@@ -217,7 +204,7 @@ def _earlier(session: Session, year: int) -> Iterator[Bundle]:
 def _as_it_came(file: FileVersion, day: date) -> Paper:
     return Paper(
         key=f"earlier file {file.id}",
-        kind=RecordKind.EARLIER,
+        kind=domain.RecordKind.EARLIER,
         title=file.document.title,
         decided_on=day,
         source=file,
@@ -236,7 +223,7 @@ def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
     return Bundle(
         key=f"meeting {held.id}",
         title=f"{held.body.name}, sammanträde {held.day.text}",
-        folder_name=held.body.name + told_apart(held.day),
+        folder_name=held.body.name + occasion.told_apart(held.day),
         body_name=held.body.name,
         held_on=held.held_on,
         case_number=held.case.number,
@@ -257,7 +244,7 @@ def _minutes(session: Session, version: MinutesVersion) -> Paper:
     day = version.meeting.day.text
     return Paper(
         key=f"minutes_version {version.id}",
-        kind=RecordKind.ALONE if alone else RecordKind.MINUTES,
+        kind=domain.RecordKind.ALONE if alone else domain.RecordKind.MINUTES,
         title=f"{'Omedelbart justerad' if alone else 'Protokoll'} {day}, {data['paragrafspann']}",
         decided_on=version.meeting.held_on,
         source=made or frozen,
@@ -265,7 +252,7 @@ def _minutes(session: Session, version: MinutesVersion) -> Paper:
         others=(*others, *_evidence(session, version.attestations)),
         created=version.frozen_at,
         agents=tuple(
-            AgentFacts(_SIGNATORY[signer.role], signer.name, SIGNER_WORDS[signer.role])
+            domain.AgentFacts(_SIGNATORY[signer.role], signer.name, SIGNER_WORDS[signer.role])
             for signer in version.signers
         ),
         acts=tuple(_signatures(version)),
@@ -282,16 +269,16 @@ _SIGNATORY = {
 }
 
 
-def _signatures(version: MinutesVersion) -> Iterator[ActFacts]:
+def _signatures(version: MinutesVersion) -> Iterator[domain.ActFacts]:
     signers = {signer.person_id: signer for signer in version.signers}
     for one in version.attestations:
         signer = signers[one.person_id]
         kind = _SIGNATORY[signer.role]
-        yield ActFacts(
+        yield domain.ActFacts(
             text=how_signed(one),
             kind="justering",
             days=((kind.replace("signatory", "signature"), one.attested_on),),
-            agents=(AgentFacts(kind, signer.name, SIGNER_WORDS[signer.role]),),
+            agents=(domain.AgentFacts(kind, signer.name, SIGNER_WORDS[signer.role]),),
         )
 
 
@@ -319,10 +306,10 @@ def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
     for one in correction.of_meeting(session, meeting_id):
         file = documents.file_version(session, one.file_version_id)
         day = one.made_at.date()
-        signer = AgentFacts("main_signatory", *name_and_role(one.made_by))
+        signer = domain.AgentFacts("main_signatory", *name_and_role(one.made_by))
         yield Paper(
             key=f"correction {one.id}",
-            kind=RecordKind.CORRECTION,
+            kind=domain.RecordKind.CORRECTION,
             title=f"Rättelse {one.number}",
             decided_on=day,
             source=file,
@@ -330,7 +317,9 @@ def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
             others=(Other(file, "original", "De byte som undertecknades (Word)"),),
             created=one.made_at,
             agents=(signer,),
-            acts=(ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),),
+            acts=(
+                domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),
+            ),
             notes=(f"Stod: {one.was}", f"Ska stå: {one.should_be}", f"Skäl: {one.reason}"),
             corrects=f"minutes_version {one.minutes_version_id}",
             e_signed=True,
@@ -346,7 +335,7 @@ def _proofs(session: Session, version: MinutesVersion) -> Iterator[Paper]:
 
 
 def _proof(posting: Posting, file: FileVersion) -> Paper:
-    period = ActFacts(
+    period = domain.ActFacts(
         text=f"Överklagandetid enligt anslaget på {posting.notice_board.name}"
         + (". Anslaget visades inte hela tiden." if posting.broken_at else ""),
         kind="anslag",
@@ -354,7 +343,7 @@ def _proof(posting: Posting, file: FileVersion) -> Paper:
     )
     return Paper(
         key=f"posting {posting.id} file {file.id}",
-        kind=RecordKind.PROOF,
+        kind=domain.RecordKind.PROOF,
         title=file.document.title,
         decided_on=posting.posted_on,
         source=file,
@@ -368,7 +357,7 @@ def _proof(posting: Posting, file: FileVersion) -> Paper:
 ARCHIVAL = "arkivexemplar"
 
 
-def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> PackageFacts:
+def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> domain.PackageFacts:
     """Return the facts of a year's package; what lacks its PDF stands in ``missing``."""
     head = association.get_association(session)
     made = [_aggregation(session, head.organisation_number, one) for one in bundles]
@@ -376,11 +365,11 @@ def gather(session: Session, year: int, bundles: Iterable[Bundle]) -> PackageFac
         f"{record.title} saknar arkivexemplar"
         for one in made
         for record in one.records
-        if record.kind is not RecordKind.EARLIER
+        if record.kind is not domain.RecordKind.EARLIER
         and not any(file.path.endswith(f"/{ARCHIVAL}.pdf") for file in record.files)
     )
-    return PackageFacts(
-        name=package_name(head.organisation_number, year, complete=not missing),
+    return domain.PackageFacts(
+        name=domain.package_name(head.organisation_number, year, complete=not missing),
         year=year,
         association=head.name,
         organisation_number=head.organisation_number,
@@ -396,26 +385,26 @@ def archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
     return next((one.file_version for one in exports if one and one.file_version), None)
 
 
-def _aggregation(session: Session, owner: str, bundle: Bundle) -> AggregationFacts:
-    folder = folder_of(bundle.held_on, bundle.folder_name)
-    return AggregationFacts(
-        identifier=identifier_of(owner, bundle.key),
+def _aggregation(session: Session, owner: str, bundle: Bundle) -> domain.AggregationFacts:
+    folder = domain.folder_of(bundle.held_on, bundle.folder_name)
+    return domain.AggregationFacts(
+        identifier=domain.identifier_of(owner, bundle.key),
         title=bundle.title,
         body_name=bundle.body_name,
         held_on=bundle.held_on,
         case_number=bundle.case_number,
         folder=folder,
         records=tuple(
-            _record(session, owner, paper, f"{folder}/{number:02d}-{slug(paper.kind)}")
+            _record(session, owner, paper, f"{folder}/{number:02d}-{domain.slug(paper.kind)}")
             for number, paper in enumerate(bundle.papers, start=1)
         ),
         marks=bundle.marks,
     )
 
 
-def _record(session: Session, owner: str, paper: Paper, folder: str) -> RecordFacts:
-    return RecordFacts(
-        identifier=identifier_of(owner, paper.key),
+def _record(session: Session, owner: str, paper: Paper, folder: str) -> domain.RecordFacts:
+    return domain.RecordFacts(
+        identifier=domain.identifier_of(owner, paper.key),
         kind=paper.kind,
         title=paper.title,
         created=paper.created,
@@ -424,13 +413,13 @@ def _record(session: Session, owner: str, paper: Paper, folder: str) -> RecordFa
         agents=paper.agents,
         acts=paper.acts,
         notes=paper.notes,
-        corrects=identifier_of(owner, paper.corrects) if paper.corrects else "",
+        corrects=domain.identifier_of(owner, paper.corrects) if paper.corrects else "",
         e_signed=paper.e_signed,
         sha256=paper.sha256,
     )
 
 
-def _files(paper: Paper, pdf: FileVersion | None, folder: str) -> Iterator[FileFacts]:
+def _files(paper: Paper, pdf: FileVersion | None, folder: str) -> Iterator[domain.FileFacts]:
     if pdf is not None:
         seal = " med förbundets sigill" if (pdf.data or {}).get("sealed_by") else ""
         yield _file(pdf, f"{folder}/{ARCHIVAL}", f"Arkivexemplar{seal} (PDF/A)")
@@ -438,8 +427,8 @@ def _files(paper: Paper, pdf: FileVersion | None, folder: str) -> Iterator[FileF
         yield _file(other.file, f"{folder}/{other.name}", other.words)
 
 
-def _file(file: FileVersion, path: str, words: str) -> FileFacts:
-    return FileFacts(
+def _file(file: FileVersion, path: str, words: str) -> domain.FileFacts:
+    return domain.FileFacts(
         path=path + PurePath(file.filename).suffix.lower(),
         words=words,
         sha256=file.sha256,

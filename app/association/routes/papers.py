@@ -7,8 +7,7 @@ from typing import Any
 
 from flask import Response, request, url_for
 
-from app.association import queries
-from app.association.domain import letterhead
+from app.association import domain, queries
 from app.association.forms import PapersForm
 from app.association.policies import MANAGE_ASSOCIATION
 from app.association.routes.whole import pages
@@ -125,7 +124,7 @@ def _kind(name: str) -> DocumentKind:
 
 def _example(kind: DocumentKind) -> bytes:
     session = db.session()
-    return documents.example(session, kind, letterhead(queries.get_association(session)))
+    return documents.example(session, kind, domain.letterhead(queries.get_association(session)))
 
 
 def _version(kind: DocumentKind) -> str:

@@ -9,36 +9,9 @@ from typing import Any
 from flask import Response, render_template, request, url_for
 
 from app.accounts import queries as accounts
-from app.association import queries, services
-from app.association.domain import (
-    BODY_WORDS,
-    ROLE_WORDS,
-    ROLES_IN,
-    ROLES_OUTSIDE,
-    BodyKind,
-    check_paragraph_pattern,
-    filled,
-    pattern_as_kept,
-    pattern_as_written,
-    term_end,
-)
+from app.association import domain, forms, queries, services
+from app.association.domain import BodyKind
 from app.association.domain.seats import next_to_fill
-from app.association.forms import (
-    AssignmentForm,
-    BoardForm,
-    BoardNewcomerForm,
-    BoardSeatForm,
-    BodyForm,
-    MemberEditForm,
-    MemberForm,
-    NewBodyForm,
-    NewcomerForm,
-    NewNoticeBoardForm,
-    NoticeBoardForm,
-    ParagraphPatternForm,
-    SeatForm,
-    answers,
-)
 from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
 from app.association.policies import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.routes.whole import pages
@@ -54,9 +27,9 @@ from app.kernel.web import Answer, see_done, see_other, wants_json
 @requires(MANAGE_ASSOCIATION)
 def new_member() -> Answer:
     """Add a member organisation."""
-    form = MemberForm()
+    form = forms.MemberForm()
     if form.validate_on_submit() and form.does(
-        services.add_member, actor=acting(), **answers(form)
+        services.add_member, actor=acting(), **forms.answers(form)
     ):
         told = f"{form.name.data} är nu medlem."
         return see_done(told, "association.index", _anchor="medlemmar")
@@ -68,9 +41,9 @@ def new_member() -> Answer:
 def edit_member(member_id: int) -> Answer:
     """Change a member organisation, or note that it has left."""
     stored = queries.one(db.session(), MemberOrganisation, member_id)
-    form = MemberEditForm(obj=stored)
+    form = forms.MemberEditForm(obj=stored)
     if form.validate_on_submit() and form.does(
-        services.edit_member, actor=acting(), member_id=member_id, **answers(form)
+        services.edit_member, actor=acting(), member_id=member_id, **forms.answers(form)
     ):
         return see_done("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
     return form.rendered("association/member.html", stored=stored)
@@ -105,9 +78,9 @@ def _wanted_order(ids: list[int]) -> list[int]:
 @requires(MANAGE_ASSOCIATION)
 def new_body() -> Answer:
     """Add a body."""
-    form = NewBodyForm(kind=BodyKind.PREPARATORY)
+    form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
-        made := form.makes(services.add_body, actor=acting(), **answers(form))
+        made := form.makes(services.add_body, actor=acting(), **forms.answers(form))
     ):
         told = f"{made.name} finns nu. Lägg till dem som sitter där."
         return see_done(told, "association.body", body_id=made.id)
@@ -120,9 +93,9 @@ def edit_body(body_id: int) -> Answer:
     """Change a body, or note that it has ended; the board only gets another name."""
     stored = queries.body(db.session(), body_id)
     of_board = stored.kind is BodyKind.BOARD
-    form = BoardForm(obj=stored) if of_board else BodyForm(obj=stored)
+    form = forms.BoardForm(obj=stored) if of_board else forms.BodyForm(obj=stored)
     if form.validate_on_submit():
-        values = {"kind": stored.kind, "ended_on": None} | answers(form)
+        values = {"kind": stored.kind, "ended_on": None} | forms.answers(form)
         if form.does(services.edit_body, actor=acting(), body_id=body_id, **values):
             told = "Styrelsen är sparad." if of_board else "Organet är sparat."
             return see_done(told, "association.body", body_id=body_id)
@@ -133,9 +106,9 @@ def edit_body(body_id: int) -> Answer:
 @requires(MANAGE_ASSOCIATION)
 def new_notice_board() -> Answer:
     """Add a board on which the association announces (rule F7)."""
-    form = NewNoticeBoardForm()
+    form = forms.NewNoticeBoardForm()
     if form.validate_on_submit() and form.does(
-        services.add_notice_board, actor=acting(), **answers(form)
+        services.add_notice_board, actor=acting(), **forms.answers(form)
     ):
         return see_done("Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor")
     return form.rendered("association/notice_board.html", stored=None)
@@ -146,9 +119,9 @@ def new_notice_board() -> Answer:
 def edit_notice_board(board_id: int) -> Answer:
     """Change a notice board, or note that it is used no longer."""
     stored = queries.one(db.session(), NoticeBoard, board_id)
-    form = NoticeBoardForm(obj=stored)
+    form = forms.NoticeBoardForm(obj=stored)
     if form.validate_on_submit() and form.does(
-        services.edit_notice_board, actor=acting(), board_id=board_id, **answers(form)
+        services.edit_notice_board, actor=acting(), board_id=board_id, **forms.answers(form)
     ):
         return see_done("Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor")
     return form.rendered("association/notice_board.html", stored=stored)
@@ -172,13 +145,13 @@ class _Place:
 
     @property
     def roles(self) -> tuple[Role, ...]:
-        return ROLES_IN[self.body.kind] if self.body else ROLES_OUTSIDE
+        return domain.ROLES_IN[self.body.kind] if self.body else domain.ROLES_OUTSIDE
 
     @property
-    def form(self) -> type[AssignmentForm]:
+    def form(self) -> type[forms.AssignmentForm]:
         if self.body is None:
-            return AssignmentForm
-        return BoardSeatForm if self.of_board else SeatForm
+            return forms.AssignmentForm
+        return forms.BoardSeatForm if self.of_board else forms.SeatForm
 
     @property
     def of_board(self) -> bool:
@@ -212,7 +185,7 @@ def _seats_page(place: _Place, rows: list[queries.SeatRow]) -> str:
     return render_template(
         "association/seats.html",
         place=place,
-        kind=BODY_WORDS[place.body.kind] if place.body else "",
+        kind=domain.BODY_WORDS[place.body.kind] if place.body else "",
         now=[r for r in rows if r.valid_from <= day and (not r.valid_to or r.valid_to >= day)],
         coming=[r for r in rows if r.valid_from > day],
         past=[r for r in rows if r.valid_to and r.valid_to < day],
@@ -241,7 +214,7 @@ def newcomer(body_id: int) -> Answer:
     if place.of_board:
         usual["role"], usual["member_organisation_id"] = next_to_fill([m.id for m in members], held)
     usual["order_of_call"] = max((one.order_of_call for one in held), default=0) + 1
-    form = (BoardNewcomerForm if place.of_board else NewcomerForm)(**usual)
+    form = (forms.BoardNewcomerForm if place.of_board else forms.NewcomerForm)(**usual)
     form.offer((), members, place.roles)
     if form.validate_on_submit() and (
         seat := form.makes(
@@ -252,7 +225,7 @@ def newcomer(body_id: int) -> Answer:
         )
     ):
         member = f" för {seat.member_organisation.name}" if seat.member_organisation else ""
-        told = f"{seat.person.name} är nu {ROLE_WORDS[seat.role]}{member}."
+        told = f"{seat.person.name} är nu {domain.ROLE_WORDS[seat.role]}{member}."
         if request.form.get("do") == "done":
             return place.done(told)
         return see_done(told, "association.newcomer", body_id=body_id, efter=seat.id)
@@ -299,7 +272,7 @@ def _last_day(place: _Place) -> date | None:
     day = clock.today()
     present = queries.seats_at(db.session(), body_id=place.body.id, day=day)
     days = [row.valid_to for row in present if row.valid_to]
-    return max(days) if days else term_end(day, queries.charter(db.session()))
+    return max(days) if days else domain.term_end(day, queries.charter(db.session()))
 
 
 @pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=["GET", "POST"])
@@ -332,7 +305,7 @@ def add_paragraph_pattern() -> Answer:
     """Add a pattern, or only show how it would read."""
     form = _form()
     if form.validate_on_submit():
-        pattern = pattern_as_kept(form.pattern.data or "")
+        pattern = domain.pattern_as_kept(form.pattern.data or "")
         if request.form.get("do") == "show":
             return _numbering_page(form, shown=_shown(form, pattern))
         if form.does(
@@ -360,21 +333,23 @@ def remove_paragraph_pattern(pattern_id: int) -> Answer:
     return see_done("Mönstret är borttaget.", "association.paragraph_patterns")
 
 
-def _form() -> ParagraphPatternForm:
+def _form() -> forms.ParagraphPatternForm:
     bodies = queries.bodies(db.session(), clock.today())
-    return ParagraphPatternForm.of([(body.id, body.name) for body in bodies], clock.today().year)
+    return forms.ParagraphPatternForm.of(
+        [(body.id, body.name) for body in bodies], clock.today().year
+    )
 
 
-def _shown(form: ParagraphPatternForm, pattern: str) -> str:
+def _shown(form: forms.ParagraphPatternForm, pattern: str) -> str:
     """Return how a § would read, or nothing when the form says what is wrong with the pattern."""
     with form.refusals():
-        check_paragraph_pattern(pattern)
+        domain.check_paragraph_pattern(pattern)
     if form.summary_errors:
         return ""
-    return filled(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
+    return domain.filled(pattern, _EXAMPLE, form.from_year.data or clock.today().year)
 
 
-def _numbering_page(form: ParagraphPatternForm, shown: str = "") -> Answer:
+def _numbering_page(form: forms.ParagraphPatternForm, shown: str = "") -> Answer:
     session = db.session()
     charter = queries.charter(session)
     names = {body.id: body.name for body in queries.bodies(session)}
@@ -397,4 +372,7 @@ def _numbering_page(form: ParagraphPatternForm, shown: str = "") -> Answer:
 
 
 def _row(pattern: str, year: int) -> dict[str, Any]:
-    return {"pattern": pattern_as_written(pattern), "example": filled(pattern, _EXAMPLE, year)}
+    return {
+        "pattern": domain.pattern_as_written(pattern),
+        "example": domain.filled(pattern, _EXAMPLE, year),
+    }

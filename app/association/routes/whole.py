@@ -12,34 +12,9 @@ from flask import Blueprint, g, render_template, request, url_for
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from app.association import queries, services
-from app.association.domain import (
-    BODY_WORDS,
-    LOGIN_FACTOR_WORDS,
-    MISSING_WORDS,
-    PARTY_WORDS,
-    SETTINGS,
-    Charter,
-    PartyType,
-    Shortcoming,
-    as_written,
-    differing,
-    ending_soon,
-    organisation_number,
-    shortcomings,
-)
+from app.association import domain, forms, queries, services
+from app.association.domain import Charter, PartyType, Shortcoming
 from app.association.domain.numbers import Numbered
-from app.association.forms import (
-    AssociationForm,
-    SettingsForm,
-    SetUpAssociationForm,
-    SetUpBoardForm,
-    SetUpCodeForm,
-    SetUpDirectorForm,
-    SetUpMembersForm,
-    SetUpPasswordForm,
-    answers,
-)
 from app.association.policies import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.queries import PageHead
 from app.config import COMMAND
@@ -70,9 +45,9 @@ def index() -> Answer:
         "association/index.html",
         facts=association,
         members=members,
-        party_words=PARTY_WORDS,
+        party_words=domain.PARTY_WORDS,
         bodies=[(b, sum(seat.body_id == b.id for seat in seats)) for b in bodies],
-        body_words=BODY_WORDS,
+        body_words=domain.BODY_WORDS,
         outside=[seat for seat in seats if seat.body_id is None],
         boards=boards,
         missing=_missing(session, seats, has_boards=bool(boards)),
@@ -109,7 +84,7 @@ def _shortcomings(
     session: Session, seats: Sequence[queries.SeatRow], day: date
 ) -> list[Shortcoming]:
     members = {m.id: (m.name, m.party_type) for m in queries.members(session, day)}
-    return shortcomings(members, seats, queries.charter(session), day)
+    return domain.shortcomings(members, seats, queries.charter(session), day)
 
 
 @pages.route("/forbundet/andra", methods=["GET", "POST"])
@@ -117,7 +92,7 @@ def _shortcomings(
 def edit() -> Answer:
     """Change the association's facts."""
     stored = queries.get_association(db.session())
-    form = AssociationForm(obj=stored)
+    form = forms.AssociationForm(obj=stored)
     form.version.data = form.version.data if form.is_submitted() else stored.version_id
     if form.validate_on_submit() and form.does(
         services.edit_association,
@@ -134,7 +109,7 @@ def edit() -> Answer:
 def settings() -> Answer:
     """Show what the charter and the rules of procedure decide; the office changes it."""
     charter = queries.charter(db.session())
-    form = SettingsForm(obj=as_written(charter))
+    form = forms.SettingsForm(obj=domain.as_written(charter))
     may_manage = acting().may(MANAGE_ASSOCIATION)
     if (
         may_manage
@@ -144,12 +119,12 @@ def settings() -> Answer:
         return see_done("Inställningarna är sparade.", "association.settings")
     return form.rendered(
         "association/settings.html",
-        charter=as_written(charter),
-        default=as_written(Charter()),
-        changed=differing(charter),
+        charter=domain.as_written(charter),
+        default=domain.as_written(Charter()),
+        changed=domain.differing(charter),
         may_manage=may_manage,
-        groups=SETTINGS,
-        words=LOGIN_FACTOR_WORDS,
+        groups=domain.SETTINGS,
+        words=domain.LOGIN_FACTOR_WORDS,
     )
 
 
@@ -169,12 +144,12 @@ class _Step:
     check: Callable[[Any], None] = lambda _form: None
 
 
-def _check_number(form: SetUpAssociationForm) -> None:
+def _check_number(form: forms.SetUpAssociationForm) -> None:
     number = form.organisation_number
-    number.data = organisation_number(number.data or "")
+    number.data = domain.organisation_number(number.data or "")
 
 
-def _check_members(form: SetUpMembersForm) -> None:
+def _check_members(form: forms.SetUpMembersForm) -> None:
     names = [name for name, _ in form.to_members()]
     if not names:
         raise DomainError("association.members_missing")
@@ -184,16 +159,16 @@ def _check_members(form: SetUpMembersForm) -> None:
 
 
 _STEPS = (
-    _Step("forbundet", "Förbundet", SetUpAssociationForm, {}, _check_number),
+    _Step("forbundet", "Förbundet", forms.SetUpAssociationForm, {}, _check_number),
     _Step(
         "medlemmar",
         "Medlemmarna",
-        SetUpMembersForm,
+        forms.SetUpMembersForm,
         {"employment": "Arbetsförmedlingen", "insurance": "Försäkringskassan"},
         _check_members,
     ),
-    _Step("styrelsen", "Styrelsen", SetUpBoardForm, {"board_name": "Styrelsen"}),
-    _Step("du", "Du själv", SetUpDirectorForm, {}),
+    _Step("styrelsen", "Styrelsen", forms.SetUpBoardForm, {"board_name": "Styrelsen"}),
+    _Step("du", "Du själv", forms.SetUpDirectorForm, {}),
 )
 _BY_NAME = {step.name: step for step in _STEPS}
 
@@ -244,7 +219,7 @@ def set_up() -> Answer:
     _only_when_empty()
     if _may_set_up():
         return render_template("association/set_up.html", started=bool(_kept()))
-    form = SetUpCodeForm()
+    form = forms.SetUpCodeForm()
     if form.validate_on_submit():
         with form.refusals():
             starting.check_set_up_code(kernel_settings().secret_key, form.code.data or "")
@@ -269,7 +244,7 @@ def set_up_step(name: str) -> Answer:
         with form.refusals():
             step.check(form)
         if not form.summary_errors:
-            flask.session[_KEPT] = _kept() | {name: answers(form)}
+            flask.session[_KEPT] = _kept() | {name: forms.answers(form)}
             return _next()
     return form.rendered(f"association/set_up_{name}.html", steps=_steps(name), back=_back(step))
 
@@ -295,7 +270,7 @@ def set_up_check() -> Answer:
         return see_other("association.set_up")
     if any(step.name not in _kept() for step in _STEPS):
         return _next()
-    form = SetUpPasswordForm()
+    form = forms.SetUpPasswordForm()
     if form.validate_on_submit() and form.does(_make, form):
         flask.session.pop(_KEPT)
         flask.session.pop(_KNOWN, None)
@@ -303,8 +278,8 @@ def set_up_check() -> Answer:
         return see_done(told, "accounts.login")
     given = _whole_answer()
     present = {party for _, party in given["members"]}
-    given["members"] = [(name, PARTY_WORDS[party]) for name, party in given["members"]]
-    missing = [MISSING_WORDS[party] for party in PartyType if party not in present]
+    given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
+    missing = [domain.MISSING_WORDS[party] for party in PartyType if party not in present]
     steps = _steps("kontrollera")
     return form.rendered(
         "association/set_up_check.html", steps=steps, missing=missing, numbered=Numbered, **given
@@ -314,15 +289,15 @@ def set_up_check() -> Answer:
 def _whole_answer() -> dict[str, Any]:
     """Return what every step has been answered with, as the services want it."""
     return {
-        "facts": _answered(SetUpAssociationForm, "forbundet").to_facts(),
-        "members": _answered(SetUpMembersForm, "medlemmar").to_members(),
-        "board_name": _answered(SetUpBoardForm, "styrelsen").board_name.data,
-        "next_numbers": _answered(SetUpBoardForm, "styrelsen").to_numbers(),
-        "director": _answered(SetUpDirectorForm, "du").to_facts(),
+        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to_facts(),
+        "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
+        "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
+        "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
+        "director": _answered(forms.SetUpDirectorForm, "du").to_facts(),
     }
 
 
-def _make(session: Session, form: SetUpPasswordForm) -> None:
+def _make(session: Session, form: forms.SetUpPasswordForm) -> None:
     if form.password.data != form.again.data:
         raise DomainError("accounts.passwords_differ", field="again")
     services.set_up(session, password=form.password.data or "", **_whole_answer())
@@ -370,7 +345,7 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             due=day,
             rule="mandatperiodens slut",
         )
-        for day, names in ending_soon(seats, today).items()
+        for day, names in domain.ending_soon(seats, today).items()
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     if lacking := _shortcomings(session, sitting, today):

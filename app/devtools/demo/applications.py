@@ -22,7 +22,6 @@ from app.applications.services import (
     proposing,
     submitting,
 )
-from app.applications.services.agreeing import terms_of
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import Plan, at, plans
 from app.devtools.demo.preparing import Preparing
@@ -259,7 +258,7 @@ class Desk(Preparing):
         row = agreeing.begin_agreement(self.session, actor=actor, application_id=made.id)
         self.session.flush()
         terms = replace(
-            terms_of(row),
+            agreeing.terms_of(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )

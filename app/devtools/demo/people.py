@@ -12,14 +12,7 @@ from app.accounts.domain import sort_key
 from app.accounts.models import Person, Totp, User
 from app.accounts.services import strong
 from app.association.domain import ROLE_WORDS, BodyKind
-from app.association.models import (
-    Association,
-    Body,
-    MemberOrganisation,
-    NoticeBoard,
-    Seat,
-    Setting,
-)
+from app.association.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.devtools import seed_people
 from app.devtools.seed_people import SeedPerson
 from app.kernel import clock

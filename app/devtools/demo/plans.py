@@ -12,9 +12,8 @@ from app.applications.domain import DecisionKind, Stance
 from app.association import queries as association
 from app.devtools.seed_applications import SeedInitiative
 from app.devtools.seed_files import read, row_of
-from app.kernel import clock
+from app.kernel import clock, occasion
 from app.kernel.actor import Actor
-from app.kernel.occasion import is_day_off
 from app.meetings.domain import ItemKind, MeetingState
 from app.planning import services as planning
 from app.planning.domain import DutyKind
@@ -103,7 +102,7 @@ def moment(day: date, hour: int = 10) -> datetime:
 
 def workday(day: date) -> date:
     """Return the day, or the last working day before a weekend or a holiday."""
-    while is_day_off(day):
+    while occasion.is_day_off(day):
         day -= timedelta(days=1)
     return day
 

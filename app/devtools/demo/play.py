@@ -14,9 +14,8 @@ from app.devtools.demo.happening import happen
 from app.devtools.demo.people import Cast
 from app.devtools.demo.plans import DemoItem, DemoMeeting, moment, workday
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.kernel import clock
+from app.kernel import clock, occasion
 from app.kernel.actor import Actor, Role
-from app.kernel.occasion import next_working_day
 from app.kernel.outbox import OutboxMessage
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, MeetingState
@@ -82,7 +81,7 @@ class Player:
         wanted = self.today + timedelta(days=days)
         day = workday(wanted) if days else wanted
         if self._last is not None and day <= self._last:  # long holidays lead to the same day
-            day = next_working_day(wanted)
+            day = occasion.next_working_day(wanted)
         self._last = day
         return day
 

@@ -10,24 +10,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from app.disclosure.domain.terms import (
-    FIELD_WORDS,
-    KIND_WORDS,
-    MASK,
-    PARAGRAPH_LISTS,
-    PARAGRAPH_WORDS,
-    Data,
-    Decision,
-    Finding,
-    Kind,
-    Passage,
-    Verdict,
-    explanation,
-    mask_word,
-    part_of,
-    texts,
-    where,
-)
+from app.disclosure.domain import terms
+from app.disclosure.domain.terms import Data, Decision, Finding, Kind, Passage, Verdict
 from app.kernel.errors import DomainError
 from app.kernel.finding import personal_number_spans
 
@@ -58,7 +42,7 @@ def findings(data: Mapping[str, Any], marks: Marks | None = None) -> list[Findin
     ``data`` is what :func:`public_data` gave. A confidential § comes first of its own findings.
     """
     found = [*_numbers(data), *_confidential(data, marks or {})]
-    order = {path: at for at, (path, _) in enumerate(texts(data))}
+    order = {path: at for at, (path, _) in enumerate(terms.texts(data))}
     return sorted(
         found,
         key=lambda one: (
@@ -81,20 +65,20 @@ def numbers_left(data: Mapping[str, Any], held: Iterable[Decision] = ()) -> list
         if one.kind is Kind.PERSONAL_NUMBER and one.verdict is Verdict.STAND
     )
     return [
-        where(data, path)
-        for path, text in texts(data)
+        terms.where(data, path)
+        for path, text in terms.texts(data)
         if len(personal_number_spans(text)) > no_numbers[path]
     ]
 
 
 def _numbers(data: Mapping[str, Any]) -> Iterator[Finding]:
-    for path, text in texts(data):
+    for path, text in terms.texts(data):
         for kind, (start, end) in spans(text):
             yield Finding(
                 f"{kind}:{path}:{start}-{end}",
                 kind,
                 Passage(path, start, end),
-                where(data, path),
+                terms.where(data, path),
                 ("…" if start > _CONTEXT else "") + text[max(0, start - _CONTEXT) : start],
                 text[start:end],
                 text[end : end + _CONTEXT] + ("…" if end + _CONTEXT < len(text) else ""),
@@ -137,7 +121,7 @@ def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[Finding]:
         if grounds:
             provisions = marks.get(one["dnr"], ())
             path = f"paragrafer.{place}"
-            yield _confidentiality(path, where(data, path), grounds, provisions)
+            yield _confidentiality(path, terms.where(data, path), grounds, provisions)
 
 
 def _confidentiality(
@@ -171,13 +155,13 @@ def _secrecy_grounds(one: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _grounds_in(one: Mapping[str, Any]) -> Iterator[str]:
-    for path, text in texts(one):
+    for path, text in terms.texts(one):
         if _CLOSED.search(text):
             yield "Ärendet behandlades inom stängda dörrar."
         secret = _SECRET.search(text)
         if secret:
-            part = part_of(f"paragrafer.0.{path}")
-            yield f"Texten nämner ”{secret[0]}” ({FIELD_WORDS[part].lower()})."
+            part = terms.part_of(f"paragrafer.0.{path}")
+            yield f"Texten nämner ”{secret[0]}” ({terms.FIELD_WORDS[part].lower()})."
 
 
 _NO_REASON = {
@@ -249,8 +233,8 @@ def occurrences(
         raise DomainError("disclosure.too_short", field="text")
     found = [
         Passage(path, start, start + len(wanted))
-        for path, whole in texts(data)
-        if Passage(path).place == place and part in {"", part_of(path)}
+        for path, whole in terms.texts(data)
+        if Passage(path).place == place and part in {"", terms.part_of(path)}
         for start in _starts(whole, wanted)
     ]
     if not found:
@@ -303,7 +287,7 @@ def _masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
         if masks and start < masks[-1][1]:
             masks[-1] = (masks[-1][0], max(masks[-1][1], end), masks[-1][2])
         else:
-            masks.append((start, end, mask_word(one.kind, one.provision)))
+            masks.append((start, end, terms.mask_word(one.kind, one.provision)))
     return masks
 
 
@@ -324,9 +308,9 @@ def _look_beside(masks: Sequence[tuple[int, int, str]], look: Data) -> Data:
 
 def _mask_paragraph(one: Data, decision: Decision) -> None:
     """Leave number and case of a § that is secret as a whole."""
-    word = mask_word(decision.kind, decision.provision)
-    one.update(dict.fromkeys(PARAGRAPH_WORDS, ""))
-    one.update({name: [] for name in PARAGRAPH_LISTS})
+    word = terms.mask_word(decision.kind, decision.provision)
+    one.update(dict.fromkeys(terms.PARAGRAPH_WORDS, ""))
+    one.update({name: [] for name in terms.PARAGRAPH_LISTS})
     one.update(rubrik=word, bakgrund=[{"stycke": word}])
 
 
@@ -342,7 +326,7 @@ def check_publishable(
     """
     left = undecided(found, held)
     if left:
-        told = ", ".join(f"{KIND_WORDS[one.kind]} i {one.where}" for one in left[:5])
+        told = ", ".join(f"{terms.KIND_WORDS[one.kind]} i {one.where}" for one in left[:5])
         more = f" och {len(left) - 5} till" if len(left) > 5 else ""  # noqa: PLR2004
         raise DomainError("disclosure.undecided", left=f"avgör först {told}{more}.")
     places = numbers_left(data, held.values())
@@ -352,8 +336,8 @@ def check_publishable(
 
 def reasons_for_masks(data: Mapping[str, Any]) -> list[str]:
     """Return why things are masked, each explanation once, in the order they come."""
-    seen = dict.fromkeys(why for _, text in texts(data) for why in MASK.findall(text))
-    return list(dict.fromkeys(explanation(why) for why in seen))
+    seen = dict.fromkeys(why for _, text in terms.texts(data) for why in terms.MASK.findall(text))
+    return list(dict.fromkeys(terms.explanation(why) for why in seen))
 
 
 def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
@@ -361,11 +345,11 @@ def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
 
     Then the earlier one cannot stay at its address.
     """
-    before = dict(texts(earlier))
+    before = dict(terms.texts(earlier))
     return any(
-        MASK.search(text) and before.get(path, "") != text
-        for path, text in texts(later)
-        if path in before or part_of(path) != "rattelser"
+        terms.MASK.search(text) and before.get(path, "") != text
+        for path, text in terms.texts(later)
+        if path in before or terms.part_of(path) != "rattelser"
     )
 
 

@@ -14,27 +14,10 @@ from docx.document import Document as WordDocument
 from docx.oxml import parse_xml
 from docx.section import Section
 
+from app.documents.engine import package
 from app.documents.engine.fill import render
 from app.documents.engine.markup import prefixes
-from app.documents.engine.package import (
-    PARAGRAPH,
-    TEXT,
-    Element,
-    NotWordError,
-    Parts,
-    Properties,
-    Token,
-    block_mark,
-    edit_faults,
-    find,
-    join_split_tokens,
-    name,
-    open_parts,
-    parse_story,
-    text_of,
-    tokens,
-    without_tokens,
-)
+from app.documents.engine.package import Element, NotWordError, Parts, Properties, Token, name
 from app.documents.engine.vocabulary import Flag, Rows, Text, Value, Vocabulary
 
 LANGUAGE = "sv-SE"
@@ -60,7 +43,7 @@ def check(
     template is filled as well, when nothing else is wrong.
     """
     try:
-        parts = open_parts(template)
+        parts = package.open_parts(template)
     except NotWordError as error:
         return [str(error)]
     document = Document(BytesIO(template))
@@ -76,11 +59,11 @@ def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) 
     seen: set[str] = set()
     for place, root in _stories(parts):
         number = 0
-        for number, paragraph in enumerate(root.iter(PARAGRAPH), start=1):
-            join_split_tokens(paragraph)
+        for number, paragraph in enumerate(root.iter(package.PARAGRAPH), start=1):
+            package.join_split_tokens(paragraph)
             where = f"{place}, stycke {number}"
             yield from (f"{where}: {fault}" for fault in _paragraph_faults(paragraph, vocabulary))
-            seen.update(token.path for token in tokens(text_of(paragraph)))
+            seen.update(token.path for token in package.tokens(package.text_of(paragraph)))
         yield from (f"{place}: {fault}" for fault in _block_faults(root))
     yield from (
         f"fältet {{{{{path}}}}} saknas i mallen men är obligatoriskt"
@@ -91,13 +74,13 @@ def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) 
 
 def _edit_faults(parts: Parts) -> Iterator[str]:
     for place, part in _places(parts):
-        for number, fault in edit_faults(parse_xml(parts.blobs[part])):
+        for number, fault in package.edit_faults(parse_xml(parts.blobs[part])):
             yield f"{place}, stycke {number}: {fault}"
 
 
 def _stories(parts: Parts) -> Iterator[tuple[str, Element]]:
     for place, part in _places(parts):
-        yield place, parse_story(parts.blobs[part])
+        yield place, package.parse_story(parts.blobs[part])
 
 
 def _places(parts: Parts) -> Iterator[tuple[str, str]]:
@@ -113,14 +96,14 @@ def _places(parts: Parts) -> Iterator[tuple[str, str]]:
 
 
 def _paragraph_faults(paragraph: Element, vocabulary: Vocabulary) -> Iterator[str]:
-    text = text_of(paragraph)
-    left = without_tokens(text)
+    text = package.text_of(paragraph)
+    left = package.without_tokens(text)
     if "{{" in left or "}}" in left:
         yield f"ofullständig klammer i ”{text.strip()[:60]}” – skriv {{{{fältnamn}}}}"
     elif match := _SINGLE.search(left):
         yield f"enkel klammer kring ”{match[1]}” – skriv {{{{{match[1]}}}}}"
-    found = tokens(text)
-    if any(token.mark for token in found) and not block_mark(paragraph):
+    found = package.tokens(text)
+    if any(token.mark for token in found) and not package.block_mark(paragraph):
         yield f"märket i ”{text.strip()[:60]}” ska stå ensamt i ett eget stycke"
     yield from filter(None, (_token_fault(token, vocabulary) for token in found))
     yield from _mixed_lists(found, vocabulary)
@@ -161,9 +144,13 @@ def _mixed_lists(found: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str
 
 def _block_faults(root: Element) -> Iterator[str]:
     """Blocks without an end or a start, each container by itself."""
-    containers = dict.fromkeys(p.getparent() for p in root.iter(PARAGRAPH))
+    containers = dict.fromkeys(p.getparent() for p in root.iter(package.PARAGRAPH))
     for container in containers:
-        marks = [] if container is None else map(block_mark, container.iterchildren(PARAGRAPH))
+        marks = (
+            []
+            if container is None
+            else map(package.block_mark, container.iterchildren(package.PARAGRAPH))
+        )
         opened: list[str] = []
         for mark in filter(None, marks):
             if mark.mark != "/":
@@ -187,8 +174,8 @@ def _look_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) ->
 
 
 def _language(parts: Parts) -> str | None:
-    root = parse_story(parts.first("styles+xml") or b"<none/>")
-    found = find(root, "./w:docDefaults/w:rPrDefault/w:rPr/w:lang")
+    root = package.parse_story(parts.first("styles+xml") or b"<none/>")
+    found = package.find(root, "./w:docDefaults/w:rPrDefault/w:rPr/w:lang")
     return found[0].get(name("w:val")) if found else None
 
 
@@ -230,8 +217,10 @@ def _margin_text(document: WordDocument, number: int, attribute: str) -> str:
 def _all_text(root: Element) -> str:
     """Text, a space per paragraph, and the codes of fields."""
     pieces: list[str] = []
-    for element in root.iter(PARAGRAPH, TEXT, name("w:instrText"), name("w:fldSimple")):
-        if element.tag == PARAGRAPH:
+    for element in root.iter(
+        package.PARAGRAPH, package.TEXT, name("w:instrText"), name("w:fldSimple")
+    ):
+        if element.tag == package.PARAGRAPH:
             pieces.append("\n")
         elif element.tag == name("w:fldSimple"):
             pieces.append(f" {element.get(name('w:instr'))} ")
@@ -269,11 +258,11 @@ def left_out(texts: Iterable[str], *, of: bytes, that_stands_in: bytes) -> list[
 
 
 def _words(document: bytes) -> str:
-    parts = open_parts(document)
+    parts = package.open_parts(document)
     paragraphs = (
-        "".join(text.text or "" for text in paragraph.iter(TEXT))
+        "".join(text.text or "" for text in paragraph.iter(package.TEXT))
         for story in parts.stories
-        for paragraph in parse_story(parts.blobs[story]).iter(PARAGRAPH)
+        for paragraph in package.parse_story(parts.blobs[story]).iter(package.PARAGRAPH)
     )
     return "\n".join(map(_plain, paragraphs))
 

@@ -10,18 +10,9 @@ from functools import lru_cache
 from docx.oxml import parse_xml
 from lxml import etree
 
-from app.documents.engine import program
+from app.documents.engine import package, program
 from app.documents.engine.markup import Layout
-from app.documents.engine.package import (
-    Parts,
-    Properties,
-    find,
-    open_parts,
-    parse_story,
-    relations_of,
-    with_links,
-    written,
-)
+from app.documents.engine.package import Parts, Properties
 from app.documents.engine.package import name as full_name
 from app.documents.engine.program import Numbering, Step
 from app.documents.engine.vocabulary import Run, Shape, Value, Vocabulary, shape_of
@@ -73,30 +64,30 @@ def render(
     )
     changed: dict[str, bytes] = {}
     for name, steps in prepared.programs.items():
-        relations = relations_of(name)
+        relations = package.relations_of(name)
         known = prepared.parts.blobs.get(relations)
         run.links = None if known is None else {}
         run.out = []
         program.write(steps, run)
         changed[name] = "".join(run.out).encode()
         if known and run.links:
-            changed[relations] = with_links(known, run.links)
+            changed[relations] = package.with_links(known, run.links)
     if run.new_lists:
         numbering = prepared.numbering.part(run.new_lists)
         changed |= dict.fromkeys(prepared.parts.named("numbering+xml"), numbering)
-    content = written(prepared.parts, changed, properties)
+    content = package.written(prepared.parts, changed, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(run.gaps))
 
 
 def marked(template: bytes, shape: Shape) -> dict[str, str]:
     """The text of every story with the layout as processing instructions, by the part's name."""
-    parts = open_parts(template)
+    parts = package.open_parts(template)
     return _marked(parts, _numbering(parts), shape)
 
 
 @lru_cache(maxsize=64)
 def _prepare(template: bytes, shape: Shape) -> _Prepared:
-    parts = program.keep_within(open_parts(template))
+    parts = program.keep_within(package.open_parts(template))
     numbering = _numbering(parts)
     stories = _marked(parts, numbering, shape)
     programs = {name: program.read(_HEAD + xml, shape) for name, xml in stories.items()}
@@ -106,7 +97,9 @@ def _prepare(template: bytes, shape: Shape) -> _Prepared:
 def _styles(parts: Parts) -> frozenset[str]:
     """The identities of the styles that a template has."""
     root = parse_xml(parts.first("styles+xml") or b"<none/>")
-    return frozenset(one.get(full_name("w:styleId")) or "" for one in find(root, "./w:style"))
+    return frozenset(
+        one.get(full_name("w:styleId")) or "" for one in package.find(root, "./w:style")
+    )
 
 
 def _numbering(parts: Parts) -> Numbering:
@@ -116,7 +109,7 @@ def _numbering(parts: Parts) -> Numbering:
 def _marked(parts: Parts, numbering: Numbering, shape: Shape) -> dict[str, str]:
     stories = {}
     for name in parts.stories:
-        root = parse_story(parts.blobs[name])
+        root = package.parse_story(parts.blobs[name])
         Layout(shape, numbering.of).part(root)
         stories[name] = etree.tostring(root, encoding="unicode")
     return stories

@@ -13,35 +13,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 
-from app.documents.engine.package import (
-    CONTROL,
-    CONTROL_CONTENT,
-    PARAGRAPH,
-    ROW,
-    TABLE,
-    Element,
-    Token,
-    block_mark,
-    boxes,
-    cells,
-    find,
-    instruction,
-    join_split_tokens,
-    lone_field,
-    lone_paragraphs,
-    name,
-    remove,
-    split_fields,
-    text_of,
-    texts,
-    tokens,
-    wrap,
-)
+from app.documents.engine import package
+from app.documents.engine.package import Element, Token
 from app.documents.engine.vocabulary import Shape
 
-_PROPERTIES = {name("w:tcPr"), name("w:sectPr")}
+_PROPERTIES = {package.name("w:tcPr"), package.name("w:sectPr")}
 _MUST_STAY = ".//w:fldChar | .//w:fldSimple | .//w:drawing | .//w:pict | .//w:sectPr"
-_BODY = name("w:body")
+_BODY = package.name("w:body")
 _STORIES = "./w:body | ./w:footnote | ./w:endnote"
 Numbered = Callable[[Element], tuple[int, int] | None]
 
@@ -63,24 +41,26 @@ class Layout:
 
     def part(self, root: Element) -> None:
         """Mark a whole part: body, header, footer or notes."""
-        for paragraph in root.iter(PARAGRAPH):
-            join_split_tokens(paragraph)
-        for number in find(root, ".//wp:docPr"):
+        for paragraph in root.iter(package.PARAGRAPH):
+            package.join_split_tokens(paragraph)
+        for number in package.find(root, ".//wp:docPr"):
             number.set("id", "klubba:id")
-        for story in find(root, _STORIES) or [root]:
+        for story in package.find(root, _STORIES) or [root]:
             self._container(story)
 
     def _container(self, container: Element) -> None:
         children = [child for child in container if child.tag not in _PROPERTIES]
         if children and "{{" in "".join(str(text) for text in container.itertext()):
             if container.tag != _BODY:
-                wrap("container", children[0], children[-1])
+                package.wrap("container", children[0], children[-1])
             self._sequence(children)
 
     def _sequence(self, children: Sequence[Element]) -> None:
         at = 0
         while at < len(children):
-            mark = block_mark(children[at]) if children[at].tag == PARAGRAPH else None
+            mark = (
+                package.block_mark(children[at]) if children[at].tag == package.PARAGRAPH else None
+            )
             if mark is None:
                 self._element(children[at])
                 at += 1
@@ -98,31 +78,33 @@ class Layout:
         else:
             self._sequence(inside)
         order = "each" if repeats else "unless" if mark.mark == "^" else "when"
-        _replace(start, instruction(f"open {order} {mark.path}"))
-        _replace(end, instruction("close"))
+        _replace(start, package.instruction(f"open {order} {mark.path}"))
+        _replace(end, package.instruction("close"))
 
     def _element(self, element: Element) -> None:
-        if element.tag == PARAGRAPH:
+        if element.tag == package.PARAGRAPH:
             self._paragraph(element)
-        elif element.tag == TABLE:
+        elif element.tag == package.TABLE:
             self._table(element)
-        elif element.tag == CONTROL:
-            for content in element.iterchildren(CONTROL_CONTENT):
+        elif element.tag == package.CONTROL:
+            for content in element.iterchildren(package.CONTROL_CONTENT):
                 self._container(content)
 
     def _paragraph(self, paragraph: Element) -> None:
-        for box in boxes(paragraph):
+        for box in package.boxes(paragraph):
             self._container(box)
-        paths = [token.path for token in tokens(text_of(paragraph)) if not token.mark]
+        paths = [
+            token.path for token in package.tokens(package.text_of(paragraph)) if not token.mark
+        ]
         if paths:
             self._repeating(paragraph, paths)
 
     def _fields(self, paragraph: Element, paths: Sequence[str]) -> None:
         self._may_vanish(paragraph, paths)
-        lone = lone_field(paragraph)
-        if lone and not find(paragraph, _MUST_STAY):
-            wrap(f"lines {lone}", paragraph)
-        for text in texts(paragraph):
+        lone = package.lone_field(paragraph)
+        if lone and not package.find(paragraph, _MUST_STAY):
+            package.wrap(f"lines {lone}", paragraph)
+        for text in package.texts(paragraph):
             _put_places(text)
         number = self._numbered(paragraph)
         if number and self._bound:
@@ -131,12 +113,12 @@ class Layout:
             _let_points_say_more(paragraph, lone)
 
     def _table(self, table: Element) -> None:
-        data_rows = find(table, "./w:tr[not(./w:trPr/w:tblHeader)]")
+        data_rows = package.find(table, "./w:tr[not(./w:trPr/w:tblHeader)]")
         if data_rows:
-            wrap("table", table)
-        for row in list(table.iterchildren(ROW)):
+            package.wrap("table", table)
+        for row in list(table.iterchildren(package.ROW)):
             if row in data_rows:
-                wrap("row", row)
+                package.wrap("row", row)
             self._row(row)
 
     def _row(self, row: Element) -> None:
@@ -145,12 +127,12 @@ class Layout:
         def content() -> None:
             if not blocks:
                 self._may_vanish(row, paths)
-            for cell in cells(row):
+            for cell in package.cells(row):
                 self._container(cell)
 
         lists = self._lists_named(paths)
         if len(lists) == 1:
-            wrap(f"rows {lists[0]}", row)
+            package.wrap(f"rows {lists[0]}", row)
             with self._repetition(lists[0], [row]):
                 content()
         else:
@@ -158,8 +140,8 @@ class Layout:
 
     def _may_vanish(self, element: Element, paths: Sequence[str]) -> None:
         optional = bool(paths) and all(path in self._shape.optional for path in paths)
-        if optional and not find(element, _MUST_STAY):
-            wrap("any " + " ".join(paths), element)
+        if optional and not package.find(element, _MUST_STAY):
+            package.wrap("any " + " ".join(paths), element)
 
     def _repeating(self, paragraph: Element, paths: Sequence[str]) -> None:
         """Repeat a paragraph for the outermost list it names, then for the next one inside."""
@@ -167,7 +149,7 @@ class Layout:
         if not lists:
             self._fields(paragraph, paths)
             return
-        wrap(f"rows {lists[0]}", paragraph)
+        package.wrap(f"rows {lists[0]}", paragraph)
         with self._repetition(lists[0], [paragraph]):
             self._repeating(paragraph, paths)
 
@@ -181,8 +163,8 @@ class Layout:
     def _repetition(self, path: str, inside: Iterable[Element]) -> Iterator[None]:
         """What stands inside is laid out with ``path`` bound; bookmarks may not be repeated."""
         for element in inside:
-            for bookmark in find(element, ".//w:bookmarkStart | .//w:bookmarkEnd"):
-                remove(bookmark)
+            for bookmark in package.find(element, ".//w:bookmarkStart | .//w:bookmarkEnd"):
+                package.remove(bookmark)
         self._bound.append(path)
         yield
         self._bound.pop()
@@ -198,15 +180,19 @@ def _row_paths(row: Element) -> tuple[list[str], bool]:
     """The fields of a row that stand outside blocks of its cells, and whether it has blocks."""
     paths: list[str] = []
     blocks = False
-    for cell in cells(row):
+    for cell in package.cells(row):
         depth = 0
-        for paragraph in lone_paragraphs(cell):
-            mark = block_mark(paragraph)
+        for paragraph in package.lone_paragraphs(cell):
+            mark = package.block_mark(paragraph)
             if mark:
                 depth += -1 if mark.mark == "/" else 1
                 blocks = True
             elif depth == 0:
-                paths += [token.path for token in tokens(text_of(paragraph)) if not token.mark]
+                paths += [
+                    token.path
+                    for token in package.tokens(package.text_of(paragraph))
+                    if not token.mark
+                ]
     return paths, blocks
 
 
@@ -215,7 +201,7 @@ def _end_of(children: Sequence[Element], start: int, mark: Token) -> int:
         raise TemplateError(f"slutmärket {{{{/{mark.path}}}}} saknar start")
     open_paths: list[str] = []
     for at in range(start, len(children)):
-        here = block_mark(children[at]) if children[at].tag == PARAGRAPH else None
+        here = package.block_mark(children[at]) if children[at].tag == package.PARAGRAPH else None
         if here and here.mark != "/":
             open_paths.append(here.path)
         elif here and open_paths.pop() != here.path:
@@ -227,15 +213,15 @@ def _end_of(children: Sequence[Element], start: int, mark: Token) -> int:
 
 def _replace(element: Element, new: Element) -> None:
     element.addprevious(new)
-    remove(element)
+    package.remove(element)
 
 
 def _put_places(text: Element) -> None:
     """Put an instruction where each field stood in a text element."""
-    first, *rest = split_fields(text.text or "")
+    first, *rest = package.split_fields(text.text or "")
     text.text = first
     for path, after in zip(rest[::2], rest[1::2], strict=True):
-        place = instruction(f"field {path}")
+        place = package.instruction(f"field {path}")
         place.tail = after
         text.append(place)
 
@@ -245,7 +231,7 @@ def _start_anew(paragraph: Element, number: tuple[int, int], path: str) -> None:
     instance, level = number
     properties = paragraph.get_or_add_pPr().get_or_add_numPr()  # type: ignore[attr-defined]
     properties.get_or_add_ilvl().val = level
-    properties.get_or_add_numId().set(name("w:val"), f"klubba:num:{instance}:{path}")
+    properties.get_or_add_numId().set(package.name("w:val"), f"klubba:num:{instance}:{path}")
 
 
 def _let_points_say_more(paragraph: Element, path: str) -> None:
@@ -253,6 +239,6 @@ def _let_points_say_more(paragraph: Element, path: str) -> None:
     properties = paragraph.get_or_add_pPr()  # type: ignore[attr-defined]
     own = properties.numPr
     place = properties.get_or_add_numPr()
-    wrap(f"point {path}", place)
+    package.wrap(f"point {path}", place)
     if own is None:
-        remove(place)
+        package.remove(place)

@@ -14,23 +14,10 @@ from functools import partial
 from docx.oxml import parse_xml
 from lxml import etree
 
+from app.documents.engine import vocabulary
 from app.documents.engine.package import Element, Parts, find, name
 from app.documents.engine.prose import inside_run, pieces, table_xml
-from app.documents.engine.vocabulary import (
-    BLOCKS,
-    NUMBERS,
-    POINTS,
-    NewList,
-    Place,
-    Run,
-    Shape,
-    Value,
-    as_text,
-    clean,
-    empty,
-    escape,
-    items,
-)
+from app.documents.engine.vocabulary import NewList, Place, Run, Shape, Value
 
 _CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
@@ -63,12 +50,16 @@ def _words(place: Place, look: str, run: Run) -> None:
     ``look`` are the properties of the run around it.
     """
     text, block = run.get(place), run.block(place)
-    if not isinstance(text, str) or empty(text) or (run.line is not None and "\n" in text):
+    if (
+        not isinstance(text, str)
+        or vocabulary.empty(text)
+        or (run.line is not None and "\n" in text)
+    ):
         _field(place, run)
         return
     if "nummer" in block and not run.has_lists:
         run.out.append(f"{block['nummer']}. ")
-    run.out.append(inside_run(pieces(clean(text), block.get("utseende", ())), look, run))
+    run.out.append(inside_run(pieces(vocabulary.clean(text), block.get("utseende", ())), look, run))
 
 
 def _new_id(run: Run) -> None:
@@ -85,7 +76,7 @@ def _list_number(instance: int, path: str, run: Run) -> None:
 def _each(places: Places, steps: list[Step], run: Run) -> None:
     """``{{#list}}``: once per item; nothing for an empty list, which may be a gap."""
     [place] = places
-    found = items(run.get(place))
+    found = vocabulary.items(run.get(place))
     for number, item in enumerate(found, start=1):
         _bind(place.path, steps, run, item, number)
     if not found:
@@ -106,7 +97,7 @@ def _bind(
 def _rows(places: Places, steps: list[Step], run: Run) -> None:
     """A row or paragraph that names a list: one row of gaps where the list should not be empty."""
     [place] = places
-    if items(run.get(place)):
+    if vocabulary.items(run.get(place)):
         _each(places, steps, run)
     elif run.gap(place):
         _bind(place.path, steps, run, None, 0)
@@ -115,13 +106,13 @@ def _rows(places: Places, steps: list[Step], run: Run) -> None:
 
 def _any(places: Places, steps: list[Step], run: Run) -> None:
     """``{{?path}}``, ``{{#path}}`` of something that is no list, a row of optional fields only."""
-    if not all(empty(run.get(place)) for place in places):
+    if not all(vocabulary.empty(run.get(place)) for place in places):
         write(steps, run)
 
 
 def _unless(places: Places, steps: list[Step], run: Run) -> None:
     """``{{^path}}``."""
-    if empty(run.get(places[0])):
+    if vocabulary.empty(run.get(places[0])):
         write(steps, run)
 
 
@@ -144,8 +135,8 @@ def _lines(places: Places, steps: list[Step], run: Run) -> None:
     if "tabell" in (block := run.block(places[0])):
         run.out.append(table_xml(block, run))
         return
-    text = as_text(run.get(places[0]))
-    lines: list[str | None] = [escape(line) for line in text.split("\n") if line.strip()]
+    text = vocabulary.as_text(run.get(places[0]))
+    lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
     for run.line in lines or [None]:
         write(steps, run)
     run.line = None
@@ -225,7 +216,7 @@ def _obey(order: str, stack: list[list[Step]], shape: Shape, look: str) -> None:
         stack.append(inside)
     elif word == "field":
         place = Place.of(rest[0], shape.lists)
-        running = place.keys[-1] in BLOCKS or place.path in shape.running
+        running = place.keys[-1] in vocabulary.BLOCKS or place.path in shape.running
         stack[-1].append(partial(_words, place, look) if running else partial(_field, place))
     elif word == "id":
         stack[-1].append(_new_id)
@@ -276,7 +267,10 @@ def _number(element: Element, attribute: str) -> int:
 
 _VAL = name("w:val")
 _NUM_END = "</w:num>"
-_LABELS = {POINTS: ("bullet", "•", "–", "•"), NUMBERS: ("decimal", "%1.", "%2.", "%3.")}
+_LABELS = {
+    vocabulary.POINTS: ("bullet", "•", "–", "•"),
+    vocabulary.NUMBERS: ("decimal", "%1.", "%2.", "%3."),
+}
 _STEP = 340  # twips that each level is moved in
 
 

@@ -26,29 +26,16 @@ from lxml import etree
 
 from app.documents.engine.package import Element, name, remove
 from app.documents.engine.vocabulary import clean
-from app.documents.stationery import placing
-from app.documents.stationery.boxes import steady_boxes
+from app.documents.stationery import boxes, placing, received, wordxml
 from app.documents.stationery.letterhead import SAYS_AN_ADDRESS, references, shows_anything
 from app.documents.stationery.looks import Styles, bring_styles, narrow_columns, take_look, theme_of
 from app.documents.stationery.placing import Page, shows_logotype
-from app.documents.stationery.received import opened, saved
-from app.documents.stationery.wordxml import (
-    NAMES,
-    PAGES,
-    SIDES,
-    Stories,
-    every,
-    has_even_pages,
-    is_on,
-    made,
-    sections,
-    words,
-)
+from app.documents.stationery.wordxml import Stories
 
 _WIDEST, _HIGHEST = 2_160_000, 648_000  # EMU of a logotype: 6 cm by 1.8
 _GAP = 120  # twips between the letterhead's lines and Klubba's
 _TO_THE_TEXT = {"header": 280, "footer": 120}  # twips from one that has grown
-_IGNORABLE = f"{{{NAMES['mc']}}}Ignorable"
+_IGNORABLE = f"{{{wordxml.NAMES['mc']}}}Ignorable"
 _FIRST_DRAWING = 9000  # each has a number of its own in the document
 _OWN_ADDRESSES = "./w:tbl[w:tblPr/w:tblCaption/@w:val = 'Förbundets adresser']"
 
@@ -71,21 +58,21 @@ def dress(template: bytes, delivered: bytes, worn: Dress) -> bytes:
     """
     if worn.logotype is None and worn.letterhead is None:
         return template
-    document = opened(template)
-    _Dressing(document, worn).run(opened(delivered))
-    return saved(document)
+    document = received.opened(template)
+    _Dressing(document, worn).run(received.opened(delivered))
+    return received.saved(document)
 
 
 class _Letterhead:
     """What the pages of a letterhead show: the first as its first section, others as its last."""
 
     def __init__(self, content: bytes) -> None:
-        self.document = opened(content)
-        found = list(sections(self.document))
+        self.document = received.opened(content)
+        found = list(wordxml.sections(self.document))
         self.page = Page.of(found[0][0])
         self.styles = Styles(self.document)
         self.stories = found[-1][1] | {
-            (side, "first"): found[0][1][side, "first"] for side in SIDES
+            (side, "first"): found[0][1][side, "first"] for side in wordxml.SIDES
         }
 
 
@@ -98,11 +85,11 @@ class _Dressing:
         self.numbers = count(_FIRST_DRAWING)
 
     def run(self, delivered: WordDocument) -> None:
-        found = list(sections(self.document))
+        found = list(wordxml.sections(self.document))
         if self.letterhead:
             wanted = self.letterhead.styles.as_written()
             take_look(self.styles, wanted, Styles(delivered).look())
-            self._take_margins(self.letterhead.page, Page.of(next(sections(delivered))[0]))
+            self._take_margins(self.letterhead.page, Page.of(next(wordxml.sections(delivered))[0]))
         own = [part for _, shown in found for part in shown.values() if part]
         if any(shows_logotype(part.element) for part in own):
             return
@@ -110,7 +97,7 @@ class _Dressing:
             ours, theirs = theme_of(self.document), theme_of(self.letterhead.document)
             if ours and theirs and not theirs.rels:
                 ours._blob = theirs.blob  # noqa: SLF001 -- it has no setter
-            if has_even_pages(self.letterhead.document):
+            if wordxml.has_even_pages(self.letterhead.document):
                 self.document.settings.odd_and_even_pages_header_footer = True
         rels = self.document.part.rels
         for key in [key for key, rel in rels.items() if rel.reltype in {RT.HEADER, RT.FOOTER}]:
@@ -119,12 +106,14 @@ class _Dressing:
             self._section(section, shown, opens=number == 0)
 
     def _take_margins(self, wanted: Page, delivered: Page) -> None:
-        found = [section for section, _ in sections(self.document)]
+        found = [section for section, _ in wordxml.sections(self.document)]
         before = Page.of(found[0])
         if not before.has_sides_of(delivered) or any(Page.of(one) != before for one in found):
             return
         after = wanted.on(before)
-        stories = {part for _, shown in sections(self.document) for part in shown.values() if part}
+        stories = {
+            part for _, shown in wordxml.sections(self.document) for part in shown.values() if part
+        }
         for root in (self.document.element, self.styles.root, *(part.element for part in stories)):
             placing.stretch(root, before, after)
         narrow_columns(self.styles, after.text / before.text)
@@ -133,17 +122,17 @@ class _Dressing:
 
     def _section(self, section: Any, own: Stories, *, opens: bool) -> None:
         """Give every kind of page in a section a new header and footer."""
-        for old in every(section, "./w:headerReference | ./w:footerReference"):
+        for old in wordxml.every(section, "./w:headerReference | ./w:footerReference"):
             remove(old)
-        section.titlePg_val = opens or is_on(section, "./w:titlePg")
+        section.titlePg_val = opens or wordxml.is_on(section, "./w:titlePg")
         used = {
             "default": True,
             "first": section.titlePg_val,
-            "even": has_even_pages(self.document),
+            "even": wordxml.has_even_pages(self.document),
         }
-        for kind in (kind for kind in PAGES if used[kind]):
+        for kind in (kind for kind in wordxml.PAGES if used[kind]):
             theirs = kind if opens or kind != "first" else "default"
-            parts = {side: self._new_part(section, side, kind) for side in SIDES}
+            parts = {side: self._new_part(section, side, kind) for side in wordxml.SIDES}
             for side, part in parts.items():
                 self._letterheads(part, side, theirs, Page.of(section))
             header, footer = parts["header"].element, parts["footer"].element
@@ -158,7 +147,7 @@ class _Dressing:
     def _new_part(self, section: Element, side: str, kind: str) -> XmlPart:
         part: XmlPart
         part, key = getattr(self.document.part, f"add_{side}_part")()
-        section.insert(0, made(f'<w:{side}Reference w:type="{kind}" r:id="{key}"/>'))
+        section.insert(0, wordxml.made(f'<w:{side}Reference w:type="{kind}" r:id="{key}"/>'))
         del part.element[:]
         return part
 
@@ -202,36 +191,38 @@ class _Dressing:
         wide, high = (Emu(int(dots * scale)) for dots in (picture.px_width, picture.px_height))
         kept = self._picture(Part(PackURI("/logotyp.png"), CT.PNG, content))
         key = header.relate_to(kept, RT.IMAGE)
-        line = made("<w:p><w:r><w:drawing/></w:r></w:p>")
+        line = wordxml.made("<w:p><w:r><w:drawing/></w:r></w:p>")
         line[0][0].append(CT_Inline.new_pic_inline(1, key, "Logotyp", wide, high))
         # Below what floats, which would else be moved or covered.
-        floats = every(header.element, ".//wp:anchor | .//w:pict | .//w:framePr")
+        floats = wordxml.every(header.element, ".//wp:anchor | .//w:pict | .//w:framePr")
         place = len(header.element) if floats else 0
         header.element[place:place] = [*([_space(room)] if room else []), line]
 
     def _describe(self, root: Element, side: str) -> None:
         """Give every picture and shape a number, and words for those who do not see it."""
         called = clean(self.worn.name)
-        for drawing in every(root, ".//wp:docPr"):
-            logotype = side == "header" and shows_logotype(every(drawing, "../../..")[0])
+        for drawing in wordxml.every(root, ".//wp:docPr"):
+            logotype = side == "header" and shows_logotype(wordxml.every(drawing, "../../..")[0])
             said = "" if logotype else drawing.get("descr", "")
             drawing.set("descr", " ".join(said.replace("{", "").split()) or called)
             drawing.set("id", str(next(self.numbers)))
             drawing.attrib.pop("title", "")
-        steady_boxes(root)
-        for shape in every(root, ".//w:pict/v:*[@style][not(@alt)]"):
+        boxes.steady_boxes(root)
+        for shape in wordxml.every(root, ".//w:pict/v:*[@style][not(@alt)]"):
             shape.set("alt", called)
 
     def _add_own(self, part: XmlPart, side: str, own: XmlPart | None, room: int) -> None:
         """Put the template's own lines between the letterhead's and the text."""
-        theirs = words(part.element)
-        lines = made("<w:body/>")
+        theirs = wordxml.words(part.element)
+        lines = wordxml.made("<w:body/>")
         lines.extend(self._copied(own, part) if own else [])
         if SAYS_AN_ADDRESS.search(theirs) and side == "footer":
-            for table in every(lines, _OWN_ADDRESSES):
+            for table in wordxml.every(lines, _OWN_ADDRESSES):
                 remove(table)
         if self.worn.name and self.worn.name.casefold() in theirs.casefold() and side == "header":
-            for run in every(lines, "./w:p/w:r[count(w:t | w:tab) = 1][w:t = '{{forbund.namn}}']"):
+            for run in wordxml.every(
+                lines, "./w:p/w:r[count(w:t | w:tab) = 1][w:t = '{{forbund.namn}}']"
+            ):
                 remove(run)
         blocks = list(lines)
         if len(part.element) or room:
@@ -245,4 +236,6 @@ class _Dressing:
 
 
 def _space(twips: int) -> Element:
-    return made(f'<w:p><w:pPr><w:spacing w:line="{twips}" w:lineRule="exact"/></w:pPr></w:p>')
+    return wordxml.made(
+        f'<w:p><w:pPr><w:spacing w:line="{twips}" w:lineRule="exact"/></w:pPr></w:p>'
+    )

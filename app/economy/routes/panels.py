@@ -9,15 +9,8 @@ from typing import TYPE_CHECKING, Any
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.economy import queries
-from app.economy.domain import (
-    NEXT_STEP,
-    OPEN,
-    STEP_WORDS,
-    WITH_ASSOCIATION,
-    WITH_OWNER,
-    RequestState,
-)
+from app.economy import domain, queries
+from app.economy.domain import RequestState
 from app.economy.models import PaymentRequest
 from app.economy.policies import APPROVE_REQUEST, HANDLE_MONEY, SEE_PAYMENTS
 from app.economy.routes import address, writes
@@ -48,7 +41,9 @@ def _of_association(session: Session, actor: Actor) -> Iterator[tuple[int, Task]
     if not actor.may(APPROVE_REQUEST):
         return
     handles = actor.may(HANDLE_MONEY)
-    states = WITH_ASSOCIATION | {RequestState.APPROVED} if handles else WITH_ASSOCIATION
+    states = (
+        domain.WITH_ASSOCIATION | {RequestState.APPROVED} if handles else domain.WITH_ASSOCIATION
+    )
     for row in queries.requests_in(session, states):
         if task := _of_request(session, actor, row):
             yield row.initiative_id, task
@@ -97,7 +92,7 @@ def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | N
         asked = any(one.person_id == actor.person_id for one in queries.in_turn(session, row))
         if not asked or queries.awaited_reports(session, row.initiative):
             return None
-        text = f"{STEP_WORDS[NEXT_STEP[row.state]]} {name}, {kronor(row.ore)}"
+        text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {kronor(row.ore)}"
         return Task(text, address(row), mine=row.state is RequestState.CHECKED)
     if queries.faults(session, row):
         return Task(f"Stoppa {name}: beloppet ryms inte längre", address(row), mine=True)
@@ -121,7 +116,7 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
         if due.ore and not unsure and not any(queries.lowering(session, found).values()):
             href = url_for("requisitions.write", initiative_id=found.id)
             yield Task(f"Rekvirera upp till {kronor(due.ore)} för {found.name}", href, mine=True)
-    elif row.state in WITH_OWNER:
+    elif row.state in domain.WITH_OWNER:
         verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
         yield Task(f"{verb} rekvisition {row.number} för {found.name}", address(row), mine=True)
 
@@ -132,10 +127,12 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
     writer = writes(session, actor, found)
     return {
         "money": money,
-        "waiting": sum(one.ore for one in rows if one.state in WITH_ASSOCIATION),
+        "waiting": sum(one.ore for one in rows if one.state in domain.WITH_ASSOCIATION),
         "claims": queries.claims(session, found),
-        "may_request": writer and money.left and not any(one.state in OPEN for one in rows),
-        "requests": [_link(one) for one in rows if one.sent_on or (writer and one.state in OPEN)],
+        "may_request": writer and money.left and not any(one.state in domain.OPEN for one in rows),
+        "requests": [
+            _link(one) for one in rows if one.sent_on or (writer and one.state in domain.OPEN)
+        ],
     }
 
 

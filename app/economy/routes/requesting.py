@@ -10,24 +10,10 @@ from flask import Blueprint, abort, flash, request, url_for
 
 from app.documents import services as files
 from app.documents.domain import DOCX
-from app.economy import documents, forms, queries
-from app.economy.domain import (
-    NEXT_STEP,
-    OPEN,
-    REQUEST_MACHINE,
-    WITH_OWNER,
-    RequestEvent,
-    RequestState,
-)
+from app.economy import documents, domain, forms, policies, queries
+from app.economy.domain import RequestEvent, RequestState
 from app.economy.domain.account import Account, Key, spread, unpayable
 from app.economy.models import PaymentRequest
-from app.economy.policies import (
-    ACT_ON_REQUEST,
-    HANDLE_MONEY,
-    READ_EVIDENCE,
-    READ_MONEY,
-    WRITE_REQUEST,
-)
 from app.economy.routes import approves, places, writes
 from app.economy.routes.cautions import cautions
 from app.economy.services import paying, requesting
@@ -87,7 +73,7 @@ _STEPS = {
 def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest:
     """Return a request; what has never been sent is its writers' own."""
     session = db.session()
-    if needed is not ACT_ON_REQUEST:
+    if needed is not policies.ACT_ON_REQUEST:
         for row in queries.requests(session, followup.initiative(session, initiative_id)):
             if row.number == number and _was_mine(row):
                 return row
@@ -105,21 +91,21 @@ def _was_mine(row: PaymentRequest) -> bool:
 def _is_closed(row: PaymentRequest) -> bool:
     """Say whether its texts are secret to one who has no part in it, nor the register (rule O3)."""
     session, actor = db.session(), acting()
-    judges = row.state in NEXT_STEP and approves(session, actor)
+    judges = row.state in domain.NEXT_STEP and approves(session, actor)
     own = writes(session, actor, row.initiative) or _was_mine(row)
     return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
 
 
 @pages.route("/rekvirera", methods=["GET", "POST"])
-@requires(WRITE_REQUEST)
+@requires(policies.WRITE_REQUEST)
 def write(initiative_id: int) -> Answer:
     """Write the next request, filled in from the agreement, or change the one that is begun."""
     session, actor = db.session(), acting()
-    found = followup.initiative_for(session, actor, initiative_id, WRITE_REQUEST)
+    found = followup.initiative_for(session, actor, initiative_id, policies.WRITE_REQUEST)
     if not writes(session, actor, found):
         abort(403)
     row = queries.open_request(session, found)
-    if row and row.state not in WITH_OWNER and request.method != "POST":
+    if row and row.state not in domain.WITH_OWNER and request.method != "POST":
         flash(sentence(DomainError("payment.one_at_a_time", number=row.number)), "info")
         return see_other(".show", initiative_id=found.id, number=row.number)
     money = queries.account(session, found)
@@ -128,7 +114,7 @@ def write(initiative_id: int) -> Answer:
     form = _request_form(
         row, money, spread(likely, due.ore), queries.payee(session, found), found.owner
     )
-    form.file.flags.optional = not actor.may(HANDLE_MONEY)
+    form.file.flags.optional = not actor.may(policies.HANDLE_MONEY)
     if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
         saved = form.makes(
             requesting.save,
@@ -182,17 +168,17 @@ def _request_form(
 
 
 @pages.get("/rekvisitioner/<int:number>")
-@requires(READ_MONEY)
+@requires(policies.READ_MONEY)
 def show(initiative_id: int, number: int) -> Answer:
     """Show a request, with the steps that this reader can take."""
-    return _page(_load(initiative_id, number, READ_MONEY))
+    return _page(_load(initiative_id, number, policies.READ_MONEY))
 
 
 @pages.post("/rekvisitioner/<int:number>")
-@requires(ACT_ON_REQUEST)
+@requires(policies.ACT_ON_REQUEST)
 def step(initiative_id: int, number: int) -> Answer:
     """Take the step that the button names."""
-    row = _load(initiative_id, number, ACT_ON_REQUEST)
+    row = _load(initiative_id, number, policies.ACT_ON_REQUEST)
     event = next((one for one in _STEPS if one == request.form.get("do")), None)
     if event is None or event not in _permitted(row):
         abort(403)
@@ -212,22 +198,22 @@ def _permitted(row: PaymentRequest) -> set[RequestEvent]:
         found |= {_E.SEND, _E.WITHDRAW}
     if approves(session, actor):
         found |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
-    if actor.may(HANDLE_MONEY):
+    if actor.may(policies.HANDLE_MONEY):
         found |= {_E.PAY, _E.UNPAY}
     return found
 
 
 def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None = None) -> Answer:
     session, actor, found, sent = db.session(), acting(), row.initiative, sent or {}
-    is_open, money = row.state in OPEN, queries.account(session, found)
+    is_open, money = row.state in domain.OPEN, queries.account(session, found)
     faults = queries.faults(session, row) if is_open or row.state is RequestState.APPROVED else []
     waits = queries.awaited_reports(session, found) if is_open else []
     hands = queries.hands(session, row, actor.person_id)
     reasons = {
-        event: REQUEST_MACHINE.reasons(row.state, event, hands)
-        for event in _permitted(row).intersection(REQUEST_MACHINE.allowed(row.state))
+        event: domain.REQUEST_MACHINE.reasons(row.state, event, hands)
+        for event in _permitted(row).intersection(domain.REQUEST_MACHINE.allowed(row.state))
     }
-    if row.state in WITH_OWNER and not row.files and actor.person_id not in hands.owner_side:
+    if row.state in domain.WITH_OWNER and not row.files and actor.person_id not in hands.owner_side:
         faults += [DomainError("payment.no_original")] if _E.SEND in reasons else []
     held = {_E.SEND: faults, _E.CHECK: faults + waits, _E.APPROVE: faults + waits}
     fresh = {"version": row.version_id, "day": clock.today()}
@@ -236,9 +222,9 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         for event, one in _STEPS.items()
         if reasons.get(event) == [] and not held.get(event)
     ]
-    inside = actor.may(READ_MONEY, followup.access(session, found))
+    inside = actor.may(policies.READ_MONEY, followup.access(session, found))
     grants = documents.grants_of(session, row)
-    judged = row.state in NEXT_STEP and _E.RETURN in reasons
+    judged = row.state in domain.NEXT_STEP and _E.RETURN in reasons
     new_giro = judged and row.giro not in queries.payee(session, found).giros
     return next(iter(sent.values()), forms.StepForm(formdata=None)).rendered(
         "economy/request.html",
@@ -252,10 +238,11 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         hindrances=_told(found.id, faults + waits) if inside else [],
         cautions=cautions(session, actor, row, money) if judged else [],
         why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
-        in_turn=queries.in_turn(session, row) if row.state in NEXT_STEP else [],
+        in_turn=queries.in_turn(session, row) if row.state in domain.NEXT_STEP else [],
         grants=grants,
         places=places(grants),
-        reads_files=actor.may(READ_EVIDENCE, followup.access(session, found)) or _was_mine(row),
+        reads_files=actor.may(policies.READ_EVIDENCE, followup.access(session, found))
+        or _was_mine(row),
         inside=inside,
         closed=_is_closed(row),
         events=history.events(session, row),
@@ -279,7 +266,7 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
     if row.state in {RequestState.REFUSED, RequestState.WITHDRAWN}:
         return []
     days = {
-        "Skicka in": None if row.state in WITH_OWNER else row.sent_on,
+        "Skicka in": None if row.state in domain.WITH_OWNER else row.sent_on,
         "Granskning": row.checked_on,
         "Attest": row.approved_on,
         "Utbetalning": row.payment.paid_on if row.payment else None,
@@ -296,10 +283,10 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
 
 
 @pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
-@requires(READ_MONEY)
+@requires(policies.READ_MONEY)
 def word(initiative_id: int, number: int) -> Answer:
     """Give the request in Word."""
-    row = _load(initiative_id, number, READ_MONEY)
+    row = _load(initiative_id, number, policies.READ_MONEY)
     if _is_closed(row):
         abort(403)
     name, content = requesting.in_word(db.session(), row)
@@ -307,10 +294,10 @@ def word(initiative_id: int, number: int) -> Answer:
 
 
 @pages.get("/rekvisitioner/<int:number>/underlag/<int:file_id>")
-@requires(READ_EVIDENCE)
+@requires(policies.READ_EVIDENCE)
 def evidence(initiative_id: int, number: int, file_id: int) -> Answer:
     """Give one of the request's files."""
-    row = _load(initiative_id, number, READ_EVIDENCE)
+    row = _load(initiative_id, number, policies.READ_EVIDENCE)
     if _is_closed(row):
         abort(403)
     file = next((one.file_version for one in row.files if one.id == file_id), None)

@@ -11,12 +11,11 @@ from sqlalchemy.orm import Session
 
 from app.applications.domain.agreeing import SignedAgreement
 from app.association import queries as association
-from app.economy import notifications, queries
+from app.economy import notifications, queries, services
 from app.economy.domain import PaymentKind, account_number, refuse_personal_numbers
 from app.economy.domain import account as rules
 from app.economy.domain.account import Account, Key
 from app.economy.models import LineChange, Payment, RepaymentClaim, Settlement
-from app.economy.services import add_payment, raise_first, register_letter
 from app.followup import queries as followup
 from app.kernel import clock, history
 from app.kernel.actor import Actor
@@ -106,7 +105,7 @@ def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) 
     payment_id = None
     if parts := rules.rebooked(money, source, target, ore):
         kind, more = PaymentKind.REBOOKED, {"paid_on": clock.today(), "note": entry.note}
-        payment_id = add_payment(session, entry.actor, entry.found, kind, parts, **more).id
+        payment_id = services.add_payment(session, entry.actor, entry.found, kind, parts, **more).id
     _change(session, entry, {source: ore}, target=target.text, payment_id=payment_id)
     what = f"{kronor(ore)} från {source} till {target}"
     _log(session, entry, "moved", f"flyttade {what}")
@@ -115,7 +114,7 @@ def move(session: Session, entry: Entry, *, source: Key, target: Key, ore: int) 
 
 def release(session: Session, entry: Entry, *, amounts: Mapping[Key, int]) -> None:
     """Give the frame back what will never be requested; raises DomainError on an amount."""
-    raise_first(rules.beyond_grant(_open(session, entry), amounts))
+    services.raise_first(rules.beyond_grant(_open(session, entry), amounts))
     _change(session, entry, amounts)
     total = kronor(sum(amounts.values()))
     _log(session, entry, "released", f"återförde {total} till ramen")
@@ -137,11 +136,11 @@ def enter_earlier(
     It reaches no list and moves no money, which is why one person is enough.
     """
     money = _open(session, entry)
-    raise_first(rules.beyond_grant(money, amounts))
+    services.raise_first(rules.beyond_grant(money, amounts))
     _check_day(entry.found, day)
     parts = rules.drawn(money, amounts)
     entry.found.payments_missing = False
-    made = add_payment(
+    made = services.add_payment(
         session, entry.actor, entry.found, PaymentKind.EARLIER, parts, paid_on=day, note=entry.note
     )
     _log(session, entry, "earlier", f"registrerade att {kronor(made.ore)} betalades ut {day}")
@@ -160,9 +159,9 @@ def enter_repayment(
 ) -> Payment:
     """Enter money that has come back: the frame gets it or the initiative keeps it, never both."""
     money, found = _open(session, entry), entry.found
-    raise_first(rules.beyond_paid(money, amounts))
+    services.raise_first(rules.beyond_paid(money, amounts))
     _check_day(found, day)
-    made = add_payment(
+    made = services.add_payment(
         session,
         entry.actor,
         found,
@@ -204,7 +203,7 @@ def _claim(session: Session, entry: Entry, money: Account, claim: Claim) -> None
     session.add(made)
     _log(session, entry, "claimed", f"begärde tillbaka {kronor(claim.ore)} senast {claim.due_on}")
     title, text = "Begäran om återbetalning", notifications.claim_text(made)
-    register_letter(session, entry.actor, entry.found, title, text)
+    services.register_letter(session, entry.actor, entry.found, title, text)
     notifications.mail_owner(session, entry.found, title, text)
 
 
@@ -225,7 +224,7 @@ def settle(session: Session, entry: Entry, *, claim: Claim | None) -> None:
     session.add(Settlement(report_version_id=report, made_on=clock.today()))
     if parts := rules.set_off(money):
         more = {"paid_on": clock.today(), "note": "Kvittning vid slutreglering"}
-        add_payment(session, entry.actor, entry.found, PaymentKind.REBOOKED, parts, **more)
+        services.add_payment(session, entry.actor, entry.found, PaymentKind.REBOOKED, parts, **more)
         offset = f"{kronor(min(money.owed, money.left))} som fanns kvar att rekvirera"
         _note(session, entry.actor, entry.found, "set_off", f"kvittade {offset}")
         told = f"{offset} har räknats av från det som inte har använts."
@@ -305,7 +304,7 @@ def follow_agreement(session: Session, actor: Actor, signed: SignedAgreement) ->
         queries.lock(session, found)
         if parts := rules.advances_moved(queries.account(session, found), signed.application_id):
             more = {"paid_on": clock.today(), "note": "Omfördelning enligt styrelsens beslut"}
-            add_payment(session, actor, found, PaymentKind.REBOOKED, parts, **more)
+            services.add_payment(session, actor, found, PaymentKind.REBOOKED, parts, **more)
             _note(session, actor, found, "rebooked", "lät förskottet följa styrelsens omfördelning")
 
 

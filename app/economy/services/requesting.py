@@ -13,17 +13,8 @@ from app.accounts.services.strong import with_help_told
 from app.documents import services as files
 from app.documents.domain import in_a_name
 from app.documents.kinds.economy import REKVISITION
-from app.economy import documents, notifications, queries
-from app.economy.domain import (
-    WITH_ASSOCIATION,
-    WITH_OWNER,
-    Asked,
-    PaymentKind,
-    RequestEvent,
-    RequestState,
-    account_number,
-    refuse_personal_numbers,
-)
+from app.economy import documents, domain, notifications, queries
+from app.economy.domain import Asked, PaymentKind, RequestEvent, RequestState
 from app.economy.domain.account import drawn, unpayable
 from app.economy.models import PaymentRequest, RequestFile, RequestLine
 from app.economy.services import add_payment, advance, lock_request, raise_first, register_letter
@@ -60,15 +51,15 @@ def save(
     """
     queries.lock(session, found)
     row = queries.open_request(session, found)
-    if row and row.state not in WITH_OWNER:
+    if row and row.state not in domain.WITH_OWNER:
         raise DomainError("payment.one_at_a_time", number=row.number)
     if version != (row.version_id if row else 0):
         raise DomainError("payment.changed")
     raise_first(unpayable(queries.account(session, found), asked.amounts))
     texts = {"purpose": asked.purpose, "reference": asked.reference, "signatory": asked.signatory}
-    refuse_personal_numbers(**texts)
+    domain.refuse_personal_numbers(**texts)
     values = texts | {
-        "giro": account_number(asked.giro_kind, asked.giro),
+        "giro": domain.account_number(asked.giro_kind, asked.giro),
         "payee": found.owner,
         "organisation_number": queries.payee(session, found).organisation_number,
     }
@@ -96,7 +87,7 @@ def save(
 
 def _attach(session: Session, actor: Actor, row: PaymentRequest, name: str, content: bytes) -> None:
     media_type = files.check_upload(name, content)
-    refuse_personal_numbers(file=name)
+    domain.refuse_personal_numbers(file=name)
     if hashlib.sha256(content).hexdigest() not in {one.file_version.sha256 for one in row.files}:
         kept = files.store(
             session,
@@ -170,9 +161,9 @@ def in_word(session: Session, row: PaymentRequest) -> tuple[str, bytes]:
 
     One that is paid, or will not be, says so; the register keeps it as it was.
     """
-    if row.file_version and row.state in {*WITH_ASSOCIATION, RequestState.APPROVED}:
+    if row.file_version and row.state in {*domain.WITH_ASSOCIATION, RequestState.APPROVED}:
         return row.file_version.filename, files.content(row.file_version)
-    done = row.file_version and row.state not in WITH_OWNER
+    done = row.file_version and row.state not in domain.WITH_OWNER
     context = documents.afterwards(row) if done else documents.request_context(session, row)
     return _filename(row), files.fill(session, REKVISITION, context).content
 
@@ -265,7 +256,7 @@ _ANSWERS = {
 def _answer(
     session: Session, actor: Actor, row: PaymentRequest, event: RequestEvent, note: str
 ) -> None:
-    refuse_personal_numbers(note=note)
+    domain.refuse_personal_numbers(note=note)
     did, what = _ANSWERS[event]
     advance(session, actor, row, event, f"{did}: {note}")
     row.remark = note

@@ -10,9 +10,8 @@ from sqlalchemy.engine import make_url
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
-from app.kernel import causes, db, health
+from app.kernel import causes, db, health, schema_state
 from app.kernel.health import Condition, State
-from app.kernel.schema_state import UPGRADE
 from app.kernel.settings import settings
 
 PART = "Databas"
@@ -22,7 +21,7 @@ PART = "Databas"
 def database() -> Iterator[Condition]:
     """Say whether the database answers."""
     if missing := _missing_file():
-        advice = f"Rätta DATABASE_URL. Är det en ny installation? {UPGRADE}"
+        advice = f"Rätta DATABASE_URL. Är det en ny installation? {schema_state.UPGRADE}"
         yield Condition(PART, State.STOPPED, f"Filen {missing} finns inte.", advice)
         return
     try:

@@ -22,7 +22,7 @@ from urllib.parse import urlencode
 from urllib.request import HTTPSHandler, Request, build_opener
 
 from app.config import OAuthSettings, Settings
-from app.kernel import clock
+from app.kernel import clock, mail_states
 from app.kernel.mail import problems
 from app.kernel.mail.letters import Envelope, WholeHeadings, envelope
 from app.kernel.mail.problems import (
@@ -33,7 +33,6 @@ from app.kernel.mail.problems import (
     Reply,
     UncertainError,
 )
-from app.kernel.mail_states import UNCERTAIN
 
 _IMPLICIT_TLS = 465  # RFC 8314
 _EXPIRED, _NOT_YET = 10, 9
@@ -507,7 +506,7 @@ class SmtpMailer:
         except LOST as error:
             self._drop()
             self._losses += 1
-            raise UncertainError(UNCERTAIN) from error
+            raise UncertainError(mail_states.UNCERTAIN) from error
         if not reply.good:
             raise problems.of_letter(reply, to.sender, host)
 

@@ -11,14 +11,9 @@ from typing import Any
 from app.kernel.finding import Find, in_data, marked
 from app.kernel.hooks import PanelLink
 from app.kernel.words import counted
+from app.meetings.domain import states
 from app.meetings.domain.agenda import ItemKind
-from app.meetings.domain.states import (
-    AGENDA_OPEN,
-    MeetingEvent,
-    MeetingState,
-    last_summons_day,
-    summons_is_late,
-)
+from app.meetings.domain.states import MeetingEvent, MeetingState
 
 _S, _E = MeetingState, MeetingEvent
 
@@ -76,7 +71,7 @@ def steps(
         day = known.get(label) or (taken.get(event) if event else None)
         late_day = label == "Kallelse" and day is None and summons_days is not None
         if late_day and summons_days is not None:
-            day = last_summons_day(held_on, summons_days)
+            day = states.last_summons_day(held_on, summons_days)
         shown = day if place == "done" or late_day or label in known or state is _S.POSTED else None
         made.append(Step(label, place, shown, at_latest=late_day))
     return tuple(made)
@@ -231,7 +226,7 @@ class AgendaFacts:
 
 def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Return what is missing before the meeting, the most pressing first; nothing once it began."""
-    if facts.state not in AGENDA_OPEN:
+    if facts.state not in states.AGENDA_OPEN:
         return ()
     late = () if facts.state is _S.SUMMONED else _late(facts, "summons", "")
     return (*late, *_regulars(facts), *_on_paper(facts), *_items(facts), *_changed(facts))
@@ -253,8 +248,8 @@ def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 def _late(facts: AgendaFacts, place: str, more: str) -> Iterator[Lack]:
     """Say that the summons is late (rule SUM)."""
     days = facts.summons_days
-    if days is not None and summons_is_late(facts.held_on, facts.today, days):
-        day = last_summons_day(facts.held_on, days).isoformat()
+    if days is not None and states.summons_is_late(facts.held_on, facts.today, days):
+        day = states.last_summons_day(facts.held_on, days).isoformat()
         yield Lack(f"Kallelsen skulle ha skickats senast {day}{more}", place, "late")
 
 

@@ -17,28 +17,14 @@ from app.association.domain import BodyKind
 from app.association.models import Body
 from app.documents.domain import size_words
 from app.documents.engine import prose
-from app.kernel import db
+from app.kernel import db, finding, notation
 from app.kernel.actor import Role
 from app.kernel.db import Statement, ask, prepared
 from app.kernel.errors import NotFound
-from app.kernel.finding import numbers_shown
 from app.kernel.history import AuditEntry
 from app.kernel.mail_states import Told, letter_state
-from app.kernel.notation import keys_for
 from app.kernel.occasion import Occasion, address_of
-from app.meetings.domain import (
-    NOT_OVER,
-    UNSENT,
-    Hours,
-    InviteePart,
-    ItemDetails,
-    ItemKind,
-    MeetingEvent,
-    MeetingState,
-    Standing,
-    SummonsKind,
-    election_words,
-)
+from app.meetings import domain
 from app.meetings.models import Meeting
 
 
@@ -50,16 +36,16 @@ class MeetingRow(NamedTuple):
     starts_at: time
     ends_at: time
     place: str
-    state: MeetingState
+    state: domain.MeetingState
     body_name: str
     calendar_sequence: int
     ends_on: date | None = None
     body_id: int | None = None
 
     @property
-    def hours(self) -> Hours:
+    def hours(self) -> domain.Hours:
         """Return from when to when it is planned to be held."""
-        return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+        return domain.Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
 
 
 class AnnexRow(NamedTuple):
@@ -90,14 +76,14 @@ class ItemRow(NamedTuple):
     annexes: tuple[AnnexRow, ...]
     id: int
     position: int
-    kind: ItemKind
-    standing: Standing
+    kind: domain.ItemKind
+    standing: domain.Standing
     heading: str
     background: str
     presenter: str
     case_number: str
     sent_as: str  # the number in the summons, empty for an item that is not in it
-    details: ItemDetails
+    details: domain.ItemDetails
     subordinate: bool = False
     added_late: bool = False
     case_id: int | None = None
@@ -117,7 +103,7 @@ class ItemRow(NamedTuple):
     @property
     def numbers(self) -> tuple[str, ...]:
         """Return what looks like a personnummer in the heading, which goes into open lists."""
-        return numbers_shown(self.heading)
+        return finding.numbers_shown(self.heading)
 
     @property
     def secret(self) -> tuple[str, ...]:
@@ -130,9 +116,9 @@ class ItemRow(NamedTuple):
         """Return what an election is to, in words, or nothing."""
         if self.frozen:
             return self.details.election_of
-        if self.kind is not ItemKind.ELECTION:
+        if self.kind is not domain.ItemKind.ELECTION:
             return ""
-        return election_words(self.details)
+        return domain.election_words(self.details)
 
 
 class Convenee(NamedTuple):
@@ -168,7 +154,7 @@ class Convened(NamedTuple):
 class InvitedRow(NamedTuple):
     """Somebody outside the body who gets the summons, with the seat in the office if any."""
 
-    part: InviteePart
+    part: domain.InviteePart
     person_id: int
     name: str
     title: str
@@ -201,7 +187,7 @@ class SummonsRow(NamedTuple):
 
     id: int
     version: int
-    kind: SummonsKind
+    kind: domain.SummonsKind
     sent_at: datetime
     sent_by: str
     late: bool
@@ -224,7 +210,7 @@ class Story:
     """What happened, newest first, and the last moment of every event of the machine."""
 
     events: tuple[StoryRow, ...]
-    taken: dict[MeetingEvent, datetime]
+    taken: dict[domain.MeetingEvent, datetime]
 
 
 class SentPapers(NamedTuple):
@@ -367,7 +353,11 @@ def free_occasion(
     )
     taken = {one.address for one in others}
     taken |= {was.address for number, was in moves(session, told=True) if number != own_id}
-    name = "" if body.kind is BodyKind.BOARD else re.sub(r"-(?=\d+$)", "", keys_for([body.name])[0])
+    name = (
+        ""
+        if body.kind is BodyKind.BOARD
+        else re.sub(r"-(?=\d+$)", "", notation.keys_for([body.name])[0])
+    )
     stem = "-".join(filter(None, (held_on.isoformat(), name)))
     numbered = (f"{stem}-{number}" for number in count(2))
     return Occasion.read(next(one for one in chain([stem], numbered) if one not in taken))
@@ -407,7 +397,9 @@ def latest_meeting(session: Session, *, body_id: int) -> Meeting | None:
 
 def meetings_of_body(session: Session, body_id: int) -> Sequence[Meeting]:
     """Return the meetings of a body in the order of their days, cancelled ones left out."""
-    return meetings(session, Meeting.body_id == body_id, Meeting.state != MeetingState.CANCELLED)
+    return meetings(
+        session, Meeting.body_id == body_id, Meeting.state != domain.MeetingState.CANCELLED
+    )
 
 
 def _rows() -> Select[*tuple[Any, ...]]:
@@ -435,13 +427,15 @@ def year_and_next(
     """Return a year's meetings and the next one, which may be of another year; one statement."""
     asked = _between_or_coming(first=date(year, 1, 1), last=date(year, 12, 31), today=today)
     rows = db.read(session, MeetingRow, asked)
-    coming = (row for row in rows if row.state in NOT_OVER and row.hours.last_day >= today)
+    coming = (row for row in rows if row.state in domain.NOT_OVER and row.hours.last_day >= today)
     return [row for row in rows if row.held_on.year == year], next(coming, None)
 
 
 @prepared
 def _between_or_coming(*, first: date, last: date, today: date) -> Statement:
-    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(NOT_OVER)
+    coming = or_(Meeting.held_on >= today, Meeting.ends_on >= today) & Meeting.state.in_(
+        domain.NOT_OVER
+    )
     return _rows().where(or_(Meeting.held_on.between(first, last), coming))
 
 
@@ -452,6 +446,8 @@ def years(session: Session) -> tuple[int, ...]:
 
 def meetings_to_summon(session: Session, today: date, until: date) -> list[MeetingRow]:
     """Return the meetings up to a day whose summons is not sent, and those ahead that have one."""
-    unsent = and_(Meeting.state.in_(UNSENT), Meeting.held_on <= until)
-    wanted = or_(unsent, and_(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today))
+    unsent = and_(Meeting.state.in_(domain.UNSENT), Meeting.held_on <= until)
+    wanted = or_(
+        unsent, and_(Meeting.state == domain.MeetingState.SUMMONED, Meeting.held_on >= today)
+    )
     return db.read(session, MeetingRow, _rows().where(wanted))

@@ -15,9 +15,8 @@ from sqlalchemy import Select, Text, cast, select
 from sqlalchemy.orm import Session, aliased
 
 from app.documents.models import FileVersion
-from app.meetings.domain import AGENDA_OPEN, UNSENT, ItemDetails, ItemKind, Standing
+from app.meetings.domain import AGENDA_OPEN, UNSENT, ItemDetails, ItemKind, Standing, states
 from app.meetings.domain.agenda import standing_of
-from app.meetings.domain.states import day_in_words
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries.agenda import agenda, annexes, numbered
 from app.meetings.queries.meetings import (
@@ -38,7 +37,7 @@ _REMEMBERED = 64  # sendings, some 50 kB each
 def time_and_place(meeting: Meeting) -> dict[str, str]:
     """Return the part ``tid`` of a summons; pages show the same words."""
     return {
-        "dag": day_in_words(meeting.held_on),
+        "dag": states.day_in_words(meeting.held_on),
         "klockslag": meeting.hours.text,
         "plats": meeting.place,
         "detaljer": meeting.details,
@@ -48,7 +47,7 @@ def time_and_place(meeting: Meeting) -> dict[str, str]:
 
 def is_moved(meeting: Meeting, sent: Summons) -> bool:
     """Say whether the meeting has got another day than the summons names."""
-    return bool(sent.data["tid"]["dag"] != day_in_words(meeting.held_on))
+    return bool(sent.data["tid"]["dag"] != states.day_in_words(meeting.held_on))
 
 
 def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:

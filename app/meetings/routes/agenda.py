@@ -10,41 +10,15 @@ from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.association import queries as association_queries
-from app.kernel import db, ui
+from app.kernel import db, ui, web
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
-from app.kernel.web import (
-    Answer,
-    download_stored,
-    saved,
-    see_done,
-    see_other,
-    unsaved,
-    wants_json,
-)
+from app.kernel.web import Answer
 from app.kernel.words import counted
-from app.meetings import queries, services
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    KIND_WORDS,
-    ItemAccess,
-    MeetingState,
-    Standing,
-    last_summons_day,
-    planned_beyond,
-    starting_times,
-)
-from app.meetings.forms import (
-    AnnexForm,
-    AuthorForm,
-    AuthorsForm,
-    CopyAgendaForm,
-    CopyForm,
-    ItemForm,
-    RenameForm,
-)
+from app.meetings import domain, forms, queries, services
+from app.meetings.domain import ItemAccess, MeetingState, Standing
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
@@ -61,7 +35,7 @@ _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 def _notes(meeting: Meeting, items: Sequence[ItemRow]) -> dict[int, str]:
     """Return by item id when it comes up, if that is planned, and what it holds."""
-    times = starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
+    times = domain.starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
     return {row.id: ", ".join(_note(row, at)) for row, at in zip(items, times, strict=True)}
 
 
@@ -70,7 +44,7 @@ def _note(item: ItemRow, at: str) -> Iterator[str]:
     if at:
         yield at
     if item.standing is Standing.NONE:
-        yield KIND_WORDS[item.kind]
+        yield domain.KIND_WORDS[item.kind]
     if item.clauses:
         yield counted(len(item.clauses), "1 att-sats", "att-satser")
     if item.annexes:
@@ -90,19 +64,19 @@ def agenda(day: date) -> Answer:
     office = acting().may(PLAN_MEETINGS, meeting)
     items = queries.papers(session, meeting, written=office).items
     minutes = [row.details.planned_minutes for row in items]
-    may_write = office and meeting.state in AGENDA_OPEN
+    may_write = office and meeting.state in domain.AGENDA_OPEN
     since = services.since_sent(session, meeting, items) if office else None
     return render_template(
         "meetings/agenda.html",
         meeting=meeting,
         items=items,
         times=times_of(items, meeting.starts_at),
-        beyond=planned_beyond(meeting.hours.minutes, minutes),
+        beyond=domain.planned_beyond(meeting.hours.minutes, minutes),
         marks=since.marks if since else {},
         gone=since.gone if since else (),
         waiting=waiting_part(session, meeting) if may_write else [],
-        may_wish=meeting.state in AGENDA_OPEN and acting().may(WISH_MATTER, meeting),
-        kinds=KIND_WORDS,
+        may_wish=meeting.state in domain.AGENDA_OPEN and acting().may(WISH_MATTER, meeting),
+        kinds=domain.KIND_WORDS,
         item_notes=_notes(meeting, items),
         lead="Förslag till beslut",
         may_write=may_write,
@@ -126,11 +100,11 @@ def order(day: date) -> Answer:
             services.move_item(
                 session, actor=acting(), meeting=meeting, item_id=int(number), step=step
             )
-    if wants_json():
+    if web.wants_json():
         rows = queries.agenda(db.session(), meeting.id)
         notes = _notes(meeting, rows)
         return jsonify(rows={r.id: {"number": r.label, "note": notes[r.id]} for r in rows})
-    return see_other("meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None)
+    return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None)
 
 
 @pages.route(f"{_AGENDA}/nytt", methods=BOTH)
@@ -143,7 +117,7 @@ def new_item(day: date) -> Answer:
     return _edit(meeting, queries.item_of_form(db.session(), meeting, once))
 
 
-def _item_page(meeting: Meeting, form: ItemForm, item: AgendaItem | None) -> Answer:
+def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) -> Answer:
     session = db.session()
     items = queries.agenda(session, meeting.id)
     at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
@@ -173,7 +147,7 @@ def item(day: date, item_id: int) -> Answer:
     """Change one item; answers autosave with the version that the next save builds on."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     found = queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
-    if meeting.state not in AGENDA_OPEN and request.method == "GET":
+    if meeting.state not in domain.AGENDA_OPEN and request.method == "GET":
         raise NotFound
     return _edit(meeting, found)
 
@@ -181,7 +155,7 @@ def item(day: date, item_id: int) -> Answer:
 def _edit(meeting: Meeting, found: AgendaItem | None) -> Answer:
     under = request.args.get("under") == "ovriga"
     cases = queries.cases_for_items(db.session(), found)
-    form = ItemForm.for_item(found, cases, subordinate=under)
+    form = forms.ItemForm.for_item(found, cases, subordinate=under)
     if form.is_submitted() and form.act_on_rows(request.form.get("do", "")):
         return _item_page(meeting, form, found)
     if form.validate_on_submit():
@@ -190,32 +164,32 @@ def _edit(meeting: Meeting, found: AgendaItem | None) -> Answer:
             stored = form.makes(_store, meeting, found, form)
         if stored:
             return _stored(meeting.day, form, stored, new=found is None)
-    if form.summary_errors and wants_json():
-        return unsaved(form)
+    if form.summary_errors and web.wants_json():
+        return web.unsaved(form)
     return _item_page(meeting, form, found)
 
 
 def _store(
-    session: Session, meeting: Meeting, found: AgendaItem | None, form: ItemForm
+    session: Session, meeting: Meeting, found: AgendaItem | None, form: forms.ItemForm
 ) -> AgendaItem:
     at: dict[str, Any] = {"actor": acting(), "meeting": meeting}
     if found is None:
         return services.add_item(session, **at, once=form.once.data or "", **form.to_values())
-    version, by_itself = form.version.data or 0, wants_json()
+    version, by_itself = form.version.data or 0, web.wants_json()
     return services.edit_item(
         session, **at, item_id=found.id, version=version, autosaved=by_itself, **form.to_values()
     )
 
 
-def _stored(day: date, form: ItemForm, item: AgendaItem, *, new: bool) -> Answer:
-    if wants_json():
+def _stored(day: date, form: forms.ItemForm, item: AgendaItem, *, new: bool) -> Answer:
+    if web.wants_json():
         address = url_for("meetings.item", day=day, item_id=item.id)
-        return saved(form, version=item.version_id, address=address)
+        return web.saved(form, version=item.version_id, address=address)
     now = "finns nu på dagordningen" if new else "är sparat"
     flash(f"Ärendet ”{item.heading}” {now}.", "success")
     if request.form.get("do") == "annexes":
-        return see_other("meetings.item_annexes", day=day, item_id=item.id)
-    return see_other("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
+        return web.see_other("meetings.item_annexes", day=day, item_id=item.id)
+    return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
 
 
 @pages.route(f"{_ITEM}/ta-bort", methods=BOTH)
@@ -227,7 +201,7 @@ def remove_item(day: date, item_id: int) -> Answer:
     if request.method == "POST":
         with db.transaction() as session:
             services.remove_item(session, actor=acting(), meeting=meeting, item_id=item_id)
-        return see_done(
+        return web.see_done(
             f"Ärendet ”{found.heading}” är borttaget från dagordningen.", "meetings.agenda", day=day
         )
     back = url_for("meetings.item", day=day, item_id=item_id)
@@ -245,17 +219,17 @@ def item_annexes(day: date, item_id: int) -> Answer:
     """Show an item's annexes and take new ones; several files at once are all kept or none."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     item = _row(meeting, item_id)
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
-    form = AnnexForm()
+    form = forms.AnnexForm()
     if _takes_files(form, meeting, item_id):
         one = len(form.file.data) == 1
         words = "Bilagan är tillagd." if one else "Bilagorna är tillagda."
-        return see_done(words, "meetings.item_annexes", day=day, item_id=item_id)
+        return web.see_done(words, "meetings.item_annexes", day=day, item_id=item_id)
     return form.rendered("meetings/annexes.html", meeting=meeting, item=item)
 
 
-def _takes_files(form: AnnexForm, meeting: Meeting, item_id: int) -> bool:
+def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
     """Keep all files that were sent, or none; say whether any were kept."""
     if not form.validate_on_submit():
         return False
@@ -282,7 +256,7 @@ def annex(day: date, number: int) -> Answer:
     ``?kallelse=2`` asks for the one that went with that sending.
     """
     found = _readable(day, number, request.args.get("kallelse", type=int))
-    return download_stored(found)
+    return web.download_stored(found)
 
 
 def _readable(day: date, number: int, version: int | None) -> AnnexRow:
@@ -303,7 +277,7 @@ def edit_annex(day: date, number: int) -> Answer:
     """Give an annex another title, or mark it as one that may be secret."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     found = queries.annex_by_number(db.session(), meeting_id=meeting.id, number=number)
-    form = RenameForm(obj=found)
+    form = forms.RenameForm(obj=found)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
     if form.validate_on_submit() and form.does(
         services.edit_annex,
@@ -313,7 +287,7 @@ def edit_annex(day: date, number: int) -> Answer:
         title=form.title.data or "",
         secrecy=form.secrecy.data or "",
     ):
-        return see_done("Bilagan är ändrad.", "meetings.item_annexes", **back)
+        return web.see_done("Bilagan är ändrad.", "meetings.item_annexes", **back)
     href = url_for("meetings.item_annexes", **back)
     return form.rendered("meetings/rename_annex.html", meeting=meeting, annex=found, back=href)
 
@@ -328,7 +302,7 @@ def remove_annex(day: date, number: int) -> Answer:
         with db.transaction() as session:
             services.remove_annex(session, actor=acting(), meeting=meeting, number=number)
         words = f"Bilagan ”{found.title}” är borttagen."
-        return see_done(words, "meetings.item_annexes", day=day, item_id=found.item_id)
+        return web.see_done(words, "meetings.item_annexes", day=day, item_id=found.item_id)
     back = url_for("meetings.item_annexes", day=day, item_id=found.item_id)
     return render_template("meetings/remove_annex.html", meeting=meeting, annex=found, back=back)
 
@@ -340,7 +314,7 @@ def authors(day: date, item_id: int) -> Answer:
     meeting = meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    form = AuthorsForm(data={"people": queries.author_ids(session, item.id)})
+    form = forms.AuthorsForm(data={"people": queries.author_ids(session, item.id)})
     known = queries.possible_authors(session)
     form.people.choices = {str(person_id): name for person_id, name in known.items()}
     if form.validate_on_submit() and form.does(
@@ -350,7 +324,7 @@ def authors(day: date, item_id: int) -> Answer:
         item_id=item_id,
         person_ids=form.people.data or (),
     ):
-        return see_done("Medförfattarna är sparade.", "meetings.item", day=day, item_id=item_id)
+        return web.see_done("Medförfattarna är sparade.", "meetings.item", day=day, item_id=item_id)
     return form.rendered("meetings/authors.html", meeting=meeting, item=item)
 
 
@@ -360,7 +334,7 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
     meeting = queries.meeting_on(session, day)
     item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
     access = ItemAccess(frozenset(queries.author_ids(session, item.id)))
-    if meeting.state not in AGENDA_OPEN or not acting().may(WRITE_ITEM, access):
+    if meeting.state not in domain.AGENDA_OPEN or not acting().may(WRITE_ITEM, access):
         raise NotFound
     return meeting, item
 
@@ -370,7 +344,7 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
 def write_item(day: date, item_id: int) -> Answer:
     """Write the background and the proposal of an item, and nothing else of it."""
     meeting, item = _item_to_write(day, item_id)
-    form = AuthorForm.for_item(item)
+    form = forms.AuthorForm.for_item(item)
     if form.is_submitted() and form.act_on_rows(request.form.get("do", "")):
         return _writing_page(meeting, item, form)
     if form.validate_on_submit() and form.does(
@@ -381,18 +355,18 @@ def write_item(day: date, item_id: int) -> Answer:
         version=form.version.data or 0,
         background=form.background.data or "",
         clauses=form.clause_texts,
-        autosaved=wants_json(),
+        autosaved=web.wants_json(),
     ):
-        if wants_json():
-            return saved(form, version=item.version_id)
+        if web.wants_json():
+            return web.saved(form, version=item.version_id)
         words = f"Ärendet ”{item.heading}” är sparat."
-        return see_done(words, "meetings.write_item", day=day, item_id=item_id)
-    if form.summary_errors and wants_json():
-        return unsaved(form)
+        return web.see_done(words, "meetings.write_item", day=day, item_id=item_id)
+    if form.summary_errors and web.wants_json():
+        return web.unsaved(form)
     return _writing_page(meeting, item, form)
 
 
-def _writing_page(meeting: Meeting, item: AgendaItem, form: AuthorForm) -> Answer:
+def _writing_page(meeting: Meeting, item: AgendaItem, form: forms.AuthorForm) -> Answer:
     session = db.session()
     return form.rendered(
         "meetings/write_item.html",
@@ -409,10 +383,10 @@ def _writing_page(meeting: Meeting, item: AgendaItem, form: AuthorForm) -> Answe
 def written_annexes(day: date, item_id: int) -> Answer:
     """Show the item's annexes to one who writes it, and take new ones."""
     meeting, item = _item_to_write(day, item_id)
-    form = AnnexForm()
+    form = forms.AnnexForm()
     if _takes_files(form, meeting, item_id):
         words = "Bilagorna är tillagda."
-        return see_done(words, "meetings.write_item", day=day, item_id=item_id)
+        return web.see_done(words, "meetings.write_item", day=day, item_id=item_id)
     return form.rendered("meetings/written_annexes.html", meeting=meeting, item=item)
 
 
@@ -424,7 +398,7 @@ def written_annex(day: date, item_id: int, number: int) -> Answer:
     found = queries.annex_by_number(db.session(), meeting_id=meeting.id, number=number)
     if found.item_id != item.id:
         raise NotFound
-    return download_stored(found)
+    return web.download_stored(found)
 
 
 @pages.route(f"{_AGENDA}/kopiera", methods=BOTH)
@@ -438,7 +412,7 @@ def copy_item(day: date) -> Answer:
     source = next((one for one in others if one.held_on.isoformat() == wanted), None)
     source = source or next((one for one in others if one.held_on < day), None)
     source = source or next(iter(others), None)
-    form = CopyForm()
+    form = forms.CopyForm()
     rows = queries.agenda(session, source.id) if source else ()
     form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
     if form.validate_on_submit() and (
@@ -451,7 +425,7 @@ def copy_item(day: date) -> Answer:
         )
     ):
         words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
-        return see_done(words, "meetings.item", day=day, item_id=made.id)
+        return web.see_done(words, "meetings.item", day=day, item_id=made.id)
     return form.rendered("meetings/copy_item.html", meeting=meeting, others=others, source=source)
 
 
@@ -464,7 +438,7 @@ def copy_agenda(day: date) -> Answer:
     held = (one for one in others if one.state is not MeetingState.CANCELLED)
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
     rows = copying.missing(session, meeting, source) if source else []
-    form = CopyAgendaForm(data={"items": [row.id for row in rows]})
+    form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
     if (
         source
@@ -478,7 +452,7 @@ def copy_agenda(day: date) -> Answer:
             with_texts=bool(form.with_texts.data),
         )
     ):
-        return see_done("Ärendena är inlagda. Läs igenom dem.", "meetings.agenda", day=day)
+        return web.see_done("Ärendena är inlagda. Läs igenom dem.", "meetings.agenda", day=day)
     return form.rendered("meetings/copy_agenda.html", meeting=meeting, source=source)
 
 
@@ -489,7 +463,7 @@ def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             text=f"Skriv underlaget till ”{item.heading}”, sammanträdet "
             f"{ui.short_date(item.meeting.day)}",
             href=url_for("meetings.write_item", day=item.meeting.day, item_id=item.id),
-            due=last_summons_day(
+            due=domain.last_summons_day(
                 item.meeting.day, association_queries.charter(session).summons_days + 1
             ),
             mine=True,

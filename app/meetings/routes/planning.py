@@ -12,21 +12,13 @@ from sqlalchemy.orm import Session
 from app.accounts import queries as accounts_queries
 from app.association import queries as association_queries
 from app.association.domain import MEETS, BodyKind
-from app.kernel import clock, db, history, ui
+from app.kernel import clock, db, history, settings, ui
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
 from app.kernel.forms import Form
-from app.kernel.settings import full_address
 from app.kernel.web import Answer, see_done, see_other
-from app.meetings import queries, services
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    WAITING_WORDS,
-    InviteePart,
-    ItemKind,
-    MeetingState,
-    WaitingReason,
-)
+from app.meetings import domain, queries, services
+from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason
 from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
@@ -129,7 +121,7 @@ def cancel(day: date) -> Answer:
         actor=acting(),
         meeting=meeting,
         reason=form.reason.data or "",
-        link=full_address(url_for("meetings.workspace", day=day)),
+        link=settings.full_address(url_for("meetings.workspace", day=day)),
     ):
         return see_done("Sammanträdet är inställt.", "meetings.workspace", day=day)
     newest = queries.last_summons(db.session(), meeting.id)
@@ -206,7 +198,7 @@ def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
         "act": f"take:{matter.id}",
         "id": matter.id,
         "heading": matter.heading,
-        "word": WAITING_WORDS[matter.reason],
+        "word": domain.WAITING_WORDS[matter.reason],
         "mark": "draft" if matter.reason is WaitingReason.WISHED else "warning",
         "notes": filter(None, (put_off, matter.told, number)),
         "due": until is not None and until <= day,
@@ -269,7 +261,7 @@ def drop_matter(day: date, waiting_id: int) -> Answer:
 def wish(day: date) -> Answer:
     """Wish for a matter; it waits until the office takes it up."""
     meeting = meeting_for(day, WISH_MATTER)
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), acting()
     if form.validate_on_submit() and form.does(

@@ -18,14 +18,8 @@ from app.kernel.settings import full_address, settings
 from app.kernel.web import Answer, download, download_stored, see_done
 from app.kernel.words import counted
 from app.meetings import documents as papers
-from app.meetings import queries, services
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    PanelLack,
-    PaperPanel,
-    last_summons_day,
-    summons_is_late,
-)
+from app.meetings import domain, queries, services
+from app.meetings.domain import PanelLack, PaperPanel
 from app.meetings.domain.changes import since_read
 from app.meetings.domain.journey import annex_files, before_sending, finds_in_summons
 from app.meetings.domain.replying import answer_words
@@ -116,7 +110,7 @@ def remind_unopened(day: date) -> Answer:
 def summons(day: date) -> Answer:
     """Show the summons: as it would be sent, to the office; as it was sent, to everybody else."""
     meeting = meeting_for(day, READ_AGENDA)
-    if acting().may(PLAN_MEETINGS, meeting) and meeting.state in AGENDA_OPEN:
+    if acting().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
         return _preview(meeting, SendForm())
     sent = queries.last_document(db.session(), meeting.id)
     return (
@@ -149,8 +143,8 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         context=before.data if before and not changed else context,
         before=before,
         changed=changed,
-        late=summons_is_late(meeting.day, clock.today(), days),
-        last_day=last_summons_day(meeting.day, days),
+        late=domain.summons_is_late(meeting.day, clock.today(), days),
+        last_day=domain.last_summons_day(meeting.day, days),
         days=days,
         button_label=_button(who.letters, revised=before is not None),
         called=who.told,
@@ -252,7 +246,7 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
     newest_version = newest.version if newest else found.version
     sent = queries.sent_papers(db.session(), meeting, found.version)
     # Where the number by itself means another annex: to the office, and in the minutes.
-    apart = acting().may(PLAN_MEETINGS, meeting) or meeting.state not in AGENDA_OPEN
+    apart = acting().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
     person_id = acting().person_id
     earlier, read_at = sending.read_before(db.session(), sent=found, person_id=person_id)
     news = since_read(earlier.data, found.data) if earlier else None

@@ -15,8 +15,7 @@ from app.kernel import ui
 from app.kernel.actor import Actor
 from app.kernel.hooks import Task
 from app.meetings import queries, services
-from app.meetings.domain import MeetingState, last_summons_day
-from app.meetings.domain.replying import forecast, worries
+from app.meetings.domain import MeetingState, last_summons_day, replying
 from app.meetings.policies import PLAN_MEETINGS
 from app.meetings.queries import MeetingRow
 from app.meetings.queries.replies import AheadRow, called_by_seats, replies_ahead
@@ -90,8 +89,8 @@ def _short(session: Session, rows: list[AheadRow], today: date) -> Iterator[Task
         seats = association_queries.seats_at(session, body_id=body_id, day=held_on)
         own = asked[0].body_kind is BodyKind.BOARD
         least = association_queries.charter(session).board_seats if own else 0
-        foreseen = forecast(called_by_seats(seats, asked), least)
-        if worries(foreseen, held_on, today):
+        foreseen = replying.forecast(called_by_seats(seats, asked), least)
+        if replying.worries(foreseen, held_on, today):
             body = in_text(asked[0].body_name)
             yield Task(
                 text=f"Se till att {body} blir beslutsför {ui.short_date(held_on)}",

@@ -9,8 +9,7 @@ from typing import NamedTuple
 from flask import url_for
 
 from app.association import queries as association_queries
-from app.kernel import clock, db
-from app.kernel.mail_states import summary
+from app.kernel import clock, db, mail_states
 from app.meetings.documents import SinceSent, since_sent
 from app.meetings.domain import NOT_OVER, STATE_WORDS, MeetingState, Standing, standing_items
 from app.meetings.domain.journey import AgendaFacts, ItemFacts, Lack, PanelLack
@@ -165,5 +164,5 @@ def delivered(recipients: Sequence[RecipientRow]) -> str:
     """Return "12 av 14 skickade, 2 på papper", in a sentence's words."""
     by_mail = [recipient.letter for recipient in recipients if recipient.email]
     paper = len(recipients) - len(by_mail)
-    words = summary(by_mail)
+    words = mail_states.summary(by_mail)
     return f"{words}, {paper} på papper" if paper else words

@@ -21,31 +21,8 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
 from app.kernel.texts import att_clauses
-from app.meetings import queries
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    MEETING_MACHINE,
-    UNSENT,
-    ItemDetails,
-    ItemKind,
-    MeetingEvent,
-    MeetingFacts,
-    MeetingState,
-    Standing,
-    clean_heading,
-    moved,
-    place_of_new,
-    standing_items,
-)
+from app.meetings import domain, models, queries
 from app.meetings.domain.agenda import StandingItem, follow_previous, named
-from app.meetings.models import (
-    AgendaItem,
-    Annex,
-    ItemAuthor,
-    Meeting,
-    ProposalClause,
-    WaitingMatter,
-)
 from app.registry import services as registry
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
@@ -53,7 +30,7 @@ previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
 )
 
 
-_WRITTEN = frozenset({MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING})
+_WRITTEN = frozenset({domain.MeetingState.IN_SESSION, domain.MeetingState.MINUTES_DRAFTING})
 
 
 @contextmanager
@@ -69,13 +46,13 @@ def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterato
         anew = partial(follow_previous, before=before, now=now, held=held)
         if meeting.state in _WRITTEN:
             previous_changed(session, meeting.id, anew)
-        if meeting.state in AGENDA_OPEN:
+        if meeting.state in domain.AGENDA_OPEN:
             if now and not before and meeting.body.kind is not BodyKind.BOARD:
                 _add_previous(session, actor, meeting, now)
             _follow(session, actor, meeting, anew)
 
 
-def previous(session: Session, body_id: int) -> dict[Meeting, str]:
+def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
     """Return the body's meetings in order, each with the name of the one before ("" for none)."""
     meetings = queries.meetings_of_body(session, body_id)
     names = named([(one.held_on, one.starts_at) for one in meetings])
@@ -83,11 +60,11 @@ def previous(session: Session, body_id: int) -> dict[Meeting, str]:
 
 
 def _follow(
-    session: Session, actor: Actor | None, meeting: Meeting, anew: Callable[[str], str]
+    session: Session, actor: Actor | None, meeting: models.Meeting, anew: Callable[[str], str]
 ) -> None:
     for item in queries.items(session, meeting.id):
         wrong = [one for one in item.clauses if anew(one.text) != one.text]
-        if item.standing is not Standing.PREVIOUS_MINUTES or not wrong:
+        if item.standing is not domain.Standing.PREVIOUS_MINUTES or not wrong:
             continue
         for clause in wrong:
             clause.text = anew(clause.text)
@@ -97,13 +74,15 @@ def _follow(
     session.flush()
 
 
-def _add_previous(session: Session, actor: Actor | None, meeting: Meeting, now: str) -> None:
+def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting, now: str) -> None:
     """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
     items = queries.items(session, meeting.id)
     charter = association_queries.charter(session)
-    fixed = standing_items(charter.fixed_items, now)
-    place = next((n for n, x in enumerate(fixed) if x.standing is Standing.PREVIOUS_MINUTES), None)
-    if place is None or any(item.standing is Standing.PREVIOUS_MINUTES for item in items):
+    fixed = domain.standing_items(charter.fixed_items, now)
+    place = next(
+        (n for n, x in enumerate(fixed) if x.standing is domain.Standing.PREVIOUS_MINUTES), None
+    )
+    if place is None or any(item.standing is domain.Standing.PREVIOUS_MINUTES for item in items):
         return
     earlier = {one.heading for one in fixed[:place]}
     at = max((n for n, item in enumerate(items, start=1) if item.heading in earlier), default=0)
@@ -116,21 +95,23 @@ def _add_previous(session: Session, actor: Actor | None, meeting: Meeting, now: 
     _note_item(session, actor, added, "added", sentence)
 
 
-def standing_row(meeting: Meeting, position: int, fixed: StandingItem) -> AgendaItem:
+def standing_row(meeting: models.Meeting, position: int, fixed: StandingItem) -> models.AgendaItem:
     """Return a fixed item of the rules of procedure, with its usual proposal, as it is stored."""
-    return AgendaItem(
+    return models.AgendaItem(
         meeting_id=meeting.id,
         position=position,
         kind=fixed.kind,
         standing=fixed.standing,
         heading=fixed.heading,
-        clauses=[ProposalClause(position=n, text=x) for n, x in enumerate(fixed.clauses, start=1)],
+        clauses=[
+            models.ProposalClause(position=n, text=x) for n, x in enumerate(fixed.clauses, start=1)
+        ],
     )
 
 
-def renumber(session: Session, meeting: Meeting) -> None:
+def renumber(session: Session, meeting: models.Meeting) -> None:
     """Number the annexes 1, 2, 3 in the order of the agenda; a sent number stays as it is."""
-    if meeting.state not in UNSENT:
+    if meeting.state not in domain.UNSENT:
         return
     session.flush()
     papers = queries.annex_entities(session, meeting.id)
@@ -139,11 +120,13 @@ def renumber(session: Session, meeting: Meeting) -> None:
     for sign in (-1, 1):  # by way of negative numbers, since each number is taken only once
         for paper in wrong:
             session.execute(
-                update(Annex).where(Annex.id == paper.id).values(number=sign * wanted[paper.id])
+                update(models.Annex)
+                .where(models.Annex.id == paper.id)
+                .values(number=sign * wanted[paper.id])
             )
 
 
-def next_number(session: Session, meeting: Meeting) -> int:
+def next_number(session: Session, meeting: models.Meeting) -> int:
     """Return the number of an annex that is added now; a number that was sent is not used again."""
     queries.lock_meeting(session, meeting.id)
     present = [paper.number for paper in queries.annex_entities(session, meeting.id)]
@@ -153,7 +136,7 @@ def next_number(session: Session, meeting: Meeting) -> int:
     return max([0, *present, *frozen]) + 1
 
 
-_MAY_DECIDE = AGENDA_OPEN | _WRITTEN | {MeetingState.FROZEN}
+_MAY_DECIDE = domain.AGENDA_OPEN | _WRITTEN | {domain.MeetingState.FROZEN}
 
 
 def case_left(
@@ -171,7 +154,7 @@ def case_left(
         registry.matter_lost(session, actor, case_id)
 
 
-def wait_again(session: Session, matters: Iterable[WaitingMatter]) -> None:
+def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> None:
     """Put matters back in the queue whose item has left the agenda or whose meeting is off."""
     for matter in matters:
         matter.agenda_item_id = None
@@ -188,24 +171,26 @@ class ItemValues(TypedDict, total=False):
     """What people write of an item besides its proposal."""
 
     heading: str
-    kind: ItemKind
+    kind: domain.ItemKind
     background: str
     presenter: str
     case_id: int | None
     subordinate: bool
-    details: ItemDetails
+    details: domain.ItemDetails
 
 
-def add_standing_items(session: Session, meeting: Meeting) -> None:
+def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     """Give a new meeting the fixed items of the rules of procedure with their usual proposals.
 
     The board met before it had Klubba; a committee without an earlier meeting has no minutes.
     """
     charter = association_queries.charter(session)
     before = previous(session, meeting.body_id)[meeting]
-    fixed_items = standing_items(charter.fixed_items, before)
+    fixed_items = domain.standing_items(charter.fixed_items, before)
     if not before and meeting.body.kind is not BodyKind.BOARD:
-        fixed_items = tuple(x for x in fixed_items if x.standing is not Standing.PREVIOUS_MINUTES)
+        fixed_items = tuple(
+            x for x in fixed_items if x.standing is not domain.Standing.PREVIOUS_MINUTES
+        )
     session.add_all(standing_row(meeting, at, one) for at, one in enumerate(fixed_items, start=1))
     session.flush()
 
@@ -214,14 +199,14 @@ def add_item(
     session: Session,
     *,
     actor: Actor | None,
-    meeting: Meeting,
+    meeting: models.Meeting,
     clauses: Iterable[str] = (),
-    standing: Standing = Standing.NONE,
+    standing: domain.Standing = domain.Standing.NONE,
     added_late: bool = False,
     marked_up: bool | None = None,
     once: str = "",
     **values: Unpack[ItemValues],
-) -> AgendaItem:
+) -> models.AgendaItem:
     """Add an item ahead of the fixed ones at the end; a subordinate one goes last ("13 a").
 
     A background that is copied is read as it was: ``marked_up`` comes along. ``once`` names the
@@ -231,12 +216,12 @@ def add_item(
         DomainError: ``agenda.no_heading`` on ``heading``; what is wrong with the details;
             ``meeting.agenda_closed`` once the meeting has begun, unless ``added_late``.
     """
-    wanted = _kept({"heading": "", "kind": ItemKind.DECISION, "background": "", **values})
+    wanted = _kept({"heading": "", "kind": domain.ItemKind.DECISION, "background": "", **values})
     if added_late:
         begin_agenda(session, actor=actor, meeting=meeting)
     else:
         open_agenda(session, actor, meeting)
-    item = AgendaItem(
+    item = models.AgendaItem(
         meeting_id=meeting.id, position=0, standing=standing, added_late=added_late, **wanted
     )
     item.marked_up = is_marked_up(item.background) if marked_up is None else marked_up
@@ -252,7 +237,7 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
     found = dict(values)
     if not found["heading"].strip():
         raise DomainError("agenda.no_heading", field="heading")
-    details = found.pop("details", ItemDetails())
+    details = found.pop("details", domain.ItemDetails())
     if details.planned_minutes is not None and not 0 < details.planned_minutes <= LONGEST:
         raise DomainError("agenda.minutes", field="planned_minutes")
     if details.election_count is not None and details.election_count < 1:
@@ -262,43 +247,47 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
     for name, value in found.items():
         if type(value) is str:  # and not a kind
             found[name] = value.strip()
-    return found | {"heading": clean_heading(found["heading"])}
+    return found | {"heading": domain.clean_heading(found["heading"])}
 
 
-def details_of(item: AgendaItem) -> ItemDetails:
+def details_of(item: models.AgendaItem) -> domain.ItemDetails:
     """Return how long an item is thought to take, and whom it elects."""
-    return ItemDetails(**{name: getattr(item, name) for name in ItemDetails.__slots__})
+    return domain.ItemDetails(
+        **{name: getattr(item, name) for name in domain.ItemDetails.__slots__}
+    )
 
 
-def _clauses(texts: Iterable[str]) -> list[ProposalClause]:
+def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:
     return [
-        ProposalClause(position=position, text=text)
+        models.ProposalClause(position=position, text=text)
         for position, text in enumerate(att_clauses(texts), start=1)
     ]
 
 
-def _place(session: Session, meeting: Meeting, item: AgendaItem, *, last: bool) -> None:
+def _place(
+    session: Session, meeting: models.Meeting, item: models.AgendaItem, *, last: bool
+) -> None:
     present = list(queries.items(session, meeting.id))
     charter = association_queries.charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
-    at = len(present) if last else place_of_new([i.heading for i in present], closing)
+    at = len(present) if last else domain.place_of_new([i.heading for i in present], closing)
     session.add(item)
     session.flush()
     order = [other.id for other in present]
     _write_order(session, meeting, [*order[:at], item.id, *order[at:]])
 
 
-def open_agenda(session: Session, actor: Actor | None, meeting: Meeting) -> None:
+def open_agenda(session: Session, actor: Actor | None, meeting: models.Meeting) -> None:
     """Refuse when the meeting has begun; the first act on the agenda takes the meeting's step."""
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
     begin_agenda(session, actor=actor, meeting=meeting)
 
 
-def begin_agenda(session: Session, *, actor: Actor | None, meeting: Meeting) -> None:
+def begin_agenda(session: Session, *, actor: Actor | None, meeting: models.Meeting) -> None:
     """Take a planned meeting to the writing of its agenda; does nothing later on."""
-    if meeting.state is MeetingState.PLANNED:
-        event, sentence = MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
+    if meeting.state is domain.MeetingState.PLANNED:
+        event, sentence = domain.MeetingEvent.BEGIN_AGENDA, "började skriva dagordningen"
         step(session, actor=actor, meeting=meeting, event=event, sentence=sentence)
 
 
@@ -306,12 +295,12 @@ def step(
     session: Session,
     *,
     actor: Actor | None,
-    meeting: Meeting,
-    event: MeetingEvent,
+    meeting: models.Meeting,
+    event: domain.MeetingEvent,
     sentence: str,
-    facts: MeetingFacts | None = None,
+    facts: domain.MeetingFacts | None = None,
     **noted: Any,
-) -> MeetingState:
+) -> domain.MeetingState:
     """Take the meeting one step on; minutes and publication use it for their events.
 
     Raises:
@@ -321,9 +310,9 @@ def step(
         session,
         actor=actor,
         subject=meeting,
-        machine=MEETING_MACHINE,
+        machine=domain.MEETING_MACHINE,
         event=event,
-        facts=facts or MeetingFacts(),
+        facts=facts or domain.MeetingFacts(),
         sentence=sentence,
         **noted,
     )
@@ -333,13 +322,13 @@ def edit_item(
     session: Session,
     *,
     actor: Actor | None,
-    meeting: Meeting,
+    meeting: models.Meeting,
     item_id: int,
     version: int,
     clauses: Iterable[str] | None = None,
     autosaved: bool = False,
     **values: Unpack[ItemValues],
-) -> AgendaItem:
+) -> models.AgendaItem:
     """Save what is given of an item; the rest stays, and its earlier wording is in the log.
 
     Raises:
@@ -379,7 +368,7 @@ def edit_item(
     return item
 
 
-def _write_clauses(session: Session, item: AgendaItem, proposal: Sequence[str]) -> None:
+def _write_clauses(session: Session, item: models.AgendaItem, proposal: Sequence[str]) -> None:
     item.clauses = []
     session.flush()  # the old rows leave before the new ones take their places
     item.clauses = _clauses(proposal)
@@ -401,17 +390,17 @@ def _texts(
 
 
 def move_item(
-    session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int, step: int
+    session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int, step: int
 ) -> None:
     """Move an item ``step`` places (-1 up, 1 down); at the end it stays where it is."""
     order = [item.id for item in queries.items(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
-    order_items(session, actor=actor, meeting=meeting, order=moved(order, item_id, step))
+    order_items(session, actor=actor, meeting=meeting, order=domain.moved(order, item_id, step))
 
 
 def order_items(
-    session: Session, *, actor: Actor | None, meeting: Meeting, order: Sequence[int]
+    session: Session, *, actor: Actor | None, meeting: models.Meeting, order: Sequence[int]
 ) -> None:
     """Put the items in this order.
 
@@ -428,18 +417,20 @@ def order_items(
     _note(session, actor, meeting, "reordered", "ändrade ordningen på dagordningen", order=present)
 
 
-def _write_order(session: Session, meeting: Meeting, order: Sequence[int]) -> None:
+def _write_order(session: Session, meeting: models.Meeting, order: Sequence[int]) -> None:
     """Give positions beside the version count: moving is no conflict for one who writes."""
     for position, item_id in enumerate(order, start=1):
         session.execute(
-            update(AgendaItem)
-            .where(AgendaItem.id == item_id, AgendaItem.position != position)
+            update(models.AgendaItem)
+            .where(models.AgendaItem.id == item_id, models.AgendaItem.position != position)
             .values(position=position)
         )
     renumber(session, meeting)
 
 
-def remove_item(session: Session, *, actor: Actor | None, meeting: Meeting, item_id: int) -> None:
+def remove_item(
+    session: Session, *, actor: Actor | None, meeting: models.Meeting, item_id: int
+) -> None:
     """Take an item with its proposal and annexes off the agenda; its words stay in the log."""
     item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
     open_agenda(session, actor, meeting)
@@ -461,7 +452,7 @@ def remove_item(session: Session, *, actor: Actor | None, meeting: Meeting, item
     for paper in papers:
         session.delete(paper)
     wait_again(session, matters)
-    session.execute(delete(ItemAuthor).where(ItemAuthor.agenda_item_id == item.id))
+    session.execute(delete(models.ItemAuthor).where(models.ItemAuthor.agenda_item_id == item.id))
     earlier = item.case_id
     session.delete(item)
     session.flush()

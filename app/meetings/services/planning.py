@@ -17,17 +17,8 @@ from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError
 from app.kernel.occasion import Occasion
 from app.kernel.words import listed
-from app.meetings import queries
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    MEETING_MACHINE,
-    Hours,
-    InviteePart,
-    MeetingEvent,
-    MeetingState,
-    agenda_is_shared,
-    check_link,
-)
+from app.meetings import domain, queries
+from app.meetings.domain import Hours, InviteePart, MeetingEvent, MeetingState
 from app.meetings.models import Invitee, Meeting, WaitingMatter
 from app.meetings.queries.replies import reply_rows
 from app.meetings.services.agenda import add_standing_items, following, remove_item, step
@@ -93,7 +84,7 @@ def _checked(
     """Return the values as the columns keep them, or refuse them."""
     held_on, starts_at, ends_at = values["held_on"], values["starts_at"], values["ends_at"]
     hours = Hours.of(held_on, starts_at, ends_at, values.get("ends_on"))
-    check_link(values.get("digital_link", ""))
+    domain.check_link(values.get("digital_link", ""))
     if not values["place"].strip():
         raise DomainError("meeting.no_place", field="place")
     check_free(session, body_id=body_id, hours=hours, own_id=own_id)
@@ -164,7 +155,7 @@ def edit_meeting(
         DomainError: as in :func:`create_meeting`, or when the meeting has begun.
         EditConflict: when somebody else saved other values since ``version``.
     """
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
     ends_on, later = values.get("ends_on"), values["held_on"] - meeting.held_on
     if ends_on is not None and ends_on == meeting.ends_on:
@@ -175,7 +166,7 @@ def edit_meeting(
         return meeting
     noted: dict[str, object] = {"after": {name: editing.shown(changed[name]) for name in changed}}
     if later:
-        told = agenda_is_shared(meeting.state, meeting.calendar_sequence)
+        told = domain.agenda_is_shared(meeting.state, meeting.calendar_sequence)
         noted |= {"address": meeting.day.address, "told": told}
     with following(session, actor=actor, body_id=meeting.body_id):
         noted |= editing.save(session, meeting, changed, version=version, labels=_LABELS) or {}
@@ -215,7 +206,7 @@ def set_invitees(
     invited: Iterable[tuple[int, InviteePart]],
 ) -> None:
     """Let exactly these people outside the body get the summons, each in one column."""
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.started")
     wanted = dict(invited)
     rows = {row.person_id: row for row in queries.invitee_rows(session, meeting.id)}
@@ -274,7 +265,7 @@ def _take_back(session: Session, actor: Actor | None, meeting: Meeting) -> list[
 
 def _matters_elsewhere(session: Session, meeting: Meeting) -> set[int]:
     """Return the items none of whose matters still waited; the others have theirs back."""
-    cancel = f"{MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
+    cancel = f"{domain.MEETING_MACHINE.name}.{MeetingEvent.CANCEL}"
     cancelled = next(one for one in history.events(session, meeting) if one.action == cancel)
     back, gone = set(), set()
     for matter_id, item_id in cancelled.details.get("matters", ()):

@@ -25,15 +25,8 @@ from app.kernel.outbox import messages_about
 from app.kernel.settings import full_address
 from app.kernel.words import counted
 from app.meetings import documents as papers
-from app.meetings import notifications, queries
-from app.meetings.domain import (
-    SUMMONS_WORDS,
-    MeetingEvent,
-    MeetingFacts,
-    SummonsKind,
-    last_summons_day,
-    summons_is_late,
-)
+from app.meetings import domain, notifications, queries
+from app.meetings.domain import MeetingEvent, MeetingFacts, SummonsKind
 from app.meetings.domain.by_link import PACKET_WAIT
 from app.meetings.domain.changes import only_called_changed
 from app.meetings.domain.journey import annex_files, finds_in_summons
@@ -194,9 +187,9 @@ def _stays_inside(
 def _check_late(session: Session, meeting: Meeting, *, accepted: bool) -> bool:
     """Say whether the sending is late; refuse unless somebody has accepted that (rule SUM)."""
     days = association_queries.charter(session).summons_days
-    late = summons_is_late(meeting.held_on, clock.today(), days)
+    late = domain.summons_is_late(meeting.held_on, clock.today(), days)
     if late and not accepted:
-        last_day = last_summons_day(meeting.held_on, days).isoformat()
+        last_day = domain.last_summons_day(meeting.held_on, days).isoformat()
         raise DomainError("summons.late", field="late_accepted", last_day=last_day, days=days)
     return late
 
@@ -290,7 +283,7 @@ def _record(
         case_id=meeting.case_id,
         direction=Direction.OUT,
         counterpart=f"{recipients} sammankallade",
-        content=f"{SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
+        content=f"{domain.SUMMONS_WORDS[kind]}, sammanträde {meeting.day.text}",
         file_version_ids=tuple(dict.fromkeys([file.id, *annexes])) if file else (),
     )
     return sent

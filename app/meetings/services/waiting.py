@@ -9,30 +9,17 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.documents.engine import is_marked_up
-from app.kernel import clock, history
+from app.kernel import clock, history, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
-from app.kernel.texts import att_clauses
-from app.meetings import queries
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    ItemDetails,
-    ItemKind,
-    MeetingState,
-    Standing,
-    WaitingReason,
-)
+from app.meetings import domain, queries
+from app.meetings.domain import ItemDetails, ItemKind, MeetingState, Standing, WaitingReason
 from app.meetings.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.queries.agenda import ITEM_REMOVED, heading_of
-from app.meetings.services.agenda import (
-    ItemValues,
-    add_item,
-    details_of,
-    edit_item,
-    remove_item,
-)
+from app.meetings.services import agenda
+from app.meetings.services.agenda import ItemValues
 from app.meetings.services.annexes import add_stored
 from app.registry.domain import AgendaMatter, MeetingAhead
 
@@ -74,9 +61,11 @@ def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter)
         "case_id": matter.case_id,
     }
     if item is None:
-        item = add_item(session, actor=actor, meeting=meeting, clauses=matter.clauses, **words)
+        item = agenda.add_item(
+            session, actor=actor, meeting=meeting, clauses=matter.clauses, **words
+        )
     else:
-        edit_item(
+        agenda.edit_item(
             session,
             actor=actor,
             meeting=meeting,
@@ -92,10 +81,12 @@ def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter)
 def take_off(session: Session, actor: Actor, case_id: int) -> bool:
     """Take a case off every agenda that can still be written; say whether it stood on any."""
     open_items = [
-        item for item in queries.items_about(session, case_id) if item.meeting.state in AGENDA_OPEN
+        item
+        for item in queries.items_about(session, case_id)
+        if item.meeting.state in domain.AGENDA_OPEN
     ]
     for item in open_items:
-        remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
+        agenda.remove_item(session, actor=actor, meeting=item.meeting, item_id=item.id)
     return bool(open_items)
 
 
@@ -114,7 +105,7 @@ def set_authors(
         DomainError: ``agenda.author_without_login`` on ``people``; ``meeting.agenda_closed``.
     """
     item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    if meeting.state not in AGENDA_OPEN:
+    if meeting.state not in domain.AGENDA_OPEN:
         raise DomainError("meeting.agenda_closed")
     known = queries.possible_authors(session)
     wanted = set(person_ids)
@@ -151,7 +142,7 @@ def copy_item(
     source = queries.item_of_body(session, body_id=meeting.body_id, item_id=item_id)
     clauses = [clause.text for clause in source.clauses]
     papers = queries.papers_of(session, source) if with_annexes else ()
-    return _made_of(session, actor, meeting, source, clauses, details_of(source), papers)
+    return _made_of(session, actor, meeting, source, clauses, agenda.details_of(source), papers)
 
 
 def _made_of(
@@ -163,7 +154,7 @@ def _made_of(
     details: ItemDetails,
     papers: Iterable[Annex],
 ) -> AgendaItem:
-    item = add_item(
+    item = agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
@@ -226,7 +217,7 @@ def wait(
         heading=heading.strip(),
         background=background.strip(),
         marked_up=is_marked_up(background) if marked_up is None else marked_up,
-        clauses=list(att_clauses(clauses)),
+        clauses=list(texts.att_clauses(clauses)),
         case_id=case_id,
         presenter=presenter.strip(),
         not_before=not_before,
@@ -261,7 +252,7 @@ def take_up(
         item = _notify_in_one(session, actor, meeting, matter)
     else:
         earlier = matter.earlier_item
-        details = details_of(earlier) if earlier else ItemDetails()
+        details = agenda.details_of(earlier) if earlier else ItemDetails()
         papers = queries.papers_of(session, earlier) if earlier else ()
         item = _made_of(session, actor, meeting, matter, matter.clauses, details, papers)
     matter.agenda_item_id = item.id
@@ -282,7 +273,7 @@ def _notify_in_one(
     )
     item_id = next(gathered, None)
     if item_id is None:
-        return add_item(
+        return agenda.add_item(
             session,
             actor=actor,
             meeting=meeting,
@@ -292,7 +283,7 @@ def _notify_in_one(
             clauses=NOTIFY_CLAUSES,
         )
     item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
-    return edit_item(
+    return agenda.edit_item(
         session,
         actor=actor,
         meeting=meeting,
@@ -353,7 +344,7 @@ def put_back(session: Session, *, actor: Actor, meeting: Meeting, entry_id: int)
 
 def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -> None:
     kept = entry.details
-    item = add_item(
+    item = agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,

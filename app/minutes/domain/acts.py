@@ -10,6 +10,7 @@ from typing import Any
 
 from app.kernel.words import listed
 from app.meetings.domain.states import minutes_after
+from app.minutes.domain import motions
 from app.minutes.domain.ballots import (
     abstention_sentences,
     aside,
@@ -35,18 +36,6 @@ from app.minutes.domain.facts import (
     StatementFacts,
 )
 from app.minutes.domain.leading import unwritten_amendment, unwritten_finding
-from app.minutes.domain.motions import (
-    ON_THE_PROPOSAL,
-    may_move,
-    motion_sentence,
-    motion_sentences,
-    names,
-    owner,
-    proposition_sentences,
-    still_to_put,
-    suggestions,
-    withdrawn_sentence,
-)
 from app.minutes.domain.outcomes import RETURNS
 from app.minutes.domain.presence import Attendee, PresenceTable
 from app.minutes.domain.terms import BallotKind, MotionKind, Place, Problem, StatementKind, Weight
@@ -58,7 +47,7 @@ def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any
     What was put after a ballot is told where that ballot ends, so that every template, of whatever
     age, keeps the order.
     """
-    told = iter(proposition_sentences(facts, one.place))
+    told = iter(motions.proposition_sentences(facts, one.place))
     first: list[str] = []
     ballots: list[dict[str, Any]] = []
     for each in one.deliberation.in_turn:
@@ -69,7 +58,7 @@ def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any
         else:
             first.append(next(told))
     return {
-        "yrkanden": motion_sentences(facts, one.place),
+        "yrkanden": motions.motion_sentences(facts, one.place),
         "propositionsordning": first,
         "omrostningar": ballots,
     }
@@ -137,7 +126,7 @@ def dissent_lines(facts: MinutesFacts, place: int, alike: Sequence[DissentFacts]
     """Return dissents that are alike in one sentence, then the motivation of a single one."""
     people = [one.attendee_id for one in alike]
     favour = _in_favour(facts, place, alike[0], people)
-    sentence = f"{names(facts, people)} reserverar sig mot beslutet{favour}."
+    sentence = f"{motions.names(facts, people)} reserverar sig mot beslutet{favour}."
     return [sentence, *_motivation(alike[0])]
 
 
@@ -158,7 +147,7 @@ def _in_favour(facts: MinutesFacts, place: int, one: DissentFacts, people: Seque
     if set(people) <= set(motion.movers):
         own = "sitt eget" if len(people) == 1 else "sitt gemensamma"
         return f" till förmån för {own} yrkande"
-    return f" till förmån för {owner(names(facts, motion.movers))} yrkande"
+    return f" till förmån för {motions.owner(motions.names(facts, motion.movers))} yrkande"
 
 
 def _motivation(one: DissentFacts) -> list[str]:
@@ -260,7 +249,7 @@ def kind_of(thing: PropositionFacts | BallotFacts) -> ActKind:
 def act_words(facts: MinutesFacts, place: int, part: ActKind, thing: Any) -> str:
     """Return one motion, question, ballot, dissent or statement in a few sentences."""
     if part is ActKind.MOTION:
-        tell = withdrawn_sentence if thing.withdrawn else motion_sentence
+        tell = motions.withdrawn_sentence if thing.withdrawn else motions.motion_sentence
         return tell(facts, thing)
     if part is ActKind.PROPOSITION:
         return _put(facts, place, thing)
@@ -274,7 +263,7 @@ def act_words(facts: MinutesFacts, place: int, part: ActKind, thing: Any) -> str
 def _put(facts: MinutesFacts, place: int, thing: Any) -> str:
     put = facts.at(place).deliberation.propositions
     if thing in put:
-        return proposition_sentences(facts, place)[put.index(thing)]
+        return motions.proposition_sentences(facts, place)[put.index(thing)]
     return f"Ordföranden ställer proposition på {thing.asked} och finner att {thing.found}."
 
 
@@ -293,7 +282,7 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
         return
     yield from _motions(facts.table, one)
     yield from _never_put(facts, one)
-    voted = any(ballot.yes_means == ON_THE_PROPOSAL for ballot in one.deliberation.ballots)
+    voted = any(ballot.yes_means == motions.ON_THE_PROPOSAL for ballot in one.deliberation.ballots)
     if not voted and unwritten_amendment(facts, one.place):
         sentence = "ett ändringsyrkande vann, men beslutet är fortfarande förslaget."
         yield _problem(
@@ -329,7 +318,7 @@ def _motions(table: PresenceTable, one: ParagraphFacts) -> Iterator[Problem]:
             "det finns yrkanden men inte hur ordföranden ställde frågan. Skriv till det.",
             Weight.WARNING,
         )
-    may = {person.id for person in may_move(table, one.place)}
+    may = {person.id for person in motions.may_move(table, one.place)}
     wrong = {key for motion in standing for key in motion.movers} - may
     for person in table.attendees:
         if person.id in wrong:
@@ -344,13 +333,13 @@ def _motions(table: PresenceTable, one: ParagraphFacts) -> Iterator[Problem]:
 def _never_put(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     """Point out a motion that the chair never put, unless questions were put in own words (K3)."""
     put = one.deliberation.propositions
-    left = still_to_put(facts, one.place)
-    own_words = len(left) + len(put) > len(suggestions(facts, one.place))
+    left = motions.still_to_put(facts, one.place)
+    own_words = len(left) + len(put) > len(motions.suggestions(facts, one.place))
     if not put or own_words or one.outcome in RETURNS:
         return
     voted = {ballot.no_means for ballot in one.deliberation.ballots}
     for each in left:
-        if each.no_means in voted or each.asked == ON_THE_PROPOSAL:
+        if each.no_means in voted or each.asked == motions.ON_THE_PROPOSAL:
             continue
         sentence = f"det står inte att ordföranden ställde proposition på {each.asked}."
         what = "Skriv till det, eller ange att yrkandet är återtaget."
@@ -380,7 +369,7 @@ def _deliberation_checks_ballot(
             "ballot_too_many",
             f"{which} har fler röster än det finns röstande. Rätta rösterna eller närvaron.",
         )
-    lost = found.passed is False and ballot.yes_means == ON_THE_PROPOSAL
+    lost = found.passed is False and ballot.yes_means == motions.ON_THE_PROPOSAL
     if lost and one.proposal and one.clauses == one.proposal:
         yield _problem(
             one,

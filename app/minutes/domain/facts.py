@@ -16,16 +16,8 @@ from functools import cached_property
 
 from app.association.domain import Charter
 from app.meetings.domain import Hours, ItemKind, MeetingState, Standing
+from app.minutes.domain import terms
 from app.minutes.domain.presence import Attendee, PresenceTable, presence_table
-from app.minutes.domain.terms import (
-    BallotKind,
-    Choice,
-    Majority,
-    MotionKind,
-    Outcome,
-    StatementKind,
-    runs_label,
-)
 from app.minutes.domain.terms import runs as number_runs
 
 _LEAD = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
@@ -56,7 +48,7 @@ class MotionFacts:
     """What somebody moved; ``text`` follows "yrkar att" and is empty for the usual words."""
 
     id: int
-    kind: MotionKind
+    kind: terms.MotionKind
     movers: tuple[int, ...]
     text: str = ""
     withdrawn: bool = False
@@ -84,16 +76,16 @@ class BallotFacts:
     """One vote: by name with ``votes``, or secret with counts only."""
 
     id: int
-    kind: BallotKind = BallotKind.QUESTION
+    kind: terms.BallotKind = terms.BallotKind.QUESTION
     secret: bool = False
     yes_means: str = ""
     no_means: str = ""
-    majority: Majority = Majority.SIMPLE
-    votes: tuple[tuple[int, Choice], ...] = ()
+    majority: terms.Majority = terms.Majority.SIMPLE
+    votes: tuple[tuple[int, terms.Choice], ...] = ()
     yes_count: int | None = None
     no_count: int | None = None
     abstain_count: int | None = None
-    casting: Choice | None = None
+    casting: terms.Choice | None = None
     lot_fell_on: str = ""
     candidates: tuple[CandidateFacts, ...] = ()
     question: str = ""  # of a § where others take part in it than in the rest
@@ -118,7 +110,7 @@ class StatementFacts:
     """What is noted after the decision, for somebody or for the body."""
 
     id: int
-    kind: StatementKind
+    kind: terms.StatementKind
     text: str
     attendee_id: int | None = None
 
@@ -208,7 +200,7 @@ class ParagraphFacts:
     from_proposal: bool = False  # the decision has not been touched
     annexes: tuple[AnnexFacts, ...] = ()
     version: int = 0
-    outcome: Outcome = Outcome.NONE
+    outcome: terms.Outcome = terms.Outcome.NONE
     outcome_reason: str = ""
     tabled_until: date | None = None
     behind_closed_doors: bool = False
@@ -329,4 +321,4 @@ class MinutesFacts:
         numbers = [
             self.at(place).number for first, last in runs for place in range(first, last + 1)
         ]
-        return runs_label(self.pattern, number_runs(numbers), self.held_on.year)
+        return terms.runs_label(self.pattern, number_runs(numbers), self.held_on.year)

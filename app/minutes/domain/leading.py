@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
+from app.minutes.domain import motions
 from app.minutes.domain.ballots import result
 from app.minutes.domain.facts import (
     BallotFacts,
@@ -17,13 +18,7 @@ from app.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
 )
-from app.minutes.domain.motions import (
-    ON_THE_PROPOSAL,
-    Suggestion,
-    body_words,
-    still_to_put,
-    suggestions,
-)
+from app.minutes.domain.motions import Suggestion
 from app.minutes.domain.outcomes import RETURNS, matters
 from app.minutes.domain.terms import MotionKind, Outcome
 
@@ -104,7 +99,7 @@ def to_say(facts: MinutesFacts, place: int) -> Spoken | None:
 def unanswered(facts: MinutesFacts, place: int) -> list[Suggestion]:
     """Return the usual questions that have neither been put nor voted on."""
     answered = [one.question for one in _answers(facts, place) if one]
-    return [one for one in still_to_put(facts, place) if one not in answered]
+    return [one for one in motions.still_to_put(facts, place) if one not in answered]
 
 
 def last_answer(facts: MinutesFacts, place: int) -> Answer | None:
@@ -157,10 +152,10 @@ def may_undo(facts: MinutesFacts, place: int) -> bool:
 
 
 def _spoken(facts: MinutesFacts, question: Suggestion) -> Spoken:
-    body = body_words(facts)
+    body = motions.body_words(facts)
     asked = (
         f"Kan {body} besluta enligt förslaget?"
-        if question.asked == ON_THE_PROPOSAL
+        if question.asked == motions.ON_THE_PROPOSAL
         else f"Jag ställer proposition på {question.asked}."
     )
     finds = " Eller: ".join(f"Jag finner att {one}." for one in question.findings)
@@ -170,7 +165,7 @@ def _spoken(facts: MinutesFacts, question: Suggestion) -> Spoken:
 
 def _answers(facts: MinutesFacts, place: int) -> list[Answer | None]:
     """Return what each proposition and ballot of a § gave, in their order."""
-    questions = suggestions(facts, place)
+    questions = motions.suggestions(facts, place)
     answers: list[Answer | None] = []
     for act in facts.at(place).deliberation.in_turn:
         if isinstance(act, BallotFacts):

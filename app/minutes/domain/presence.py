@@ -12,16 +12,8 @@ from datetime import time
 from enum import IntEnum
 from functools import cached_property
 
-from app.minutes.domain.terms import (
-    SEATED,
-    Capacity,
-    ChangeKind,
-    Mode,
-    RecusalGround,
-    Ruling,
-    Run,
-    runs,
-)
+from app.minutes.domain import terms
+from app.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling, Run
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +74,7 @@ class Attendee:
     @property
     def seated(self) -> bool:
         """Say whether the person holds an ordinary seat."""
-        return self.capacity in SEATED
+        return self.capacity in terms.SEATED
 
     @property
     def substitute(self) -> bool:
@@ -225,7 +217,7 @@ class PresenceTable:
             if person := who(place):
                 people[person.id] = person
                 found.setdefault(person.id, []).append(place)
-        return [(people[key], runs(places)) for key, places in found.items()]
+        return [(people[key], terms.runs(places)) for key, places in found.items()]
 
     def places_served(self, person: Attendee) -> list[tuple[int, Attendee | None]]:
         """Return (place, replaced regular or None) for every place where somebody serves.

@@ -7,17 +7,11 @@ from dataclasses import dataclass
 
 from app.association.domain import spoken
 from app.kernel.words import listed
+from app.minutes.domain import terms
 from app.minutes.domain.facts import MinutesFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, Quorum, Service
 from app.minutes.domain.sentences import duty_recused, leading_sentences
-from app.minutes.domain.terms import (
-    CAPACITY_WORDS,
-    Capacity,
-    ChangeKind,
-    RecusalGround,
-    Ruling,
-    runs,
-)
+from app.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 
 _RANK = {
     Capacity.CHAIR: 0,
@@ -152,8 +146,8 @@ def spans_of(facts: MinutesFacts, person: Attendee) -> str:
 def _spans(facts: MinutesFacts, whole: Sequence[int], partly: Sequence[int]) -> str:
     if len(whole) == len(facts.paragraphs):
         return ""
-    parts = [facts.spans(runs(whole))] if whole else []
-    return ", ".join(parts + [f"del av {facts.spans([run])}" for run in runs(partly)])
+    parts = [facts.spans(terms.runs(whole))] if whole else []
+    return ", ".join(parts + [f"del av {facts.spans([run])}" for run in terms.runs(partly)])
 
 
 def _part(facts: MinutesFacts, person: Attendee, place: int) -> str:
@@ -175,7 +169,7 @@ def _deciding(facts: MinutesFacts, person: Attendee) -> Entry:
         _with_duties(facts, person, _role(person, serving=True)),
         _spans(facts, [place for place in places if place not in partly], partly),
         tuple(
-            (name, facts.spans(runs(places)) if several else "")
+            (name, facts.spans(terms.runs(places)) if several else "")
             for name, places in replaced.items()
         ),
     )
@@ -184,12 +178,12 @@ def _deciding(facts: MinutesFacts, person: Attendee) -> Entry:
 def _role(person: Attendee, *, serving: bool = False) -> str:
     if serving and person.substitute:
         return "tjänstgörande ersättare"
-    return CAPACITY_WORDS[person.capacity]
+    return terms.CAPACITY_WORDS[person.capacity]
 
 
 def _title(facts: MinutesFacts, person: Attendee, place: int | None = None) -> str:
     """Return "förbundschef, sekreterare"; the capacity for somebody without a title."""
-    return _with_duties(facts, person, person.title or CAPACITY_WORDS[person.capacity], place)
+    return _with_duties(facts, person, person.title or terms.CAPACITY_WORDS[person.capacity], place)
 
 
 def _with_duties(
@@ -221,7 +215,7 @@ def _with_duties(
             if place in {None, at} and who(at, question) == person != who(at)
         ]
         if apart:
-            done.append(f"{word} del av {facts.spans(runs(sorted(set(apart))))}")
+            done.append(f"{word} del av {facts.spans(terms.runs(sorted(set(apart))))}")
     return ", ".join(done)
 
 

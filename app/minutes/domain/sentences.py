@@ -8,15 +8,9 @@ from datetime import date, time
 from app.association.domain import spoken
 from app.kernel.words import clock_words, day_words, listed
 from app.meetings.domain import ItemKind, Standing
+from app.minutes.domain import presence
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
-from app.minutes.domain.presence import (
-    Attendee,
-    Change,
-    PresenceTable,
-    Service,
-    recused,
-    recused_in_part,
-)
+from app.minutes.domain.presence import Attendee, Change, PresenceTable, Service
 from app.minutes.domain.terms import ChangeKind, Mode, Run, runs
 
 _BOARD_DECIDES = frozenset({ItemKind.DECISION, ItemKind.ELECTION})
@@ -43,7 +37,7 @@ def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
 def duty_recused(facts: MinutesFacts, place: int) -> bool:
     """Say whether the chair or the secretary is recused: that is told before who steps in."""
     on_duty = (person for person in facts.attendees if person.chairs or person.takes_minutes)
-    return any(recused_in_part(person, place) for person in on_duty)
+    return any(presence.recused_in_part(person, place) for person in on_duty)
 
 
 def leading_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -136,7 +130,7 @@ def _serving(facts: MinutesFacts, place: int) -> Iterator[str]:
             at
             for at in range(1, facts.table.places + 1)
             if _pair(service) in _pairs(facts.table.serving(at))
-            and not (service.replaces and recused(service.replaces, at))
+            and not (service.replaces and presence.recused(service.replaces, at))
         ]
         if places and places[0] == place:
             whole = len(places) == facts.table.places
@@ -144,7 +138,7 @@ def _serving(facts: MinutesFacts, place: int) -> Iterator[str]:
     for question in facts.table.asked(place)[1:]:
         for service in facts.table.serving(place, question):
             told = _pair(service) in _pairs(facts.table.serving(place))
-            out = service.replaces and recused(service.replaces, place, question)
+            out = service.replaces and presence.recused(service.replaces, place, question)
             if service.person.substitute and not told and not out:
                 yield _serves(service, about(question))
 

@@ -12,18 +12,11 @@ from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.accounts.queries import PersonRow
 from app.kernel.forms import Clock, Day, Form, Text, Whole
+from app.minutes.domain import terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.roster import GROUND_WORDS, RULING_WORDS
-from app.minutes.domain.terms import (
-    BOARD,
-    CAPACITY_WORDS,
-    Capacity,
-    ChangeKind,
-    Mode,
-    RecusalGround,
-    Ruling,
-)
+from app.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
 from app.minutes.services import OUTSIDE, ModeMark, RosterMark
 
 NOBODY = 0
@@ -147,7 +140,7 @@ class GuestForm(SpanMixin, Form):
     capacity = RadioField(
         "Deltar som",
         [InputRequired("Välj i vilken egenskap personen deltar.")],
-        choices={str(c): CAPACITY_WORDS[c].capitalize() for c in Capacity if c in OUTSIDE},
+        choices={str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in OUTSIDE},
         coerce=Capacity,
         default=Capacity.PRESENTER,
     )
@@ -194,8 +187,8 @@ KIND_CHOICES = {
 }
 _FOR_SOME = {
     ChangeKind.SERVING: frozenset({Capacity.SUBSTITUTE}),
-    ChangeKind.CHAIRING: BOARD,
-    ChangeKind.ASIDE: BOARD,
+    ChangeKind.CHAIRING: terms.BOARD,
+    ChangeKind.ASIDE: terms.BOARD,
 }
 
 
@@ -258,7 +251,7 @@ class DetailsForm(Form):
         form = cls(obj=person)
         allowed = OUTSIDE if person.capacity in OUTSIDE else {person.capacity}
         form.capacity.choices = {
-            str(c): CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed
+            str(c): terms.CAPACITY_WORDS[c].capitalize() for c in Capacity if c in allowed
         }
         return form
 

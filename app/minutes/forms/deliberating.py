@@ -14,6 +14,7 @@ from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.kernel.forms import Clock, Day, Form, LongText, Text, Version, Whole, chosen_id
 from app.kernel.ui import long_date
+from app.minutes.domain import terms
 from app.minutes.domain.acts import STATEMENT_WORDS
 from app.minutes.domain.ballots import CHOICE_WORDS, MAJORITY_WORDS
 from app.minutes.domain.facts import (
@@ -29,14 +30,6 @@ from app.minutes.domain.facts import (
 from app.minutes.domain.motions import MOTION_WORDS, Suggestion, motion_sentence
 from app.minutes.domain.outcomes import OUTCOME_WORDS, matters, outcomes_offered, put_off_already
 from app.minutes.domain.presence import Attendee
-from app.minutes.domain.terms import (
-    BallotKind,
-    Choice,
-    Majority,
-    MotionKind,
-    Outcome,
-    StatementKind,
-)
 
 NOBODY = 0
 _OWN = "egen"
@@ -80,7 +73,7 @@ class MotionForm(ActForm):
         "Vad som yrkas",
         [InputRequired("Välj vad som yrkas.")],
         choices={str(kind): word for kind, word in MOTION_WORDS.items()},
-        coerce=MotionKind,
+        coerce=terms.MotionKind,
     )
     text = LongText(
         "Yrkar att",
@@ -226,8 +219,8 @@ class StatementForm(ActForm):
         "Vad det är",
         [InputRequired("Välj vad det är.")],
         choices={str(kind): word for kind, word in STATEMENT_WORDS.items()},
-        coerce=StatementKind,
-        default=StatementKind.PARTICULAR,
+        coerce=terms.StatementKind,
+        default=terms.StatementKind.PARTICULAR,
     )
     person = SelectField("Av", [Optional()], coerce=chosen_id)
     text = LongText(
@@ -281,13 +274,13 @@ WAY_WORDS = {
     SHOWN: "Öppet val",
 }
 _WAYS = {
-    OPEN: (BallotKind.QUESTION, False),
-    SECRET: (BallotKind.QUESTION, True),
-    SLIPS: (BallotKind.ELECTION, True),
-    SHOWN: (BallotKind.ELECTION, False),
+    OPEN: (terms.BallotKind.QUESTION, False),
+    SECRET: (terms.BallotKind.QUESTION, True),
+    SLIPS: (terms.BallotKind.ELECTION, True),
+    SHOWN: (terms.BallotKind.ELECTION, False),
 }
 # What is sent is Swedish, since the page that shows two ballots side by side shows it.
-_CHOICES = {"ja": Choice.YES, "nej": Choice.NO, "avstår": Choice.ABSTAINS}
+_CHOICES = {"ja": terms.Choice.YES, "nej": terms.Choice.NO, "avstår": terms.Choice.ABSTAINS}
 _SENT = {choice: word for word, choice in _CHOICES.items()}
 _SPARE = 3  # empty rows for candidates
 _MOST = 20
@@ -337,8 +330,8 @@ class BallotForm(ActForm):
     majority = SelectField(
         "Majoritet",
         choices={str(one): words for one, words in MAJORITY_WORDS.items()},
-        coerce=Majority,
-        default=Majority.SIMPLE,
+        coerce=terms.Majority,
+        default=terms.Majority.SIMPLE,
     )
     votes = FieldList(FormField(VoteRow))
     yes_count = Count("Ja-röster")
@@ -392,9 +385,9 @@ class BallotForm(ActForm):
     def all_yes(self) -> None:
         """Let everybody vote yes, so that only the others are left to mark."""
         for entry in self.votes:
-            entry.form.choice.data = _SENT[Choice.YES]
+            entry.form.choice.data = _SENT[terms.Choice.YES]
 
-    def suggest_casting(self, own: Choice | None) -> None:
+    def suggest_casting(self, own: terms.Choice | None) -> None:
         """Let the chair's own vote be what the casting vote begins as (rule F14)."""
         self.casting.data = _SENT[own] if own else ""
 
@@ -431,7 +424,7 @@ class BallotForm(ActForm):
 
 
 def _rows(ballot: BallotFacts) -> list[dict[str, Any]]:
-    if ballot.kind is not BallotKind.ELECTION:
+    if ballot.kind is not terms.BallotKind.ELECTION:
         return []
     rows: list[dict[str, Any]] = [
         {"name": one.name, "votes": one.votes} for one in ballot.candidates
@@ -443,7 +436,7 @@ def _rows(ballot: BallotFacts) -> list[dict[str, Any]]:
 def new_ballot(way: str, yes_means: str, no_means: str) -> BallotFacts:
     """Return a ballot that nobody has voted in, held in a way; an unknown way is open."""
     kind, secret = _WAYS.get(way, _WAYS[OPEN])
-    if kind is BallotKind.ELECTION:
+    if kind is terms.BallotKind.ELECTION:
         return BallotFacts(0, kind=kind, secret=secret)
     return BallotFacts(0, kind=kind, secret=secret, yes_means=yes_means, no_means=no_means)
 
@@ -519,7 +512,7 @@ class OutcomeForm(Form):
     def to_values(self) -> dict[str, Any]:
         """Return what was chosen, as the services want it."""
         return {
-            "outcome": Outcome(self.outcome.data),
+            "outcome": terms.Outcome(self.outcome.data),
             "reason": self.reason.data or "",
             "part": self.part.data or (),
             "until": self.until.data or self.meeting.data,

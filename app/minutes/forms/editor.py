@@ -9,16 +9,8 @@ from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMu
 from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
-from app.kernel.forms import (
-    ClauseForm,
-    Form,
-    LongText,
-    RunningText,
-    Text,
-    Version,
-    Whole,
-    clause_rows,
-)
+from app.kernel import forms
+from app.kernel.forms import ClauseForm, Form, LongText, RunningText, Text, Version, Whole
 from app.meetings.domain import KIND_WORDS, ItemKind
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 
@@ -31,7 +23,7 @@ class ParagraphForm(ClauseForm):
     autosaved = True
     heading = Text("Rubrik", "Skriv en rubrik för paragrafen.")
     background = RunningText("Bakgrund")
-    clauses = clause_rows()
+    clauses = forms.clause_rows()
     notes = RunningText(
         "Anteckningar efter beslutet",
         description="Yttranden och reservationer skrivs in längre ned.",

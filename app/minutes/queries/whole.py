@@ -16,53 +16,26 @@ from app.documents.models import FileVersion
 from app.kernel import counters, db, history
 from app.meetings.domain import item_labels
 from app.meetings.models import AgendaItem, Annex, Meeting, ProposalClause
-from app.minutes.domain.facts import (
-    AnnexFacts,
-    BallotFacts,
-    Break,
-    CandidateFacts,
-    Deliberation,
-    DissentFacts,
-    MinutesFacts,
-    MotionFacts,
-    ParagraphFacts,
-    PropositionFacts,
-    StatementFacts,
-)
+from app.minutes import models
+from app.minutes.domain import facts
 from app.minutes.domain.presence import Attendee, Change
 from app.minutes.domain.terms import counter_name, label, series_of
-from app.minutes.models import (
-    Adjournment,
-    Attendance,
-    AttendanceChange,
-    Ballot,
-    DecisionClause,
-    Dissent,
-    Minutes,
-    Motion,
-    NonParticipation,
-    Paragraph,
-    Proposition,
-    Statement,
-    Vote,
-    motion_mover,
-)
 from app.minutes.queries.frozen import immediate_facts
 from app.registry.models import Case
 
 T = TypeVar("T")
 
 _TABLES: dict[str, type[Any]] = {
-    "motions": Motion,
-    "propositions": Proposition,
-    "ballots": Ballot,
-    "not_taking_part": NonParticipation,
-    "dissents": Dissent,
-    "statements": Statement,
+    "motions": models.Motion,
+    "propositions": models.Proposition,
+    "ballots": models.Ballot,
+    "not_taking_part": models.NonParticipation,
+    "dissents": models.Dissent,
+    "statements": models.Statement,
 }
 
 
-def deliberations(session: Session, meeting_id: int) -> dict[int, Deliberation]:
+def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
     """Return what happened at each § by its id; §§ where nothing did are left out.
 
     One statement for an ordinary meeting; one to three more for each kind of thing that happened.
@@ -72,12 +45,12 @@ def deliberations(session: Session, meeting_id: int) -> dict[int, Deliberation]:
     for kind in kinds:
         for paragraph_id, things in _of_kind(session, meeting_id, kind).items():
             found.setdefault(paragraph_id, {})[kind] = tuple(things)
-    return {paragraph_id: Deliberation(**parts) for paragraph_id, parts in found.items()}
+    return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in found.items()}
 
 
 def _kinds(meeting_id: int) -> Select[*tuple[Any, ...]]:
     meeting = meeting_id
-    own = select(Paragraph.id).where(Paragraph.meeting_id == meeting)
+    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting)
     each = [
         select(literal(kind).label("kind")).where(table.paragraph_id.in_(own))
         for kind, table in _TABLES.items()
@@ -88,15 +61,15 @@ def _kinds(meeting_id: int) -> Select[*tuple[Any, ...]]:
 
 def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
     table = _TABLES[kind]
-    order = [table.attendance_id] if table is NonParticipation else [table.id]
+    order = [table.attendance_id] if table is models.NonParticipation else [table.id]
     if hasattr(table, "position"):
         order = [table.position, *order]
-    if table is Ballot:
-        order = [Ballot.put_before.is_(None), Ballot.put_before, *order]
+    if table is models.Ballot:
+        order = [models.Ballot.put_before.is_(None), models.Ballot.put_before, *order]
     rows: Iterable[Any] = session.scalars(
         select(table)
-        .join(Paragraph, Paragraph.id == table.paragraph_id)
-        .where(Paragraph.meeting_id == meeting_id)
+        .join(models.Paragraph, models.Paragraph.id == table.paragraph_id)
+        .where(models.Paragraph.meeting_id == meeting_id)
         .order_by(*order)
         .options(*_options(table))
     )
@@ -107,9 +80,13 @@ def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any
 
 
 def _options(table: type[Any]) -> list[Any]:
-    if table is Motion:
-        return [selectinload(Motion.movers)]
-    return [selectinload(Ballot.votes), selectinload(Ballot.candidates)] if table is Ballot else []
+    if table is models.Motion:
+        return [selectinload(models.Motion.movers)]
+    return (
+        [selectinload(models.Ballot.votes), selectinload(models.Ballot.candidates)]
+        if table is models.Ballot
+        else []
+    )
 
 
 def _same(kind: type[T], row: object, **others: Any) -> T:
@@ -118,19 +95,21 @@ def _same(kind: type[T], row: object, **others: Any) -> T:
     return kind(**{name: getattr(row, name) for name in names if name not in others}, **others)
 
 
-def _ballot(row: Ballot) -> BallotFacts:
+def _ballot(row: models.Ballot) -> facts.BallotFacts:
     votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
-    candidates = tuple(CandidateFacts(one.name, one.votes) for one in row.candidates)
-    return _same(BallotFacts, row, votes=votes, candidates=candidates)
+    candidates = tuple(facts.CandidateFacts(one.name, one.votes) for one in row.candidates)
+    return _same(facts.BallotFacts, row, votes=votes, candidates=candidates)
 
 
 _FACTS: dict[str, Callable[[Any], Any]] = {
-    "motions": lambda row: _same(MotionFacts, row, movers=tuple(one.id for one in row.movers)),
-    "propositions": lambda row: _same(PropositionFacts, row),
+    "motions": lambda row: _same(
+        facts.MotionFacts, row, movers=tuple(one.id for one in row.movers)
+    ),
+    "propositions": lambda row: _same(facts.PropositionFacts, row),
     "ballots": _ballot,
     "not_taking_part": lambda row: row.attendance_id,
-    "dissents": lambda row: _same(DissentFacts, row, attendee_id=row.attendance_id),
-    "statements": lambda row: _same(StatementFacts, row, attendee_id=row.attendance_id),
+    "dissents": lambda row: _same(facts.DissentFacts, row, attendee_id=row.attendance_id),
+    "statements": lambda row: _same(facts.StatementFacts, row, attendee_id=row.attendance_id),
 }
 
 
@@ -148,27 +127,27 @@ def named_in_deliberations(session: Session, attendance_id: int) -> bool:
     each = [
         select(column.label("who")).where(column == attendance_id)
         for column in (
-            motion_mover.c.attendance_id,
-            Vote.attendance_id,
-            NonParticipation.attendance_id,
-            Dissent.attendance_id,
-            Statement.attendance_id,
+            models.motion_mover.c.attendance_id,
+            models.Vote.attendance_id,
+            models.NonParticipation.attendance_id,
+            models.Dissent.attendance_id,
+            models.Statement.attendance_id,
         )
     ]
     return session.scalar(select(union_all(*each).exists())) is True
 
 
-def minutes_of(session: Session, meeting_id: int) -> Minutes | None:
+def minutes_of(session: Session, meeting_id: int) -> models.Minutes | None:
     """Return the minutes row of a meeting, or None before the meeting has been opened."""
-    return session.scalar(select(Minutes).where(Minutes.meeting_id == meeting_id))
+    return session.scalar(select(models.Minutes).where(models.Minutes.meeting_id == meeting_id))
 
 
 def paragraph_events(session: Session, paragraph_id: int) -> Sequence[history.AuditEntry]:
     """Return what has been done to a §, newest first."""
-    return history.events_of(session, Paragraph.__tablename__, paragraph_id)
+    return history.events_of(session, models.Paragraph.__tablename__, paragraph_id)
 
 
-def minutes_whole(session: Session, meeting_id: int) -> MinutesFacts:
+def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     """Return everything that the minutes of a meeting say; raises NotFound before it is opened.
 
     Ten statements, whatever the number of people and §§; one more while §§ lack numbers, one if
@@ -186,7 +165,7 @@ def minutes_whole(session: Session, meeting_id: int) -> MinutesFacts:
     attendees = _attendees(session, meeting_id, places)
     seated = sum(person.seated for person in attendees)
     return _same(
-        MinutesFacts,
+        facts.MinutesFacts,
         minutes,
         minutes_id=minutes.id,
         version=minutes.version_id,
@@ -210,10 +189,10 @@ def minutes_whole(session: Session, meeting_id: int) -> MinutesFacts:
     )
 
 
-def _head(session: Session, meeting_id: int) -> Row[Meeting, Minutes, str, BodyKind, str]:
+def _head(session: Session, meeting_id: int) -> Row[Meeting, models.Minutes, str, BodyKind, str]:
     found = session.execute(
-        select(Meeting, Minutes, Body.name, Body.kind, Case.number)
-        .join(Minutes, Minutes.meeting_id == Meeting.id)
+        select(Meeting, models.Minutes, Body.name, Body.kind, Case.number)
+        .join(models.Minutes, models.Minutes.meeting_id == Meeting.id)
         .join(Body, Body.id == Meeting.body_id)
         .join(Case, Case.id == Meeting.case_id)
         .where(Meeting.id == meeting_id)
@@ -225,14 +204,16 @@ def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tup
     changes = _changes(session, meeting_id, places)
     rows = session.execute(
         select(
-            Attendance,
+            models.Attendance,
             Person.name.label("person_name"),
             MemberOrganisation.name.label("member_organisation"),
         )
-        .join(Person, Person.id == Attendance.person_id)
-        .outerjoin(MemberOrganisation, MemberOrganisation.id == Attendance.member_organisation_id)
-        .where(Attendance.meeting_id == meeting_id)
-        .order_by(Attendance.position, Attendance.id)
+        .join(Person, Person.id == models.Attendance.person_id)
+        .outerjoin(
+            MemberOrganisation, MemberOrganisation.id == models.Attendance.member_organisation_id
+        )
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.Attendance.position, models.Attendance.id)
     )
     return tuple(
         _same(
@@ -248,10 +229,10 @@ def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tup
 
 def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[int, list[Change]]:
     rows = session.scalars(
-        select(AttendanceChange)
-        .join(Attendance, Attendance.id == AttendanceChange.attendance_id)
-        .where(Attendance.meeting_id == meeting_id)
-        .order_by(AttendanceChange.id)
+        select(models.AttendanceChange)
+        .join(models.Attendance, models.Attendance.id == models.AttendanceChange.attendance_id)
+        .where(models.Attendance.meeting_id == meeting_id)
+        .order_by(models.AttendanceChange.id)
     )
     found: dict[int, list[Change]] = {}
     for row in rows:
@@ -261,32 +242,32 @@ def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[
     return found
 
 
-def _breaks(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Break, ...]:
+def _breaks(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[facts.Break, ...]:
     rows = session.scalars(
-        select(Adjournment)
-        .where(Adjournment.meeting_id == meeting_id)
-        .order_by(Adjournment.starts_at, Adjournment.id)
+        select(models.Adjournment)
+        .where(models.Adjournment.meeting_id == meeting_id)
+        .order_by(models.Adjournment.starts_at, models.Adjournment.id)
     )
     return tuple(
-        Break(row.id, places[row.paragraph_id], row.starts_at, row.ends_at) for row in rows
+        facts.Break(row.id, places[row.paragraph_id], row.starts_at, row.ends_at) for row in rows
     )
 
 
 def _paragraphs(
     session: Session, meeting: Meeting, charter: Charter, series: str
-) -> tuple[ParagraphFacts, ...]:
+) -> tuple[facts.ParagraphFacts, ...]:
     rows = session.execute(
         select(
-            Paragraph,
+            models.Paragraph,
             AgendaItem.added_late,
             AgendaItem.presenter,
             Case.number.label("case_number"),
             AgendaItem.position.label("agenda_position"),
         )
-        .outerjoin(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
-        .outerjoin(Case, Case.id == Paragraph.case_id)
-        .where(Paragraph.meeting_id == meeting.id)
-        .order_by(Paragraph.position, Paragraph.id)
+        .outerjoin(AgendaItem, AgendaItem.id == models.Paragraph.agenda_item_id)
+        .outerjoin(Case, Case.id == models.Paragraph.case_id)
+        .where(models.Paragraph.meeting_id == meeting.id)
+        .order_by(models.Paragraph.position, models.Paragraph.id)
     ).all()
     paragraphs = [row.Paragraph for row in rows]
     decisions = _texts(session, meeting.id)
@@ -299,7 +280,7 @@ def _paragraphs(
     pattern = charter.pattern_of(meeting.body_id, meeting.held_on.year)
     return tuple(
         _same(
-            ParagraphFacts,
+            facts.ParagraphFacts,
             row,
             place=place,
             number=number,
@@ -315,7 +296,7 @@ def _paragraphs(
             annexes=tuple(annexes.get(row.agenda_item_id, ())),
             version=row.version_id,
             immediate_version=frozen.get(row.id),
-            deliberation=happened.get(row.id, Deliberation()),
+            deliberation=happened.get(row.id, facts.Deliberation()),
         )
         for place, (row, about, number) in enumerate(
             zip(paragraphs, rows, numbers, strict=True), start=1
@@ -355,10 +336,10 @@ def _agenda_numbers(
 def _texts(session: Session, meeting_id: int) -> dict[int | None, list[str]]:
     return _grouped(
         session.execute(
-            select(DecisionClause.paragraph_id, DecisionClause.text)
-            .join(Paragraph, Paragraph.id == DecisionClause.paragraph_id)
-            .where(Paragraph.meeting_id == meeting_id)
-            .order_by(DecisionClause.paragraph_id, DecisionClause.position)
+            select(models.DecisionClause.paragraph_id, models.DecisionClause.text)
+            .join(models.Paragraph, models.Paragraph.id == models.DecisionClause.paragraph_id)
+            .where(models.Paragraph.meeting_id == meeting_id)
+            .order_by(models.DecisionClause.paragraph_id, models.DecisionClause.position)
         )
     )
 
@@ -374,7 +355,7 @@ def _proposals(session: Session, meeting_id: int) -> dict[int | None, list[str]]
     )
 
 
-def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[AnnexFacts]]:
+def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.AnnexFacts]]:
     rows = session.execute(
         select(Annex, FileVersion.filename)
         .join(FileVersion, FileVersion.id == Annex.file_version_id)
@@ -382,7 +363,10 @@ def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[AnnexFa
         .order_by(Annex.number)
     )
     return _grouped(
-        (row.agenda_item_id, AnnexFacts(row.id, row.number, row.title, row.file_version_id, name))
+        (
+            row.agenda_item_id,
+            facts.AnnexFacts(row.id, row.number, row.title, row.file_version_id, name),
+        )
         for row, name in rows
     )
 

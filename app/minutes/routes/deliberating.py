@@ -28,27 +28,9 @@ from app.minutes.domain.ballots import entitled, result
 from app.minutes.domain.facts import ActKind, BallotFacts, MinutesFacts, ParagraphFacts
 from app.minutes.domain.motions import may_move, meanings, offered
 from app.minutes.domain.terms import BallotKind, Weight
-from app.minutes.forms.deliberating import (
-    OPEN,
-    WAY_WORDS,
-    ActForm,
-    BallotForm,
-    DissentForm,
-    MotionForm,
-    NotTakingPartForm,
-    PropositionForm,
-    StatementForm,
-    new_ballot,
-    way_of,
-)
+from app.minutes.forms import deliberating
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import (
-    back_to_paragraph,
-    meeting_with_minutes,
-    origin,
-    pages,
-    paragraph_address,
-)
+from app.minutes.routes import access
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -77,8 +59,8 @@ SECTION = "hande"  # the section's id on the page of the §
 def _act_page(part: ActKind) -> Callable[[View], View]:
     """Give a view the address of something new and that of something written."""
     rule, methods = f"{ONE}/{PATHS[part]}", ["GET", "POST"]
-    new = pages.route(rule, methods=methods, defaults={"row_id": 0})
-    stored = pages.route(f"{rule}/{ROW}", methods=methods)
+    new = access.pages.route(rule, methods=methods, defaults={"row_id": 0})
+    stored = access.pages.route(f"{rule}/{ROW}", methods=methods)
     return lambda view: stored(new(view))
 
 
@@ -104,7 +86,7 @@ class Here:
     @property
     def editor(self) -> str:
         """Return the address of the section on the page of the §."""
-        return paragraph_address(self.meeting.day, self.one.place, SECTION)
+        return access.paragraph_address(self.meeting.day, self.one.place, SECTION)
 
 
 def here(day: date, place: int) -> Here:
@@ -112,7 +94,7 @@ def here(day: date, place: int) -> Here:
 
     403 and 404 as the editor; refused with a sentence when the minutes are not written.
     """
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = access.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state not in {MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING}:
         raise DomainError("minutes.not_open")
     facts = queries.minutes_whole(db.session(), meeting.id)
@@ -122,7 +104,7 @@ def here(day: date, place: int) -> Here:
     return Here(meeting, facts, one or facts.at(place))
 
 
-def written(form: ActForm, at: Here, save: Callable[..., Any], **fact: Any) -> Any:
+def written(form: deliberating.ActForm, at: Here, save: Callable[..., Any], **fact: Any) -> Any:
     """Write something in at a §; None when it was refused, and the form tells why."""
     where = {"meeting": at.meeting, "paragraph_id": at.one.id}
     return form.makes(save, actor=acting(), version=form.version.data, **where, **fact)
@@ -136,7 +118,7 @@ def act_page(template: str, at: Here, part: ActKind, thing: Any, form: Form, **m
         facts=at.facts,
         paragraph=at.one,
         back=at.editor,
-        kept=origin(),
+        kept=access.origin(),
         part=PATHS[part],
         row_id=thing.id if thing else 0,
         word=ACT_WORDS[part],
@@ -150,8 +132,8 @@ def back_to(at: Here, part: ActKind, sentence: str) -> Answer:
     flash(sentence, "success")
     day, place = at.meeting.day, at.one.place
     if request.form.get("do") == "more":
-        return see_other(_ENDPOINTS[part], day=day, place=place, **origin())
-    return back_to_paragraph(day, place, SECTION)
+        return see_other(_ENDPOINTS[part], day=day, place=place, **access.origin())
+    return access.back_to_paragraph(day, place, SECTION)
 
 
 @_act_page(ActKind.MOTION)
@@ -164,7 +146,7 @@ def motion(day: date, place: int, row_id: int) -> Answer:
     people += [
         p for p in at.facts.attendees if stored and p.id in stored.movers and p not in people
     ]
-    form = MotionForm.of(at.one, people, stored, services.seen_version(stored))
+    form = deliberating.MotionForm.of(at.one, people, stored, services.seen_version(stored))
     if form.validate_on_submit() and written(
         form, at, services.save_motion, motion=form.to_fact(row_id)
     ):
@@ -179,7 +161,7 @@ def proposition(day: date, place: int, row_id: int) -> Answer:
     at = here(day, place)
     stored = at.stored(ActKind.PROPOSITION, row_id)
     questions = offered(at.facts, at.one.place)
-    form = PropositionForm.of(at.one, questions, stored, services.seen_version(stored))
+    form = deliberating.PropositionForm.of(at.one, questions, stored, services.seen_version(stored))
     if form.validate_on_submit() and written(
         form, at, services.save_proposition, proposition=form.to_fact(row_id)
     ):
@@ -200,7 +182,7 @@ def dissent(day: date, place: int, row_id: int) -> Answer:
         else None
     )
     version = services.seen_version(stored)
-    form = DissentForm.of(at.facts, at.one, people, stored, version, now=now)
+    form = deliberating.DissentForm.of(at.facts, at.one, people, stored, version, now=now)
     if form.validate_on_submit() and written(
         form, at, services.save_dissent, dissent=form.to_fact(row_id)
     ):
@@ -215,7 +197,7 @@ def statement(day: date, place: int, row_id: int) -> Answer:
     at = here(day, place)
     stored = at.stored(ActKind.STATEMENT, row_id)
     people = at.facts.table.present(at.one.place)
-    form = StatementForm.of(at.one, people, stored, services.seen_version(stored))
+    form = deliberating.StatementForm.of(at.one, people, stored, services.seen_version(stored))
     if form.validate_on_submit() and written(
         form, at, services.save_statement, statement=form.to_fact(row_id)
     ):
@@ -223,7 +205,7 @@ def statement(day: date, place: int, row_id: int) -> Answer:
     return act_page("minutes/act_statement.html", at, ActKind.STATEMENT, stored, form)
 
 
-@pages.route(f"{ONE}/deltar-inte", methods=["GET", "POST"])
+@access.pages.route(f"{ONE}/deltar-inte", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def not_taking_part(day: date, place: int) -> Answer:
     """Mark who takes no part in the decision."""
@@ -231,7 +213,7 @@ def not_taking_part(day: date, place: int) -> Answer:
     people = [service.person for service in at.facts.table.serving(at.one.place)]
     marked = set(at.one.deliberation.not_taking_part) - {person.id for person in people}
     people += [person for person in at.facts.attendees if person.id in marked]
-    form = NotTakingPartForm.of(at.one, people)
+    form = deliberating.NotTakingPartForm.of(at.one, people)
     if form.validate_on_submit() and form.does(
         services.set_not_taking_part,
         actor=acting(),
@@ -240,13 +222,13 @@ def not_taking_part(day: date, place: int) -> Answer:
         attendance_ids=form.people.data or (),
     ):
         flash("Markeringen är sparad.", "success")
-        return back_to_paragraph(day, at.one.place, SECTION)
+        return access.back_to_paragraph(day, at.one.place, SECTION)
     return form.rendered(
         "minutes/act_not_taking_part.html", meeting=at.meeting, paragraph=at.one, back=at.editor
     )
 
 
-@pages.post(f"{_ACT}/ta-bort")
+@access.pages.post(f"{_ACT}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Remove something; what it said stays in the log, where it can be read."""
@@ -261,10 +243,10 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
             row_id=row_id,
         )
     flash(f"{ACT_WORDS[_PARTS[path]]} är borttaget ur paragrafen.", "success")
-    return back_to_paragraph(day, at.one.place, SECTION)
+    return access.back_to_paragraph(day, at.one.place, SECTION)
 
 
-@pages.post(f"{_ACT}/flytta")
+@access.pages.post(f"{_ACT}/flytta")
 @requires(WRITE_MINUTES)
 def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Move something one place up or down among its kind."""
@@ -357,19 +339,19 @@ def _shown(at: Here, stored: BallotFacts | None) -> BallotFacts:
     asked = request.args.get("fraga", stored.question if stored else "")
     question = asked if asked in at.facts.table.asked(at.one.place) else ""
     if stored is None:
-        made = new_ballot(way or OPEN, *meanings(at.facts, at.one.place))
+        made = deliberating.new_ballot(way or deliberating.OPEN, *meanings(at.facts, at.one.place))
         return replace(made, question=question)
-    if way not in WAY_WORDS or way == way_of(stored):
+    if way not in deliberating.WAY_WORDS or way == deliberating.way_of(stored):
         return replace(stored, question=question)
-    other = new_ballot(way, stored.yes_means, stored.no_means)
+    other = deliberating.new_ballot(way, stored.yes_means, stored.no_means)
     return replace(other, id=stored.id, question=question)
 
 
-def _form(at: Here, stored: BallotFacts | None, shown: BallotFacts) -> BallotForm:
+def _form(at: Here, stored: BallotFacts | None, shown: BallotFacts) -> deliberating.BallotForm:
     people = entitled(at.facts, at.one.place, shown.question)
     version = services.seen_version(stored)
     tied = result(at.facts, at.one.place, shown).tied
-    return BallotForm.of(at.one, people, shown, version, tied)
+    return deliberating.BallotForm.of(at.one, people, shown, version, tied)
 
 
 def _saved(at: Here, row_id: int) -> Answer:
@@ -385,11 +367,13 @@ def _saved(at: Here, row_id: int) -> Answer:
     )
     flash(f"Omröstningen är sparad. Röstetalet är lika. {asks}", "warning")
     day, place = at.meeting.day, at.one.place
-    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **origin()}
+    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **access.origin()}
     return see_other("minutes.ballot", _anchor="avgors", **where)
 
 
-def _page(at: Here, stored: BallotFacts | None, form: BallotForm, now: BallotFacts) -> Answer:
+def _page(
+    at: Here, stored: BallotFacts | None, form: deliberating.BallotForm, now: BallotFacts
+) -> Answer:
     people = entitled(at.facts, at.one.place, now.question)
     found = result(at.facts, at.one.place, now)
     form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in found.tied}
@@ -410,10 +394,10 @@ def _page(at: Here, stored: BallotFacts | None, form: BallotForm, now: BallotFac
         found=found,
         election=now.kind is BallotKind.ELECTION,
         secret=now.secret,
-        way_word=WAY_WORDS[form.way],
+        way_word=deliberating.WAY_WORDS[form.way],
         ways=[
             (words, _address(at, stored, other, now.question))
-            for other, words in WAY_WORDS.items()
+            for other, words in deliberating.WAY_WORDS.items()
             if other != form.way
         ],
         about=_question_words(now.question),
@@ -427,7 +411,7 @@ def _page(at: Here, stored: BallotFacts | None, form: BallotForm, now: BallotFac
 
 def _address(at: Here, stored: BallotFacts | None, way: str, question: str) -> str:
     """Return where the ballot is held another way, or about another question of the §."""
-    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **origin()}
+    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **access.origin()}
     where |= {"row_id": stored.id} if stored else {}
     where |= {"fraga": question} if len(at.facts.table.asked(at.one.place)) > 1 else {}
     return url_for("minutes.ballot", slag=way, **where)

@@ -14,8 +14,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import EditConflict, NotFound
 from app.kernel.web import Answer, saved, see_done, see_other, unsaved, wants_json
 from app.meetings.domain import MeetingState, Standing
-from app.minutes import queries, services
-from app.minutes.documents import opening_sentences
+from app.minutes import documents, queries, services
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, Service, recused, tried
 from app.minutes.domain.roster import recusal_sentences
@@ -234,7 +233,7 @@ def _page(
         may_freeze=acting().may(FREEZE_MINUTES, meeting),
         previous=_neighbour(facts, paragraph.place - 1, "Föregående"),
         following=_neighbour(facts, paragraph.place + 1, "Nästa"),
-        told=opening_sentences(facts, paragraph.place)
+        told=documents.opening_sentences(facts, paragraph.place)
         + leaving_sentences(facts, paragraph.place)
         + recusal_sentences(facts, paragraph.place),
         happened=deliberation_section(facts, paragraph),

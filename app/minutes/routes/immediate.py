@@ -21,7 +21,7 @@ from app.kernel.ui import long_date, short_date
 from app.kernel.web import Answer, download, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
-from app.minutes import queries, services
+from app.minutes import policies, queries, services
 from app.minutes.documents import signed_context
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import stops
@@ -29,13 +29,6 @@ from app.minutes.domain.immediate import immediate_problems, signers_at
 from app.minutes.domain.terms import SIGNER_WORDS, Place, Problem, label
 from app.minutes.forms.editor import FreezeForm, UnlockParagraphForm
 from app.minutes.models import MinutesVersion
-from app.minutes.policies import (
-    FREEZE_MINUTES,
-    READ_IMMEDIATE,
-    READ_VOIDED,
-    TAKE_EXTRACTS,
-    WRITE_MINUTES,
-)
 from app.minutes.queries import WaitingRow
 from app.minutes.routes.access import pages
 
@@ -89,7 +82,7 @@ def immediate_panel(
         label=paragraph.label,
         href=url_for("minutes.immediate", day=meeting.day, number=paragraph.number),
         version=held,
-        may_freeze=acting().may(FREEZE_MINUTES, meeting),
+        may_freeze=acting().may(policies.FREEZE_MINUTES, meeting),
     )
 
 
@@ -118,7 +111,7 @@ def immediate_tasks(row: WaitingRow, actor: Actor, charter: Charter) -> list[Tas
     href = url_for("signing.attestation", day=row.held_on, number=row.number)
     if row.person_id == actor.person_id:
         return [Task(f"Justera {what} omedelbart", href, mine=True, act="Läs och justera")]
-    if actor.may(FREEZE_MINUTES):
+    if actor.may(policies.FREEZE_MINUTES):
         return [Task(f"{row.name} har inte justerat {what}", href, rule=_RULE)]
     return []
 
@@ -129,7 +122,7 @@ def immediate_links(session: Session, meeting: Meeting, actor: Actor) -> Panel:
         return Panel()
     found = queries.immediate_versions(session, meeting.id)
     links = tuple(
-        _link(meeting, version) for version in found if actor.may(READ_IMMEDIATE, version)
+        _link(meeting, version) for version in found if actor.may(policies.READ_IMMEDIATE, version)
     )
     return Panel(heading="Omedelbar justering" if links else "", links=links)
 
@@ -159,14 +152,14 @@ def _found(
     if one is None or not one.at_once:
         raise NotFound
     version = queries.current_version(session, meeting.id, one.id)
-    drafts = facts.writable and actor.may(WRITE_MINUTES, meeting)
-    if not (actor.may(READ_IMMEDIATE, version) if version else drafts):
+    drafts = facts.writable and actor.may(policies.WRITE_MINUTES, meeting)
+    if not (actor.may(policies.READ_IMMEDIATE, version) if version else drafts):
         raise NotFound
     return meeting, facts, one, version
 
 
 @pages.get(_PAGE)
-@requires(READ_IMMEDIATE)
+@requires(policies.READ_IMMEDIATE)
 def immediate(day: date, number: int) -> Answer:
     """Show the § as its own document, what is missing or who has signed."""
     meeting, facts, one, version = _found(day, number)
@@ -174,7 +167,7 @@ def immediate(day: date, number: int) -> Answer:
 
 
 @pages.get(f"{_PAGE}.docx")
-@requires(READ_IMMEDIATE)
+@requires(policies.READ_IMMEDIATE)
 def immediate_word(day: date, number: int) -> Answer:
     """Give the Word document: signed, or as it was frozen."""
     *_, version = _found(day, number)
@@ -184,11 +177,11 @@ def immediate_word(day: date, number: int) -> Answer:
 
 
 @pages.post(_PAGE)
-@requires(FREEZE_MINUTES)
+@requires(policies.FREEZE_MINUTES)
 def freeze_at_once(day: date, number: int) -> Answer:
     """Freeze the § by itself; a second click finds it frozen and changes nothing."""
     meeting, facts, one, version = _found(day, number)
-    authorize(FREEZE_MINUTES, meeting)
+    authorize(policies.FREEZE_MINUTES, meeting)
     form = FreezeForm()
     if form.validate_on_submit() and form.does(
         services.freeze_immediate,
@@ -204,11 +197,11 @@ def freeze_at_once(day: date, number: int) -> Answer:
 
 
 @pages.post(f"{_PAGE}/las-upp")
-@requires(FREEZE_MINUTES)
+@requires(policies.FREEZE_MINUTES)
 def unlock_at_once(day: date, number: int) -> Answer:
     """Open the § again; the signatures given no longer hold (rule UNL)."""
     meeting, facts, one, version = _found(day, number)
-    authorize(FREEZE_MINUTES, meeting)
+    authorize(policies.FREEZE_MINUTES, meeting)
     form = UnlockParagraphForm(prefix="las-upp-")
     if form.validate_on_submit() and form.does(
         services.unlock_immediate,
@@ -234,7 +227,7 @@ def _page(
     wrong: FreezeForm | UnlockParagraphForm | None = None,
 ) -> Answer:
     actor = acting()
-    office = actor.may(FREEZE_MINUTES, meeting)
+    office = actor.may(policies.FREEZE_MINUTES, meeting)
     done = version is not None and services.all_have_signed(version)
     shown = render_template(
         "minutes/immediate.html",
@@ -244,8 +237,8 @@ def _page(
         done=done,
         **(_frozen(version) if version else _draft(meeting, facts, one, wrong)),
         may_freeze=office and version is None and facts.writable,
-        may_write=facts.writable and actor.may(WRITE_MINUTES, meeting),
-        may_extract=done and actor.may(TAKE_EXTRACTS, meeting),
+        may_write=facts.writable and actor.may(policies.WRITE_MINUTES, meeting),
+        may_extract=done and actor.may(policies.TAKE_EXTRACTS, meeting),
         again=_again(wrong) if office and version is not None and not done else None,
         signs=version is not None and _waits_for(version, actor.person_id),
         earlier=_earlier(meeting, one) if office else [],
@@ -310,7 +303,7 @@ def _earlier(meeting: Meeting, one: ParagraphFacts) -> list[MinutesVersion]:
 
 
 @pages.get("/<day:day>/lydelse/<int:version_id>")
-@requires(READ_VOIDED)
+@requires(policies.READ_VOIDED)
 def voided(day: date, version_id: int) -> Answer:
     """Show a version that was unlocked, as it was frozen, and say that it does not hold (UNL)."""
     version = _voided(day, version_id)
@@ -326,7 +319,7 @@ def voided(day: date, version_id: int) -> Answer:
 
 
 @pages.get("/<day:day>/lydelse/<int:version_id>.docx")
-@requires(READ_VOIDED)
+@requires(policies.READ_VOIDED)
 def voided_word(day: date, version_id: int) -> Answer:
     """Give the Word document that no longer holds."""
     return _file(_voided(day, version_id).file_version, prefix="galler-inte-")
@@ -338,7 +331,7 @@ def _voided(day: date, version_id: int) -> MinutesVersion:
     version = queries.version(session, version_id)
     if version.meeting.day != day or version.voided_at is None:
         raise NotFound
-    if not acting().may(READ_VOIDED, version):
+    if not acting().may(policies.READ_VOIDED, version):
         raise NotFound
     return version
 

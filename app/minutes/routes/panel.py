@@ -11,24 +11,15 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.association.domain import Charter
-from app.kernel import clock
+from app.kernel import clock, ui
 from app.kernel.actor import Actor
 from app.kernel.hooks import PanelLink as CaseLink
 from app.kernel.hooks import Task
-from app.kernel.ui import long_date, short_date
 from app.meetings.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.policies import READ_AGENDA
-from app.minutes import queries
+from app.minutes import policies, queries
 from app.minutes.domain.freezing import AttestationDates, attestation_dates
 from app.minutes.domain.terms import ATTESTED, label
-from app.minutes.policies import (
-    FREEZE_MINUTES,
-    READ_IMMEDIATE,
-    READ_MINUTES,
-    TAKE_EXTRACTS,
-    WRITE_MINUTES,
-    signed_by_all,
-)
 from app.minutes.queries import SigningRow, TreatmentRow, VersionBehind, WaitingRow
 from app.minutes.routes.immediate import immediate_tasks
 from app.minutes.routes.reading import anchor
@@ -46,10 +37,10 @@ _ACT = "Läs och justera"
 def minutes_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Return the links to the minutes and what their attestation lacks."""
     if meeting.state is MeetingState.IN_SESSION:
-        return _in_session(meeting, writes=actor.may(WRITE_MINUTES, meeting))
+        return _in_session(meeting, writes=actor.may(policies.WRITE_MINUTES, meeting))
     frozen = meeting.state is MeetingState.FROZEN
     rows = queries.signing(session, meeting.id) if frozen else []
-    if meeting.state not in _WRITTEN or not actor.may(READ_MINUTES, meeting):
+    if meeting.state not in _WRITTEN or not actor.may(policies.READ_MINUTES, meeting):
         if not _signs(rows, actor):
             return Panel()
         href = url_for("signing.attestation", day=meeting.day)
@@ -99,11 +90,13 @@ def _links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
     ]
     if meeting.state is not MeetingState.MINUTES_DRAFTING:
         found.append(PanelLink("Justering", url_for("signing.attestation", day=day)))
-    elif actor.may(WRITE_MINUTES, meeting):
+    elif actor.may(policies.WRITE_MINUTES, meeting):
         found = [*_writing(meeting), *found]
-    if meeting.state is MeetingState.MINUTES_DRAFTING and actor.may(FREEZE_MINUTES, meeting):
+    if meeting.state is MeetingState.MINUTES_DRAFTING and actor.may(
+        policies.FREEZE_MINUTES, meeting
+    ):
         found.append(PanelLink("Lås protokollet", url_for("minutes.freeze", day=day)))
-    if meeting.state in ATTESTED and actor.may(TAKE_EXTRACTS, meeting):
+    if meeting.state in ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting):
         found.append(PanelLink("Protokollsutdrag", url_for("minutes.extracts", day=day)))
     return found
 
@@ -133,7 +126,7 @@ def _next_text(rows: Sequence[SigningRow], actor: Actor) -> str:
 def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what a person has to sign, and what the office has to write and see to (rule K7)."""
     rows = queries.waiting_signatures(session)
-    office = actor.may(FREEZE_MINUTES)
+    office = actor.may(policies.FREEZE_MINUTES)
     days = queries.unfinished(session, None if office else actor.person_id)
     charter = association.charter(session) if rows or days else Charter()
     found = [_write(day, attestation_dates(over, charter)) for day, over in days.items()]
@@ -143,14 +136,14 @@ def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
             found += immediate_tasks(row, actor, charter)
         elif row.person_id == actor.person_id:
             found.append(_sign(row, dates))
-        elif actor.may(FREEZE_MINUTES) and today >= dates.remind_on:
+        elif actor.may(policies.FREEZE_MINUTES) and today >= dates.remind_on:
             found.append(_remind(row, dates))
     return found
 
 
 def _write(held_on: date, dates: AttestationDates) -> Task:
     return Task(
-        f"Skriv klart protokollet från den {long_date(held_on)}",
+        f"Skriv klart protokollet från den {ui.long_date(held_on)}",
         url_for("minutes.edit", day=held_on),
         dates.last_day,
         f"ska vara justerat {_RULE}",
@@ -159,7 +152,7 @@ def _write(held_on: date, dates: AttestationDates) -> Task:
 
 def _sign(row: WaitingRow, dates: AttestationDates) -> Task:
     return Task(
-        f"Justera protokollet från den {long_date(row.held_on)}",
+        f"Justera protokollet från den {ui.long_date(row.held_on)}",
         url_for("signing.attestation", day=row.held_on),
         dates.last_day,
         _RULE,
@@ -170,7 +163,7 @@ def _sign(row: WaitingRow, dates: AttestationDates) -> Task:
 
 def _remind(row: WaitingRow, dates: AttestationDates) -> Task:
     return Task(
-        f"{row.name} har inte justerat protokollet från den {long_date(row.held_on)}",
+        f"{row.name} har inte justerat protokollet från den {ui.long_date(row.held_on)}",
         url_for("signing.attestation", day=row.held_on),
         dates.last_day,
         _RULE,
@@ -210,9 +203,9 @@ def _place(behind: VersionBehind, name: str, actor: Actor) -> str:
     """Return the address of a § in the minutes, or of the document of one attested at once."""
     meeting = behind.version.meeting
     if behind.number is not None:
-        may = actor.may(READ_IMMEDIATE, behind.version)
+        may = actor.may(policies.READ_IMMEDIATE, behind.version)
         return url_for("minutes.immediate", day=meeting.day, number=behind.number) if may else ""
-    may = actor.may(READ_MINUTES, meeting)
+    may = actor.may(policies.READ_MINUTES, meeting)
     return url_for("minutes.read", day=meeting.day, _anchor=anchor(name)) if may else ""
 
 
@@ -243,12 +236,12 @@ def _immediate(
         if row.number is not None and row.meeting.state not in _NUMBERED
     }
     return {
-        (meeting_id, (one.file_version.data or {})["paragrafer"][0]["tal"]): signed_by_all(
+        (meeting_id, (one.file_version.data or {})["paragrafer"][0]["tal"]): policies.signed_by_all(
             None, one
         )
         for meeting_id in waiting
         for one in queries.immediate_versions(session, meeting_id)
-        if actor.may(READ_IMMEDIATE, one)
+        if actor.may(policies.READ_IMMEDIATE, one)
     }
 
 
@@ -256,10 +249,10 @@ def _link(
     row: TreatmentRow, actor: Actor, charter: Charter, alone: Mapping[tuple[int, int], bool]
 ) -> CaseLink:
     meeting, number = row.meeting, row.number or 0
-    text = f"{meeting.body.name} {short_date(meeting.day)}"
+    text = f"{meeting.body.name} {ui.short_date(meeting.day)}"
     href = url_for("meetings.workspace", day=meeting.day)
     word, kind = _CASE_PANEL_STATES.get(meeting.state, _ON_THE_AGENDA)
-    read = meeting.state in _NUMBERED and actor.may(READ_MINUTES, meeting)
+    read = meeting.state in _NUMBERED and actor.may(policies.READ_MINUTES, meeting)
     by_itself = (meeting.id, number) in alone
     if number and (read or by_itself):
         year = meeting.day.year

@@ -22,26 +22,13 @@ from app.kernel.errors import NotFound
 from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
-from app.minutes import queries, services
+from app.minutes import policies, queries, services
 from app.minutes.documents import Context, dates_of, minutes_context, signed_context
+from app.minutes.domain import terms
 from app.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.minutes.domain.outcomes import OWN_DOCUMENT
-from app.minutes.domain.terms import (
-    ATTESTED,
-    SIGNER_WORDS,
-    ParagraphNote,
-    Weight,
-    label,
-    span_label,
-)
+from app.minutes.domain.terms import ParagraphNote, Weight, label
 from app.minutes.forms.editor import ExtractForm, FreezeForm
-from app.minutes.policies import (
-    FREEZE_MINUTES,
-    READ_DECISIONS,
-    READ_MINUTES,
-    READ_UNATTESTED_DECISIONS,
-    TAKE_EXTRACTS,
-)
 from app.minutes.queries import DecisionRow
 from app.minutes.routes.access import meeting_with_minutes, pages
 from app.minutes.routes.editor import listed
@@ -56,10 +43,10 @@ _EXTRACTS = "/<day:day>/utdrag"
 
 
 @pages.get("/<day:day>/protokoll")
-@requires(READ_MINUTES)
+@requires(policies.READ_MINUTES)
 def read(day: date) -> Answer:
     """Show the minutes: as they were frozen, or as they stand to those who write them."""
-    meeting = meeting_with_minutes(day, READ_MINUTES)
+    meeting = meeting_with_minutes(day, policies.READ_MINUTES)
     session, actor = db.session(), acting()
     version = queries.current_version(session, meeting.id)
     if version is None:
@@ -72,14 +59,14 @@ def read(day: date) -> Answer:
         meeting=meeting,
         version=version,
         d=context,
-        may_freeze=version is None and actor.may(FREEZE_MINUTES, meeting),
-        may_extract=meeting.state in ATTESTED and actor.may(TAKE_EXTRACTS, meeting),
-        attested=meeting.state in ATTESTED,
+        may_freeze=version is None and actor.may(policies.FREEZE_MINUTES, meeting),
+        may_extract=meeting.state in terms.ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting),
+        attested=meeting.state in terms.ATTESTED,
         signs=version is not None and _waits_for(version, actor.person_id),
         notes=_notes(meeting) if version else {},
         alone=_attested_immediately(meeting, context),
         earlier=queries.voided_versions(session, meeting.id)
-        if actor.may(FREEZE_MINUTES, meeting)
+        if actor.may(policies.FREEZE_MINUTES, meeting)
         else [],
     )
 
@@ -110,10 +97,10 @@ def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
 
 
 @pages.get("/<day:day>/protokoll.docx")
-@requires(READ_MINUTES)
+@requires(policies.READ_MINUTES)
 def word(day: date) -> Answer:
     """Give the Word document: signed, as it was frozen, or as it would be made now."""
-    meeting = meeting_with_minutes(day, READ_MINUTES)
+    meeting = meeting_with_minutes(day, policies.READ_MINUTES)
     session = db.session()
     if version := queries.current_version(session, meeting.id):
         file = services.file_to_read(session, version)
@@ -123,7 +110,7 @@ def word(day: date) -> Answer:
 
 
 @pages.get("/beslut")
-@requires(READ_DECISIONS)
+@requires(policies.READ_DECISIONS)
 def latest_decisions() -> Answer:
     """Show the list of the newest year that has decisions."""
     years = queries.decision_years(db.session(), attested_only=_attested_only())
@@ -131,7 +118,7 @@ def latest_decisions() -> Answer:
 
 
 @pages.get("/beslut/<int(fixed_digits=4):year>")
-@requires(READ_DECISIONS)
+@requires(policies.READ_DECISIONS)
 def decisions(year: int) -> Answer:
     """Show every § of the year with its decision (Beslutsförteckning)."""
     if not date.min.year < year <= date.max.year:
@@ -183,7 +170,7 @@ def _listed(
         for row in before
     ]
     for gap in gaps([place for place, _ in places], missing):
-        name = span_label(charter.pattern_of(gap.body_id, year), gap.first, gap.last, year)
+        name = terms.span_label(charter.pattern_of(gap.body_id, year), gap.first, gap.last, year)
         places.append(((gap.body_id, gap.first), _gap_part(name, gap.reason)))
     return [part for _, part in sorted(places, key=itemgetter(0))]
 
@@ -238,7 +225,7 @@ def _earlier_part(row: earlier.DecisionRow, *, several: bool, register: bool) ->
 
 
 def _attested_only() -> bool:
-    return not acting().may(READ_UNATTESTED_DECISIONS)
+    return not acting().may(policies.READ_UNATTESTED_DECISIONS)
 
 
 def anchor(label: str) -> str:
@@ -254,20 +241,20 @@ def shorten(text: str) -> str:
 
 
 @pages.get("/<day:day>/las")
-@requires(FREEZE_MINUTES)
+@requires(policies.FREEZE_MINUTES)
 def freeze(day: date) -> Answer:
     """Show what is missing, or the button."""
-    meeting = meeting_with_minutes(day, FREEZE_MINUTES)
+    meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
     if queries.current_version(db.session(), meeting.id) is not None:
         return see_other("signing.attestation", day=day)
     return _page(meeting, FreezeForm())
 
 
 @pages.post("/<day:day>/las")
-@requires(FREEZE_MINUTES)
+@requires(policies.FREEZE_MINUTES)
 def do_freeze(day: date) -> Answer:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
-    meeting = meeting_with_minutes(day, FREEZE_MINUTES)
+    meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
     form = FreezeForm()
     if form.validate_on_submit() and form.does(
         services.freeze,
@@ -282,10 +269,10 @@ def do_freeze(day: date) -> Answer:
 
 
 @pages.post("/<day:day>/osparat/<int:number>")
-@requires(FREEZE_MINUTES)
+@requires(policies.FREEZE_MINUTES)
 def dismiss_unsaved(day: date, number: int) -> Answer:
     """Take away a text that was never saved and that nobody needs."""
-    meeting = meeting_with_minutes(day, FREEZE_MINUTES)
+    meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
     with db.transaction() as session:
         services.dismiss(session, actor=acting(), meeting=meeting, unsaved_id=number)
     return see_done("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
@@ -305,13 +292,15 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
         unsaved=queries.unsaved(session, meeting.id),
         left_out=services.not_in_word(session, facts),
         closed=meeting.state is MeetingState.MINUTES_DRAFTING,
-        signers=[{"name": one.name, "note": SIGNER_WORDS[one.role]} for one in signers(facts)],
+        signers=[
+            {"name": one.name, "note": terms.SIGNER_WORDS[one.role]} for one in signers(facts)
+        ],
         dates=dates_of(facts),
     )
 
 
 @pages.get(_EXTRACTS)
-@requires(TAKE_EXTRACTS)
+@requires(policies.TAKE_EXTRACTS)
 def extracts(day: date) -> Answer:
     """Show the §§ to choose from and the extracts that have been taken."""
     meeting = _attested(day)
@@ -319,7 +308,7 @@ def extracts(day: date) -> Answer:
 
 
 @pages.get(f"{_EXTRACTS}/<int:number>")
-@requires(TAKE_EXTRACTS)
+@requires(policies.TAKE_EXTRACTS)
 def extract(day: date, number: int) -> Answer:
     """Show the extract of one § as it will read, with the button that makes it."""
     meeting = _attested(day)
@@ -332,7 +321,7 @@ def extract(day: date, number: int) -> Answer:
 
 
 @pages.post(_EXTRACTS)
-@requires(TAKE_EXTRACTS)
+@requires(policies.TAKE_EXTRACTS)
 def make_extract(day: date) -> Answer:
     """Make the extract as a Word document and register it."""
     meeting = _attested(day)
@@ -351,7 +340,7 @@ def make_extract(day: date) -> Answer:
 
 
 @pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
-@requires(TAKE_EXTRACTS)
+@requires(policies.TAKE_EXTRACTS)
 def extract_file(day: date, extract_id: int) -> Answer:
     """Give an extract that has been taken."""
     meeting = _attested(day)
@@ -362,7 +351,7 @@ def extract_file(day: date, extract_id: int) -> Answer:
 
 def _attested(day: date) -> Meeting:
     """Return the meeting with attested minutes, or a § attested at once; 404 before (rule O5)."""
-    meeting = meeting_with_minutes(day, TAKE_EXTRACTS)
+    meeting = meeting_with_minutes(day, policies.TAKE_EXTRACTS)
     if not services.extractable(db.session(), meeting):
         raise NotFound
     return meeting

@@ -6,19 +6,13 @@ from collections.abc import Iterable
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import (
-    jsonify,
-    render_template,
-    request,
-    url_for,
-)
+from flask import jsonify, render_template, request, url_for
 
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, saved, see_other, unsaved, wants_json
 from app.meetings.domain import MeetingState
-from app.minutes import queries, services
-from app.minutes.documents import opening_sentences
+from app.minutes import documents, queries, services
 from app.minutes.domain.acts import acts
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.roster import recusal_sentences
@@ -70,7 +64,7 @@ class Room:
             if self.at and here
             else 0,
             "planned": self.planned.get(paragraph.id),
-            "told": opening_sentences(facts, place)
+            "told": documents.opening_sentences(facts, place)
             + leaving_sentences(facts, place)
             + recusal_sentences(facts, place),
             "happened": acts(facts, place),

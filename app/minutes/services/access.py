@@ -15,8 +15,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook, PanelLink
 from app.meetings import queries as meetings
-from app.minutes import queries
-from app.minutes.documents import minutes_context
+from app.minutes import documents, queries
 from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFacts
 from app.minutes.domain.immediate import differences
 from app.minutes.domain.terms import ParagraphNote, ParagraphPanel
@@ -160,7 +159,7 @@ def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
     if all(one.immediate_version is None for one in facts.paragraphs):
         return {}
     versions = queries.immediate_versions(session, facts.meeting_id)
-    now = minutes_context(facts, association.get_association(session))
+    now = documents.minutes_context(facts, association.get_association(session))
     places = {one.id: one.place for one in facts.paragraphs}
     return {
         version.paragraph_id: differences(

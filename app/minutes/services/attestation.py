@@ -9,19 +9,18 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.association import domain
 from app.association import queries as association
-from app.association.domain import ROLE_WORDS
+from app.documents import kinds
 from app.documents import services as documents
 from app.documents.engine import Value
-from app.documents.kinds import PROTOKOLLSUTDRAG
 from app.documents.services import RenderedFile
-from app.kernel import clock, history
+from app.kernel import clock, history, occasion
 from app.kernel.actor import Actor, Role
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
 from app.kernel.hooks import Hook
-from app.kernel.occasion import address_of
 from app.kernel.storage import storage
 from app.kernel.words import day_words
 from app.meetings import queries as meetings
@@ -362,7 +361,7 @@ def make_extract(
     span = str(context["paragrafspann"])
     file_version = registry.register_document(
         session,
-        PROTOKOLLSUTDRAG,
+        kinds.PROTOKOLLSUTDRAG,
         context,
         actor=actor,
         filename=extract_filename(held.day, numbers),
@@ -400,7 +399,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> Render
     rows = (versions[0].file_version.data or {})["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
-    rendered = documents.fill(session, PROTOKOLLSUTDRAG, context)
+    rendered = documents.fill(session, kinds.PROTOKOLLSUTDRAG, context)
     return RenderedFile(extract_filename(day, numbers), rendered)
 
 
@@ -408,7 +407,7 @@ def extract_filename(day: date, numbers: Sequence[int]) -> str:
     """Return "protokollsutdrag-2016-11-18-p62.docx"."""
     chosen = sorted(set(numbers))
     last = f"-{chosen[-1]}" if len(chosen) > 1 else ""
-    return f"protokollsutdrag-{address_of(day)}-p{chosen[0]}{last}.docx"
+    return f"protokollsutdrag-{occasion.address_of(day)}-p{chosen[0]}{last}.docx"
 
 
 def _check_numbers(numbers: Sequence[int], known: Sequence[int]) -> None:
@@ -429,7 +428,7 @@ def _certifier(actor: Actor | None) -> tuple[str, str]:
     if actor is None:
         return "", ""
     held = [role for role in Role if role in actor.roles]
-    return actor.name, ROLE_WORDS[held[0]] if held else ""
+    return actor.name, domain.ROLE_WORDS[held[0]] if held else ""
 
 
 def verify_minutes(session: Session) -> list[Verified]:

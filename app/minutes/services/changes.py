@@ -12,26 +12,13 @@ from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.minutes import queries
+from app.minutes.domain import terms
 from app.minutes.domain.attending import places_away
 from app.minutes.domain.facts import MinutesFacts, question_words
 from app.minutes.domain.presence import Attendee, Change, offered
-from app.minutes.domain.terms import (
-    BOARD,
-    SEATED,
-    Capacity,
-    ChangeKind,
-    RecusalGround,
-    Ruling,
-    runs,
-)
+from app.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 from app.minutes.models import Attendance, AttendanceChange
-from app.minutes.services.access import (
-    name_of,
-    own_attendance,
-    own_paragraph,
-    protect_immediate,
-    writable,
-)
+from app.minutes.services import access
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -68,8 +55,8 @@ def add_change(
         DomainError: on ``to_paragraph``, ``question``, ``kind`` or ``replaces``;
             ``minutes.not_open``.
     """
-    writable(session, meeting)
-    row = own_attendance(session, meeting, attendance_id)
+    access.writable(session, meeting)
+    row = access.own_attendance(session, meeting, attendance_id)
     if kind is ChangeKind.SERVING:
         _check_service(session, meeting, row, replaces_id, vacant=vacant)
     made = new_change(
@@ -89,7 +76,7 @@ def add_change(
         _check_duty(session, meeting, row, made)
     row.changes.append(made)
     session.flush()
-    protect_immediate(session, meeting)
+    access.protect_immediate(session, meeting)
     note_change(session, actor, meeting, row)
     return made
 
@@ -101,9 +88,9 @@ def _check_service(
         raise DomainError("attendance.only_substitutes", field="kind")
     if vacant:
         return
-    regular = own_attendance(session, meeting, replaces_id) if replaces_id else None
-    if regular is None or regular.capacity not in SEATED:
-        name = name_of(session, row)
+    regular = access.own_attendance(session, meeting, replaces_id) if replaces_id else None
+    if regular is None or regular.capacity not in terms.SEATED:
+        name = access.name_of(session, row)
         raise DomainError("attendance.replaces_whom", field="replaces", name=name)
 
 
@@ -111,20 +98,20 @@ def _check_duty(
     session: Session, meeting: Meeting, row: Attendance, made: AttendanceChange
 ) -> None:
     """Refuse who is away or recused, and two who lead or write the same § (rule ATT)."""
-    if made.kind is ChangeKind.CHAIRING and row.capacity not in BOARD:
+    if made.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
     facts = queries.minutes_whole(session, meeting.id)
     person, change = attendee_of(facts, row.id), placed(facts, made)
     does = _DOES[made.kind]
     away = places_away(facts.table, person, change)
     if away:
-        span = facts.spans(runs(away))
+        span = facts.spans(terms.runs(away))
         raise DomainError(
             "attendance.duty_while_away", field="kind", name=person.name, does=does, span=span
         )
     other, common = _already(facts, change)
     if other is not None:
-        span = facts.spans(runs(common))
+        span = facts.spans(terms.runs(common))
         raise DomainError(
             "attendance.duty_taken", field="kind", other=other.name, does=does, span=span
         )
@@ -175,9 +162,9 @@ def new_change(
         DomainError: ``attendance.span_backwards`` on ``to_paragraph``, ``attendance.question_span``
             on ``question``; NotFound for another meeting's §.
     """
-    first = own_paragraph(session, meeting, from_paragraph_id)
+    first = access.own_paragraph(session, meeting, from_paragraph_id)
     if to_paragraph_id is not None:
-        last = own_paragraph(session, meeting, to_paragraph_id)
+        last = access.own_paragraph(session, meeting, to_paragraph_id)
         if last.position < first.position:
             raise DomainError("attendance.span_backwards", field="to_paragraph")
     asked = question_words(question)
@@ -208,21 +195,21 @@ def remove_change(
     session: Session, *, actor: Actor | None, meeting: Meeting, attendance_id: int, change_id: int
 ) -> None:
     """Remove an exception; one that is already gone is no error."""
-    writable(session, meeting)
-    row = own_attendance(session, meeting, attendance_id)
+    access.writable(session, meeting)
+    row = access.own_attendance(session, meeting, attendance_id)
     found = next((change for change in row.changes if change.id == change_id), None)
     if found is None:
         return
     row.changes.remove(found)
     session.flush()
-    protect_immediate(session, meeting)
-    name = name_of(session, row)
+    access.protect_immediate(session, meeting)
+    name = access.name_of(session, row)
     _note(session, actor, meeting, "change_removed", f"ändrade närvaron för {name}")
 
 
 def note_change(session: Session, actor: Actor | None, meeting: Meeting, row: Attendance) -> None:
     """Write in the log that somebody's presence has changed (rule O4)."""
-    name = name_of(session, row)
+    name = access.name_of(session, row)
     _note(session, actor, meeting, "change_added", f"ändrade närvaron för {name}")
 
 
@@ -249,10 +236,10 @@ def recuse(
     Raises:
         DomainError: on ``person``, ``to_paragraph`` or ``substitute``; ``minutes.not_open``.
     """
-    writable(session, meeting)
-    row = own_attendance(session, meeting, attendance_id)
+    access.writable(session, meeting)
+    row = access.own_attendance(session, meeting, attendance_id)
     if raised_by_id is not None:
-        own_attendance(session, meeting, raised_by_id)
+        access.own_attendance(session, meeting, raised_by_id)
     made = new_change(
         session,
         meeting,
@@ -272,7 +259,7 @@ def recuse(
         _let_serve(session, meeting, facts, person, change, substitute_id, made)
     row.changes.append(made)
     session.flush()
-    protect_immediate(session, meeting)
+    access.protect_immediate(session, meeting)
     note_change(session, actor, meeting, row)
     return made
 
@@ -286,7 +273,7 @@ def _check_once(facts: MinutesFacts, person: Attendee, wanted: Change) -> None:
         if any(one.covers(place, wanted.question) for one in earlier)
     ]
     if common:
-        span = facts.spans(runs(common))
+        span = facts.spans(terms.runs(common))
         raise DomainError("attendance.already_recused", field="person", name=person.name, span=span)
 
 
@@ -300,7 +287,7 @@ def _let_serve(
     made: AttendanceChange,
 ) -> None:
     """Let a substitute who is there and free serve in the seat of whoever is recused (SUB)."""
-    substitute = own_attendance(session, meeting, substitute_id)
+    substitute = access.own_attendance(session, meeting, substitute_id)
     regular = _seat_of(facts, person, change)
     table = facts.table
     for place in covered(facts, change):

@@ -17,14 +17,7 @@ from app.meetings.domain import moved
 from app.minutes import queries
 from app.minutes.domain.acts import ACT_WORDS, act_words, kind_of
 from app.minutes.domain.facts import ActKind, MinutesFacts
-from app.minutes.models import (
-    Ballot,
-    Dissent,
-    Motion,
-    Paragraph,
-    Proposition,
-    Statement,
-)
+from app.minutes.models import Ballot, Dissent, Motion, Paragraph, Proposition, Statement
 from app.minutes.services.access import open_paragraph, writable
 
 if TYPE_CHECKING:

@@ -17,14 +17,9 @@ from sqlalchemy.orm import Session
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import clock_words, listed
+from app.minutes import models
+from app.minutes.domain import ballots
 from app.minutes.domain.acts import in_time, may_dissent
-from app.minutes.domain.ballots import (
-    chair_abstains_at_tie,
-    entitled,
-    not_entitled,
-    result,
-    too_many,
-)
 from app.minutes.domain.facts import (
     ActKind,
     BallotFacts,
@@ -38,16 +33,6 @@ from app.minutes.domain.facts import (
 from app.minutes.domain.motions import NEEDS_TEXT, may_move, put_before, voted_before
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import BallotKind, Majority
-from app.minutes.models import (
-    Ballot,
-    Candidate,
-    Dissent,
-    Motion,
-    NonParticipation,
-    Proposition,
-    Statement,
-    Vote,
-)
 from app.minutes.services.access import own_attendance
 from app.minutes.services.deliberated import LockedParagraph, lock_paragraph
 
@@ -62,17 +47,17 @@ def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
         DomainError: as :func:`app.minutes.services.save_ballot` says.
     """
     kept = _election(ballot) if ballot.kind is BallotKind.ELECTION else _question(ballot)
-    wrong = [person.name for person in not_entitled(facts, place, kept)]
+    wrong = [person.name for person in ballots.not_entitled(facts, place, kept)]
     if wrong:
         raise DomainError("ballot.not_serving", name=listed(wrong))
     _check_strangers(facts, kept)
     if kept.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
-    if too_many(facts, place, kept):
+    if ballots.too_many(facts, place, kept):
         raise DomainError(
-            "ballot.too_many", number=len(entitled(facts, place, question=kept.question))
+            "ballot.too_many", number=len(ballots.entitled(facts, place, question=kept.question))
         )
-    if chair_abstains_at_tie(facts, place, kept):
+    if ballots.chair_abstains_at_tie(facts, place, kept):
         raise DomainError("ballot.chair_abstains")  # rule K1
     return _decided(facts, place, kept)
 
@@ -120,7 +105,7 @@ def _election(ballot: BallotFacts) -> BallotFacts:
 
 def _decided(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
     """Keep a casting vote and a lot only where the votes are equal (rule F14)."""
-    found = result(facts, place, ballot)
+    found = ballots.result(facts, place, ballot)
     if not found.tie:
         return replace(ballot, casting=None, lot_fell_on="")
     if ballot.lot_fell_on and ballot.lot_fell_on not in found.tied:
@@ -144,7 +129,7 @@ def save_motion(
     paragraph_id: int,
     motion: MotionFacts,
     version: int = 0,
-) -> Motion:
+) -> models.Motion:
     """Write in a motion, or change it; ``motion.id`` is 0 for a new one (rule K3).
 
     ``motion.text`` follows "yrkar att". A withdrawn one is kept and never printed.
@@ -157,7 +142,7 @@ def save_motion(
     held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(motion, text=_phrase(motion.text), movers=tuple(sorted(set(motion.movers))))
     _check_motion(held.facts, held.place, mine)
-    row: Motion = held.row(session, ActKind.MOTION, motion.id)
+    row: models.Motion = held.row(session, ActKind.MOTION, motion.id)
     if held.same(ActKind.MOTION, mine, version, [("text", "Vad som yrkas", "text")]):
         return row
     row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
@@ -195,7 +180,7 @@ def save_proposition(
     paragraph_id: int,
     proposition: PropositionFacts,
     version: int = 0,
-) -> Proposition:
+) -> models.Proposition:
     """Write in a question as the chair put it, and what the chair found (rule K3).
 
     ``asked`` follows "ställer proposition på", ``found`` follows "finner att".
@@ -211,7 +196,7 @@ def save_proposition(
         raise DomainError("proposition.asked_missing", field="asked")
     if not found:
         raise DomainError("proposition.found_missing", field="found")
-    row: Proposition = held.row(session, ActKind.PROPOSITION, proposition.id)
+    row: models.Proposition = held.row(session, ActKind.PROPOSITION, proposition.id)
     mine = PropositionFacts(proposition.id, asked, found)
     texts = [("asked", "Frågan", "asked"), ("found", "Vad ordföranden fann", "found")]
     if held.same(ActKind.PROPOSITION, mine, version, texts):
@@ -220,7 +205,7 @@ def save_proposition(
         earlier = voted_before(held.facts, held.place, asked)
         held.keep_turns(session)
         for ballot_id in earlier:
-            session.get_one(Ballot, ballot_id).put_before = 0
+            session.get_one(models.Ballot, ballot_id).put_before = 0
     row.asked, row.found = asked, found
     held.saved(session, actor, ActKind.PROPOSITION, row, proposition.id)
     return row
@@ -234,7 +219,7 @@ def save_ballot(
     paragraph_id: int,
     ballot: BallotFacts,
     version: int = 0,
-) -> Ballot:
+) -> models.Ballot:
     """Write in a whole ballot, or change it; saving the same twice changes nothing (F14, F15).
 
     Only those who serve at the § and take part in the decision have a vote, one each. A casting
@@ -249,7 +234,7 @@ def save_ballot(
     """
     held = lock_paragraph(session, meeting, paragraph_id)
     mine = checked_ballot(held.facts, held.place, ballot)
-    row: Ballot = held.row(session, ActKind.BALLOT, ballot.id)
+    row: models.Ballot = held.row(session, ActKind.BALLOT, ballot.id)
     texts = [
         ("yes_means", "Ja-röst innebär", "yes_means"),
         ("no_means", "Nej-röst innebär", "no_means"),
@@ -281,7 +266,7 @@ _PLAIN = (
 )
 
 
-def _write_votes(row: Ballot, ballot: BallotFacts) -> None:
+def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
     """Let the votes be exactly these; rows are reused, so everybody has one."""
     wanted = dict(ballot.votes)
     for vote in list(row.votes):
@@ -289,17 +274,17 @@ def _write_votes(row: Ballot, ballot: BallotFacts) -> None:
             vote.choice = wanted.pop(vote.attendance_id)
         else:
             row.votes.remove(vote)
-    row.votes += [Vote(attendance_id=key, choice=choice) for key, choice in wanted.items()]
+    row.votes += [models.Vote(attendance_id=key, choice=choice) for key, choice in wanted.items()]
 
 
-def _write_candidates(session: Session, row: Ballot, ballot: BallotFacts) -> None:
+def _write_candidates(session: Session, row: models.Ballot, ballot: BallotFacts) -> None:
     wanted = [(one.name, one.votes) for one in ballot.candidates]
     if wanted == [(one.name, one.votes) for one in row.candidates]:
         return
     row.candidates = []
     session.flush()  # positions are unique: the old ones go first
     row.candidates = [
-        Candidate(position=position, name=name, votes=votes)
+        models.Candidate(position=position, name=name, votes=votes)
         for position, (name, votes) in enumerate(wanted, start=1)
     ]
 
@@ -330,10 +315,13 @@ def set_not_taking_part(
     dissented = {dissent.attendee_id for dissent in happened.dissents}
     _refuse_those_in("deliberating.has_voted", held.facts, wanted & voted)
     _refuse_those_in("deliberating.has_dissented", held.facts, wanted & dissented)
-    session.execute(delete(NonParticipation).where(NonParticipation.paragraph_id == paragraph_id))
+    session.execute(
+        delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id)
+    )
     session.expire_all()
     session.add_all(
-        NonParticipation(paragraph_id=paragraph_id, attendance_id=key) for key in sorted(wanted)
+        models.NonParticipation(paragraph_id=paragraph_id, attendance_id=key)
+        for key in sorted(wanted)
     )
     held.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
 
@@ -352,7 +340,7 @@ def save_dissent(
     paragraph_id: int,
     dissent: DissentFacts,
     version: int = 0,
-) -> Dissent:
+) -> models.Dissent:
     """Write in a dissent, or change it (rule K2, KL 4:27).
 
     Only by one who took part in the decision, notified while the meeting went on; the motivation
@@ -366,7 +354,7 @@ def save_dissent(
     held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(dissent, motivation=dissent.motivation.strip())
     _check_dissent(held, mine)
-    row: Dissent = held.row(session, ActKind.DISSENT, dissent.id)
+    row: models.Dissent = held.row(session, ActKind.DISSENT, dissent.id)
     if held.same(ActKind.DISSENT, mine, version, [("motivation", "Motivering", "motivation")]):
         return row
     row.attendance_id, row.motion_id = mine.attendee_id, mine.motion_id
@@ -399,7 +387,7 @@ def save_statement(
     paragraph_id: int,
     statement: StatementFacts,
     version: int = 0,
-) -> Statement:
+) -> models.Statement:
     """Write in a särskilt yttrande or a note for the minutes, by somebody or by the body.
 
     Raises:
@@ -412,7 +400,7 @@ def save_statement(
         raise DomainError("statement.text_missing", field="text")
     if mine.attendee_id is not None:
         own_attendance(session, meeting, mine.attendee_id)
-    row: Statement = held.row(session, ActKind.STATEMENT, statement.id)
+    row: models.Statement = held.row(session, ActKind.STATEMENT, statement.id)
     if held.same(ActKind.STATEMENT, mine, version, [("text", "Texten", "text")]):
         return row
     row.kind, row.text, row.attendance_id = mine.kind, mine.text, mine.attendee_id
@@ -437,7 +425,9 @@ def remove_from_paragraph(
     if held.stored(part, row_id) is None:
         return
     if part is ActKind.MOTION:
-        for dissent in session.scalars(select(Dissent).where(Dissent.motion_id == row_id)):
+        for dissent in session.scalars(
+            select(models.Dissent).where(models.Dissent.motion_id == row_id)
+        ):
             dissent.motion_id = None
         session.flush()
     held.removed(session, actor, part, row_id)

@@ -21,11 +21,10 @@ from app.documents import services as documents
 from app.documents.engine import Rendered
 from app.documents.kinds import PROTOKOLL, DocumentKind
 from app.documents.services import RenderedFile
-from app.kernel import clock, counters, history
+from app.kernel import clock, counters, history, occasion
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
-from app.kernel.occasion import address_of
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
@@ -147,7 +146,7 @@ def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> Mi
         actor,
         PROTOKOLL,
         _context(session, facts),
-        filename=f"protokoll-{address_of(facts.held_on)}.docx",
+        filename=f"protokoll-{occasion.address_of(facts.held_on)}.docx",
         signed_by=signers(facts),
         meeting_id=facts.meeting_id,
     )

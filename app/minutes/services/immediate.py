@@ -8,30 +8,18 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.documents.kinds import OMEDELBAR_JUSTERING
-from app.kernel import history
+from app.kernel import history, occasion
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
-from app.kernel.occasion import address_of
 from app.meetings import queries as meetings
-from app.minutes import queries
-from app.minutes.documents import minutes_context
+from app.minutes import documents, queries
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes, stops
 from app.minutes.domain.immediate import immediate_data, immediate_problems, signers_at
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.models import MinutesVersion, Paragraph
-from app.minutes.services import access
-from app.minutes.services.access import locked, open_paragraph, own_paragraph, writable
-from app.minutes.services.attestation import all_have_signed, record_decision
-from app.minutes.services.freezing import (
-    add_version,
-    fingerprint_of,
-    give_numbers,
-    register_version,
-    void,
-)
-from app.minutes.services.outcomes import add_clause, remove_clause
+from app.minutes.services import access, attestation, freezing, outcomes
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -41,7 +29,7 @@ _note = history.Noting("minutes")
 
 def immediate_context(session: Session, facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
     """Return the data of the document of a § attested at once, as it would be frozen now."""
-    whole = minutes_context(facts, association.get_association(session))
+    whole = documents.minutes_context(facts, association.get_association(session))
     return immediate_data(facts, one, whole)
 
 
@@ -63,8 +51,8 @@ def freeze_immediate(
             ``minutes.not_open``.
     """
     meetings.lock_meeting(session, meeting.id)
-    writable(session, meeting)
-    paragraph = own_paragraph(session, meeting, paragraph_id)
+    access.writable(session, meeting)
+    paragraph = access.own_paragraph(session, meeting, paragraph_id)
     frozen = queries.current_version(session, meeting.id, paragraph.id)
     if frozen is not None:
         return frozen
@@ -72,19 +60,21 @@ def freeze_immediate(
     one = facts.by_id(paragraph.id)
     context = immediate_context(session, facts, one)
     _check(facts, one, context, version)
-    made = add_version(
+    made = freezing.add_version(
         session,
         actor,
         OMEDELBAR_JUSTERING,
         context,
-        filename=f"omedelbart-justerad-{address_of(facts.held_on)}-p{one.number}.docx",
+        filename=f"omedelbart-justerad-{occasion.address_of(facts.held_on)}-p{one.number}.docx",
         signed_by=signers_at(facts, one.place),
         meeting_id=meeting.id,
         paragraph_id=one.id,
     )
     sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
     _note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
-    register_version(session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst")
+    freezing.register_version(
+        session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst"
+    )
     access.frozen(session, actor, made)
     return made
 
@@ -96,7 +86,7 @@ def _check(
     if found:
         reasons = [problem.sentence for problem in found]
         raise DomainError("immediate.incomplete", label=one.label, reasons=reasons)
-    if version is not None and version != fingerprint_of(context):
+    if version is not None and version != freezing.fingerprint_of(context):
         raise DomainError("immediate.changed")
 
 
@@ -114,9 +104,9 @@ def unlock_immediate(
     if frozen is None:
         raise DomainError("immediate.not_frozen")
     one = queries.minutes_whole(session, meeting.id).by_id(paragraph_id)
-    if all_have_signed(frozen):
-        raise locked(one)
-    void(frozen, reason)
+    if attestation.all_have_signed(frozen):
+        raise access.locked(one)
+    freezing.void(frozen, reason)
     sentence = f"låste upp {one.label}, som skulle justeras omedelbart: {reason.strip()}"
     _note(session, actor, session.get_one(Paragraph, one.id), "unlocked_at_once", sentence)
     access.unlocked(session, actor, frozen)
@@ -135,8 +125,8 @@ def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMi
     sentence = f"justerade som den sista, och {one.label} är därmed omedelbart justerad"
     _note(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
     content = f"Omedelbart justerad {one.label}, justerad"
-    register_version(session, actor, facts.case_id, version, content)
-    record_decision(session, actor, facts, one, version)
+    freezing.register_version(session, actor, facts.case_id, version, content)
+    attestation.record_decision(session, actor, facts, one, version)
 
 
 def declare_immediate(
@@ -153,8 +143,8 @@ def declare_immediate(
             ``minutes.not_open``.
     """
     meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
+    access.writable(session, meeting)
+    paragraph = access.open_paragraph(session, meeting, paragraph_id)
     session.refresh(paragraph)
     facts = queries.minutes_whole(session, meeting.id)
     here = facts.by_id(paragraph.id)
@@ -162,9 +152,9 @@ def declare_immediate(
         raise DomainError("at_once.no_decision")
     if not facts.table.quorum(here.place).reached:
         raise DomainError("at_once.no_quorum", body=facts.body_name)
-    give_numbers(session, meeting, upto=paragraph)
+    freezing.give_numbers(session, meeting, upto=paragraph)
     paragraph.at_once = True
-    add_clause(
+    outcomes.add_clause(
         session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
     )
     sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
@@ -180,12 +170,12 @@ def revoke_immediate(
     Raises:
         DomainError: ``minutes.not_open``.
     """
-    writable(session, meeting)
-    paragraph = open_paragraph(session, meeting, paragraph_id)
+    access.writable(session, meeting)
+    paragraph = access.open_paragraph(session, meeting, paragraph_id)
     if not paragraph.at_once:
         return paragraph
     paragraph.at_once = False
-    remove_clause(
+    outcomes.remove_clause(
         session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
     )
     sentence = "angav att paragrafen justeras med de andra"

@@ -16,21 +16,11 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import WaitingReason
 from app.minutes import queries
+from app.minutes.domain import outcomes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.leading import restores_what_fell
-from app.minutes.domain.outcomes import (
-    IMMEDIATE_CLAUSE,
-    OUTCOME_WORDS,
-    RETURNS,
-    Ending,
-    Returning,
-    clauses_after,
-    ending_said,
-    ending_words,
-    outcomes_offered,
-    returning,
-)
+from app.minutes.domain.outcomes import Ending, Returning
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
 from app.minutes.services.access import open_paragraph, writable
@@ -90,7 +80,9 @@ def write_decision(
     """
     paragraph = open_paragraph(session, meeting, paragraph_id)
     kept = [
-        text for text in texts_of(paragraph) if text == IMMEDIATE_CLAUSE and text not in clauses
+        text
+        for text in texts_of(paragraph)
+        if text == outcomes.IMMEDIATE_CLAUSE and text not in clauses
     ]
     return decide(
         session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=[*clauses, *kept]
@@ -111,7 +103,9 @@ def add_clause(
     texts = texts_of(paragraph)
     if clause in texts:
         return paragraph
-    at = texts.index(IMMEDIATE_CLAUSE) if IMMEDIATE_CLAUSE in texts else len(texts)
+    at = (
+        texts.index(outcomes.IMMEDIATE_CLAUSE) if outcomes.IMMEDIATE_CLAUSE in texts else len(texts)
+    )
     wanted = [*texts[:at], clause, *texts[at:]]
     return decide(session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=wanted)
 
@@ -165,11 +159,11 @@ def set_outcome(
     here = facts.by_id(paragraph.id)
     ending = _ending(session, meeting, outcome, reason, until)
     _check(facts, here, ending)
-    clauses = clauses_after(ending, texts_of(paragraph), here.proposal, part)
+    clauses = outcomes.clauses_after(ending, texts_of(paragraph), here.proposal, part)
     decide(session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=clauses)
     write_ending(paragraph, ending)
     session.flush()
-    word = ending_words(ending) or OUTCOME_WORDS[outcome]
+    word = outcomes.ending_words(ending) or outcomes.OUTCOME_WORDS[outcome]
     _note(session, actor, paragraph, "outcome", f"angav utfallet: {word.rstrip('.')}")
     return paragraph
 
@@ -188,7 +182,7 @@ def _ending(
 
 def _check(facts: MinutesFacts, here: ParagraphFacts, ending: Ending) -> None:
     quorum = facts.table.quorum(here.place).reached
-    if ending.outcome not in outcomes_offered(quorum=quorum):
+    if ending.outcome not in outcomes.outcomes_offered(quorum=quorum):
         raise DomainError("outcome.no_quorum", field="outcome", body=facts.body_name)
     if ending.outcome is Outcome.WITHDRAWN and here.at_once:
         raise DomainError("outcome.numbered_at_once", field="outcome")
@@ -210,7 +204,7 @@ def follow_words(session: Session, actor: Actor | None, paragraph: Paragraph) ->
 
     A § that is attested at once keeps the att-sats that says so (rule IMM).
     """
-    said = ending_said(texts_of(paragraph))
+    said = outcomes.ending_said(texts_of(paragraph))
     write_ending(paragraph, said or Ending(Outcome.DECIDED))
     if paragraph.at_once:
         meeting = meetings.meeting(session, paragraph.meeting_id)
@@ -219,7 +213,7 @@ def follow_words(session: Session, actor: Actor | None, paragraph: Paragraph) ->
             actor=actor,
             meeting=meeting,
             paragraph_id=paragraph.id,
-            clause=IMMEDIATE_CLAUSE,
+            clause=outcomes.IMMEDIATE_CLAUSE,
         )
     session.flush()
 
@@ -253,8 +247,8 @@ def bring_back(session: Session, _actor: Actor | None, minutes: AttestedMinutes)
         told = one.id == minutes.paragraph_id or (
             minutes.paragraph_id is None and one.immediate_version is None
         )
-        if told and one.outcome in RETURNS and not _returns_itself(session, one):
-            for count, back in enumerate(returning(one), start=1):
+        if told and one.outcome in outcomes.RETURNS and not _returns_itself(session, one):
+            for count, back in enumerate(outcomes.returning(one), start=1):
                 _wait(session, facts, one, back, "" if count == 1 else f":{count}")
 
 

@@ -17,17 +17,11 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.words import clock_words
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
-from app.meetings.domain import Hours, ItemKind, MeetingEvent, Standing
-from app.meetings.domain.agenda import usual_proposal
+from app.meetings.domain import Hours, ItemKind, MeetingEvent, Standing, agenda
 from app.minutes import queries
+from app.minutes.domain import sentences
 from app.minutes.domain.facts import Break
 from app.minutes.domain.outcomes import break_fault, break_words
-from app.minutes.domain.sentences import (
-    OPENING,
-    attestation_sentence,
-    attesters_clause,
-    closing_sentence,
-)
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.minutes.services.access import name_of, open_paragraph, protect_immediate, writable
@@ -166,7 +160,7 @@ def _paragraph(item: AgendaItem, position: int) -> Paragraph:
         number=None,
         heading=item.heading,
         case_id=item.case_id,
-        background=OPENING if opening else item.background,
+        background=sentences.OPENING if opening else item.background,
         marked_up=item.marked_up,
         from_proposal=True,
         clauses=[
@@ -241,7 +235,7 @@ def _closing(meeting: Meeting, minutes: Minutes) -> str:
     if minutes.closed_at is None:
         return ""
     hours = meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on)
-    return closing_sentence(minutes.closed_at, hours.other_day)
+    return sentences.closing_sentence(minutes.closed_at, hours.other_day)
 
 
 def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
@@ -373,7 +367,7 @@ def remove_adjournment(
     _note(session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_words(found)}")
 
 
-(_PROPOSED,) = usual_proposal(Standing.ATTESTERS, "")
+(_PROPOSED,) = agenda.usual_proposal(Standing.ATTESTERS, "")
 
 
 def set_duties(
@@ -457,8 +451,8 @@ class _Attesting(NamedTuple):
         """Return the words for these people, and for the time and place of the minutes."""
         names = [name_of(session, row) for row in attesters]
         return cls(
-            attesters_clause(names) if names else _PROPOSED,
-            attestation_sentence(
+            sentences.attesters_clause(names) if names else _PROPOSED,
+            sentences.attestation_sentence(
                 minutes.attestation_place, minutes.attestation_on, minutes.attestation_time
             ),
         )

@@ -5,12 +5,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from app.moving_in.domain import flow, grant_facts, times
+from app.moving_in.domain import flow, grant_facts, grant_tables, times
 from app.moving_in.domain.grant_facts import A_PARTY, Facts
-from app.moving_in.domain.grant_tables import COLUMNS
 from app.moving_in.domain.source import Paragraph, Source, Table, key
 
-_LABELS = {key(word): name for name, words in COLUMNS.items() for word in words}
+_LABELS = {key(word): name for name, words in grant_tables.COLUMNS.items() for word in words}
 _LABELLED = re.compile(r"([^:\t]{1,30})[:\t]\s*(.*)", re.DOTALL)
 _GOES_ON = re.compile(
     r"(?:bevilja|beslut|dnr|ordförandebeslut|delegation|styrelsens? (?:\d|beslut\b)"

@@ -18,10 +18,7 @@ from app.moving_in.domain import people_lists
 from app.moving_in.domain.mentions import About
 from app.moving_in.domain.people_lists import OUTSIDE, Entry, Facts
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
-from app.moving_in.domain.source import (
-    Source,
-    key,
-)
+from app.moving_in.domain.source import Source, key
 
 _ROLES = {
     role.value: ROLE_WORDS[role].capitalize()

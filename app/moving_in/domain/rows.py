@@ -9,8 +9,7 @@ from datetime import date, time, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.kernel import money, reading
-from app.kernel.finding import MASKED, personal_number_spans, without_numbers
+from app.kernel import finding, money, reading
 from app.kernel.reading import UnreadableError
 from app.kernel.texts import clean, one_line
 from app.moving_in.domain.source import key
@@ -188,7 +187,7 @@ def settled(groups: Mapping[str, Group], row: Row) -> Row:
         if one.type is Type.TELEPHONE and re.fullmatch(r"0\d{9}", text):
             telephones.append(text)
         else:
-            text = without_numbers(text)
+            text = finding.without_numbers(text)
         if one.type is Type.DAY and _EITHER_WAY.fullmatch(text):
             doubts[one.name] = f"Det står {text}. Kontrollera vad som är dag och vad som är månad."
         values[one.name] = _EMPTY.get(one.type)
@@ -212,9 +211,9 @@ def settled(groups: Mapping[str, Group], row: Row) -> Row:
 
 
 def _masked(text: str, telephones: Sequence[str]) -> str:
-    for start, end in reversed(personal_number_spans(text)):
+    for start, end in reversed(finding.personal_number_spans(text)):
         if text[start:end] not in telephones:
-            text = f"{text[:start]}{MASKED}{text[end:]}"
+            text = f"{text[:start]}{finding.MASKED}{text[end:]}"
     return text
 
 
@@ -223,4 +222,4 @@ def _masked_data(data: Any) -> Any:
         return {name: _masked_data(value) for name, value in data.items()}
     if isinstance(data, list | tuple):
         return [_masked_data(value) for value in data]
-    return without_numbers(data) if isinstance(data, str) else data
+    return finding.without_numbers(data) if isinstance(data, str) else data

@@ -12,8 +12,7 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association import queries as association
 from app.association.models import Association
-from app.kernel import db
-from app.kernel.append_only import SEALED
+from app.kernel import append_only, db
 from app.kernel.history import AuditEntry
 from app.moving_in.domain.moves import MoveState
 from app.moving_in.domain.rows import Context
@@ -118,7 +117,7 @@ def key_sets(made: Mapping[str, Sequence[Any]]) -> set[tuple[str, Any]]:
 def taken_back(session: Session) -> set[tuple[str, Any]]:
     """Return what stands for ever although its import has been taken back."""
     made = session.scalars(select(Move.made).where(Move.state == MoveState.TAKEN_BACK))
-    return {one for rows in made for one in key_sets(rows) if one[0] in SEALED}
+    return {one for rows in made for one in key_sets(rows) if one[0] in append_only.SEALED}
 
 
 def logged_since(

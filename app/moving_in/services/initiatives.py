@@ -12,9 +12,8 @@ from app.followup import queries as followup_queries
 from app.followup import services as followup
 from app.kernel import clock
 from app.kernel.actor import Actor
-from app.moving_in.domain import initiatives
+from app.moving_in.domain import initiatives, source
 from app.moving_in.domain.rows import Row
-from app.moving_in.domain.source import key
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as register
 from app.registry import services as registry
@@ -24,9 +23,9 @@ from app.reports import services as reports
 def _known(saving: Saving, row: Row) -> str:
     """Know one by its name and its first owner, unless their periods lie apart."""
     for one in followup_queries.every(saving.session):
-        same = (key(one.name), key(one.application.organisation)) == (
-            key(row["name"]),
-            key(row["owner"]),
+        same = (source.key(one.name), source.key(one.application.organisation)) == (
+            source.key(row["name"]),
+            source.key(row["owner"]),
         )
         first, last = row["starts_on"] or one.starts_on, row["ends_on"] or one.ends_on
         if same and first <= one.ends_on and one.starts_on <= last:

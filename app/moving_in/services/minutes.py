@@ -14,16 +14,15 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.minutes import queries as own
 from app.minutes.domain.terms import counter_name, series_of
-from app.moving_in.domain import minutes
+from app.moving_in.domain import minutes, source
 from app.moving_in.domain.rows import Row
-from app.moving_in.domain.source import key
 from app.moving_in.services.kind import Kind, Made, Saving
 
 
 def _body_id(session: Session, row: Row) -> int:
     bodies = association.bodies(session)
     for body in bodies:
-        if key(body.name) == key(row["body"]):
+        if source.key(body.name) == source.key(row["body"]):
             return body.id
     known = ", ".join(body.name for body in bodies)
     raise DomainError("moving_in.minutes_body", field="body", body=row["body"], known=known)

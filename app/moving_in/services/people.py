@@ -14,8 +14,7 @@ from app.association.domain import BodyKind
 from app.kernel import clock
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.moving_in.domain import people
-from app.moving_in.domain.mentions import body_named, member_named
+from app.moving_in.domain import mentions, people
 from app.moving_in.domain.rows import Row
 from app.moving_in.queries.moves import context
 from app.moving_in.services.kind import Kind, Made, Saving
@@ -29,7 +28,7 @@ def _body_name(session: Session, row: Row) -> str | None:
     if row["role"] in people.OUTSIDE:
         return None
     known = context(session)
-    return body_named(row["body"] or known.board, known)
+    return mentions.body_named(row["body"] or known.board, known)
 
 
 def _known(saving: Saving, row: Row) -> str:
@@ -84,7 +83,7 @@ def _save(saving: Saving, row: Row) -> None:
 def _member(saving: Saving, written: str) -> int | None:
     if not written:
         return None
-    name = member_named(written, context(saving.session))
+    name = mentions.member_named(written, context(saving.session))
     for member in association.members(saving.session):
         if member.name == name:
             return member.id

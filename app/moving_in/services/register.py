@@ -15,9 +15,8 @@ from app.followup import queries as followup
 from app.kernel import clock, counters, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.moving_in.domain import register
+from app.moving_in.domain import register, source
 from app.moving_in.domain.rows import Row
-from app.moving_in.domain.source import key
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as cases
 from app.registry import services as registry
@@ -35,13 +34,13 @@ def _missing(session: Session, case: Case, row: Row) -> list[Row]:
     Raises:
         DomainError: on ``number``, when it has neither the heading nor any of the records.
     """
-    there = Counter((one.dated, key(one.content)) for one in cases.records(session, case.id))
+    there = Counter((one.dated, source.key(one.content)) for one in cases.records(session, case.id))
     missing = []
     for one in row.of("record"):
-        there[same := (one["dated"], key(one["content"]))] -= 1
+        there[same := (one["dated"], source.key(one["content"]))] -= 1
         if there[same] < 0:
             missing.append(one)
-    other = missing == row.of("record") and key(case.heading) != key(row["heading"])
+    other = missing == row.of("record") and source.key(case.heading) != source.key(row["heading"])
     if other and not followup.moved_in_with(session, case.id):  # whose heading was made up here
         raise DomainError(
             "moving_in.case_taken", field="number", number=case.number, heading=case.heading

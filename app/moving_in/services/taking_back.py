@@ -8,9 +8,8 @@ from typing import Any
 from sqlalchemy import Table
 from sqlalchemy.orm import Session
 
-from app.kernel import clock, db
+from app.kernel import append_only, clock, db
 from app.kernel.actor import Actor
-from app.kernel.append_only import SEALED
 from app.kernel.errors import DomainError
 from app.moving_in.domain.moves import MoveState
 from app.moving_in.models import Move
@@ -108,7 +107,7 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
             if kind.take_back:
                 kind.take_back(session, actor, move.made)
         for table in _tables(move):
-            if table.name not in SEALED:
+            if table.name not in append_only.SEALED:
                 _remove(session, actor, table, move.made[table.name])
         cases, records = (move.made.get(name, ()) for name in ("case_file", "record"))
         registry.strike(session, actor=actor, case_ids=cases, record_ids=records)

@@ -10,10 +10,9 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.documents import services as documents
-from app.kernel import clock, history
+from app.kernel import clock, history, machine
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.machine import UNDER_WAY
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.queries import AnnexRow, Papers
@@ -77,7 +76,7 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
         DomainError: ``packets.nothing_to_make`` when the agenda is empty.
     """
     meetings.lock_meeting(session, meeting.id)
-    waiting = queries.newest(session, meeting.id, states=UNDER_WAY)
+    waiting = queries.newest(session, meeting.id, states=machine.UNDER_WAY)
     if waiting is not None:
         return waiting
     contents = contents_of(session, meeting)

@@ -11,33 +11,14 @@ from sqlalchemy.orm import Session
 from app.accounts import services as accounts
 from app.association import queries as association_queries
 from app.association import services as association
+from app.documents import engine
 from app.documents import services as documents
-from app.documents.engine import is_marked_up
-from app.kernel import clock, history
+from app.kernel import clock, history, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
-from app.kernel.texts import att_clauses
 from app.kernel.words import counted, listed
-from app.per_capsulam import notifications, queries
-from app.per_capsulam.domain import (
-    FORM_WORDS,
-    REMIND_BEFORE,
-    AskingFacts,
-    FormAnswer,
-    MatterAnswer,
-    PcEvent,
-    PcState,
-    check_question,
-    frozen_text,
-    hash_of,
-    per_capsulam_machine,
-)
-from app.per_capsulam.models import (
-    PerCapsulamAnswer,
-    PerCapsulamDecision,
-    PerCapsulamPaper,
-    PerCapsulamVoter,
-)
+from app.per_capsulam import domain, models, notifications, queries
+from app.per_capsulam.domain import AskingFacts, FormAnswer, MatterAnswer, PcEvent, PcState
 from app.per_capsulam.services.ending import advance, decide, end, follow, outcome, voter_of
 from app.registry import queries as register
 from app.registry import services as registry
@@ -58,7 +39,7 @@ class QuestionFacts:
     case_id: int | None = None
 
 
-def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> PerCapsulamDecision:
+def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> models.PerCapsulamDecision:
     """Begin a question, as a draft that only the office sees.
 
     Raises:
@@ -67,7 +48,7 @@ def prepare(session: Session, *, actor: Actor, facts: QuestionFacts) -> PerCapsu
     """
     if not association_queries.charter(session).per_capsulam:
         raise DomainError("per_capsulam.off")
-    made = PerCapsulamDecision(
+    made = models.PerCapsulamDecision(
         body_id=association_queries.board(session).id,
         created_at=clock.now(),
         created_by=actor.name,
@@ -87,20 +68,20 @@ def edit(session: Session, *, actor: Actor, decision_id: int, facts: QuestionFac
     _note(session, actor, found, "edited", "ändrade frågan")
 
 
-def _fill(session: Session, found: PerCapsulamDecision, facts: QuestionFacts) -> None:
-    check_question(facts.heading, facts.reason, considered=facts.considered)
+def _fill(session: Session, found: models.PerCapsulamDecision, facts: QuestionFacts) -> None:
+    domain.check_question(facts.heading, facts.reason, considered=facts.considered)
     if facts.case_id:
         found.case_id = register.case(session, facts.case_id).id
     found.heading = facts.heading.strip()
     found.reason = facts.reason.strip()
     background = facts.background.strip()
     if background != found.background:
-        found.background, found.marked_up = background, is_marked_up(background)
-    found.clauses = list(att_clauses(facts.clauses))
+        found.background, found.marked_up = background, engine.is_marked_up(background)
+    found.clauses = list(texts.att_clauses(facts.clauses))
     found.deadline = facts.deadline
 
 
-def _draft(session: Session, decision_id: int) -> PerCapsulamDecision:
+def _draft(session: Session, decision_id: int) -> models.PerCapsulamDecision:
     found = queries.decision(session, decision_id, locked=True)
     if found.state is not PcState.DRAFT:
         raise DomainError("per_capsulam.frozen")
@@ -115,7 +96,7 @@ def add_paper(
     filename: str,
     content: bytes,
     title: str = "",
-) -> PerCapsulamPaper:
+) -> models.PerCapsulamPaper:
     """Add a paper to a draft; raises DomainError when the file is refused or the draft is sent."""
     found = _draft(session, decision_id)
     media_type = documents.check_upload(filename, content)
@@ -129,7 +110,7 @@ def add_paper(
         media_type=media_type,
         content=content,
     )
-    paper = PerCapsulamPaper(decision_id=found.id, file_version_id=stored.id, title=title)
+    paper = models.PerCapsulamPaper(decision_id=found.id, file_version_id=stored.id, title=title)
     session.add(paper)
     session.flush()
     session.refresh(found, ["papers"])
@@ -147,7 +128,7 @@ def remove_paper(session: Session, *, actor: Actor, decision_id: int, paper_id: 
     session.refresh(found, ["papers"])
 
 
-def lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
+def lacking(session: Session, found: models.PerCapsulamDecision) -> list[str]:
     """Return the reasons that stop a draft from being sent, but for recusal."""
     return _reasons(queries.asking_facts(session, found, nobody_recused=True))
 
@@ -157,7 +138,7 @@ def _reasons(facts: AskingFacts) -> list[str]:
     names = listed(facts.unreachable)
     return [
         sentence(DomainError(code, names=names)) if code == "per_capsulam.no_login" else code
-        for code in per_capsulam_machine.reasons(PcState.DRAFT, PcEvent.SEND, facts)
+        for code in domain.per_capsulam_machine.reasons(PcState.DRAFT, PcEvent.SEND, facts)
     ]
 
 
@@ -188,8 +169,8 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
         notifications.ask(session, found, voter)
 
 
-def _freeze(session: Session, found: PerCapsulamDecision) -> None:
-    found.frozen = frozen_text(
+def _freeze(session: Session, found: models.PerCapsulamDecision) -> None:
+    found.frozen = domain.frozen_text(
         association=association.name_of(session),
         body=found.body.name,
         case_number=found.case.number if found.case else "",
@@ -201,7 +182,7 @@ def _freeze(session: Session, found: PerCapsulamDecision) -> None:
         members=[f"{one.name}, {one.role}" for one in found.voters],
         deadline=found.deadline.isoformat(),
     )
-    found.frozen_sha256, found.sent_at = hash_of(found.frozen), clock.now()
+    found.frozen_sha256, found.sent_at = domain.hash_of(found.frozen), clock.now()
 
 
 def withdraw(session: Session, *, actor: Actor, decision_id: int, reason: str) -> None:
@@ -251,7 +232,7 @@ def answer(
     sha256 = found.frozen_sha256 or ""
     assurance = accounts.confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
     session.add(
-        PerCapsulamAnswer(
+        models.PerCapsulamAnswer(
             decision_id=found.id,
             voter_id=voter.id,
             frozen_sha256=sha256,
@@ -264,7 +245,7 @@ def answer(
     )
     session.flush()
     session.refresh(found, ["answers"])
-    _note(session, actor, found, "answered", f"svarade: {FORM_WORDS[form].lower()}")
+    _note(session, actor, found, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}")
     event = outcome(session, found)
     if event is PcEvent.DECIDE:
         decide(session, actor, found)
@@ -272,7 +253,9 @@ def answer(
         end(session, actor, found, event, _BECAUSE[form].format(name=voter.name))
 
 
-def _voter(session: Session, found: PerCapsulamDecision, actor: Actor) -> PerCapsulamVoter:
+def _voter(
+    session: Session, found: models.PerCapsulamDecision, actor: Actor
+) -> models.PerCapsulamVoter:
     """Return the actor among those who answer for a place today and have not done so yet."""
     if found.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
@@ -309,19 +292,19 @@ def _watch(session: Session, decision_id: int) -> None:
             _remind(session, found, [voter for voter in seated if voter.id in asked_before])
 
 
-def _is_time(found: PerCapsulamDecision) -> bool:
+def _is_time(found: models.PerCapsulamDecision) -> bool:
     hour = clock.now().astimezone(clock.STOCKHOLM).hour
-    return clock.today() >= found.deadline - REMIND_BEFORE and hour >= _MORNING
+    return clock.today() >= found.deadline - domain.REMIND_BEFORE and hour >= _MORNING
 
 
 def _silent(
-    found: PerCapsulamDecision, voters: Iterable[PerCapsulamVoter]
-) -> list[PerCapsulamVoter]:
+    found: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
+) -> list[models.PerCapsulamVoter]:
     answered = {one.voter_id for one in found.answers}
     return [voter for voter in voters if voter.id not in answered]
 
 
-def _lapse(session: Session, found: PerCapsulamDecision) -> None:
+def _lapse(session: Session, found: models.PerCapsulamDecision) -> None:
     places = queries.places(session, found)
     silent = [voter.name for voter in _silent(found, places.seated)]
     silent += [seat.name for seat, _ in places.new]
@@ -333,7 +316,7 @@ def _lapse(session: Session, found: PerCapsulamDecision) -> None:
 
 
 def _remind(
-    session: Session, found: PerCapsulamDecision, voters: Iterable[PerCapsulamVoter]
+    session: Session, found: models.PerCapsulamDecision, voters: Iterable[models.PerCapsulamVoter]
 ) -> None:
     found.reminded_at = clock.now()
     silent = _silent(found, voters)

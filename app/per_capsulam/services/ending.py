@@ -20,20 +20,8 @@ from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
 from app.minutes.domain.freezing import AttestedMinutes
 from app.per_capsulam import documents as papers
-from app.per_capsulam import notifications, queries
-from app.per_capsulam.domain import (
-    SOURCE,
-    AskingFacts,
-    PcEvent,
-    PcState,
-    carried,
-    event_after,
-    hash_of,
-    label,
-    per_capsulam_machine,
-    series,
-    votes_words,
-)
+from app.per_capsulam import domain, notifications, queries
+from app.per_capsulam.domain import AskingFacts, PcEvent, PcState, label
 from app.per_capsulam.models import PerCapsulamDecision, PerCapsulamVoter
 from app.per_capsulam.queries import Places
 from app.sealing import services as sealing
@@ -84,7 +72,7 @@ def advance(
         session,
         actor=actor,
         subject=found,
-        machine=per_capsulam_machine,
+        machine=domain.per_capsulam_machine,
         event=event,
         facts=facts,
         sentence=sentence,
@@ -108,7 +96,7 @@ def decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) ->
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
     """
     today = clock.today()
-    number = counters.take(session, series(today.year))
+    number = counters.take(session, domain.series(today.year))
     name, seats = label(number, today.year), queries.regulars(session, found.body_id)
     answers = queries.answers_of(found, led_by=queries.leader(seats))
     context = papers.decision_context(
@@ -116,28 +104,28 @@ def decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) ->
         found,
         label=name,
         decided_on=today,
-        won=carried(answers),
+        won=domain.carried(answers),
         roles={seat.person_id: seat.role_word for seat in seats},
     )
     stored = outside.write(session, actor, PER_CAPSULAM, context)
     found.year, found.number, found.decided_on = today.year, number, today
-    found.carried, found.file_version = carried(answers), stored
+    found.carried, found.file_version = domain.carried(answers), stored
     sentence = f"{'svarade sist; ' if actor else ''}{name} är beslutat"
     advance(session, actor, found, PcEvent.DECIDE, sentence)
     sealing.ask(session, source=stored, sealed=True)
     told = f"beslutat per capsulam den {today.isoformat()}"
     files = [paper.file_version_id for paper in found.papers]
     outside.register_and_notify(
-        session, actor, found, today, told=told, source=SOURCE, papers=files
+        session, actor, found, today, told=told, source=domain.SOURCE, papers=files
     )
     result = "Förslaget är beslutat" if found.carried else "Förslaget har fallit"
-    told = f"Alla har svarat och godtagit formen. {result}: {votes_words(answers)}."
+    told = f"Alla har svarat och godtagit formen. {result}: {domain.votes_words(answers)}."
     _queue_outcome(session, found, told)
 
 
 def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -> None:
     """Mark what the attested §§ have notified; what they have not treated waits again (rule PC)."""
-    outside.mark_notified(session, actor, attested, _note, SOURCE, queries.decision)
+    outside.mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
 
 
 def voter_of(
@@ -175,7 +163,7 @@ def follow(session: Session, found: PerCapsulamDecision) -> Places:
 
 def outcome(session: Session, found: PerCapsulamDecision) -> PcEvent | None:
     """Return what the answers make happen; nothing is decided while somebody is not asked."""
-    event = event_after(queries.answers_of(found), len(found.holders))
+    event = domain.event_after(queries.answers_of(found), len(found.holders))
     if event is PcEvent.DECIDE and not queries.places(session, found).complete:
         return None
     return event
@@ -235,7 +223,7 @@ def verify_answers(session: Session) -> Iterable[Verified]:
 
 def _faults(found: PerCapsulamDecision) -> Iterator[Finding]:
     place = f"per_capsulam_decision {found.id}"
-    if hash_of(found.frozen or "") != found.frozen_sha256:
+    if domain.hash_of(found.frozen or "") != found.frozen_sha256:
         yield Finding(place, "Den låsta frågan har ändrats sedan den skickades.")
     if any(one.frozen_sha256 != found.frozen_sha256 for one in found.answers):
         yield Finding(place, "Ett svar gäller en annan fråga än den som är låst.")
@@ -257,4 +245,4 @@ def decision_series(session: Session, year: int) -> list[NumberSeries]:
     """Return the year's series, where the association decides per capsulam (rule NUM)."""
     asked, written = "Nästa beslut per capsulam", partial(label, year=year)
     used = association_queries.charter(session).per_capsulam
-    return [NumberSeries(series(year), Numbered.OUTSIDE, asked, written)] if used else []
+    return [NumberSeries(domain.series(year), Numbered.OUTSIDE, asked, written)] if used else []

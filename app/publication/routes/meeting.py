@@ -11,14 +11,12 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.kernel import clock, db, ui
+from app.kernel import clock, db, occasion, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.occasion import address_of
-from app.kernel.ui import long_date, short_date
 from app.kernel.web import Answer, download_stored, see_done
 from app.kernel.words import listed, moment_words
 from app.meetings import queries as meetings
@@ -26,7 +24,6 @@ from app.meetings.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.minutes import services as minutes_services
 from app.minutes.domain import terms
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.terms import ATTESTED
 from app.publication import domain, queries, services
 from app.publication.forms import SHOWN, ConfirmForm, PostingForm, ShownForm, TakenDownForm
 from app.publication.models import Posting
@@ -304,7 +301,7 @@ _A_WHILE = timedelta(minutes=15)
 
 def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     """Return the notices of a meeting's minutes, and what is to be put up anew."""
-    if meeting.state not in ATTESTED or not actor.may(READ_POSTINGS, meeting):
+    if meeting.state not in terms.ATTESTED or not actor.may(READ_POSTINGS, meeting):
         return Panel()
     href = url_for("publication.board", day=meeting.day)
     postings = queries.postings_of(session, meeting.id)
@@ -344,7 +341,7 @@ def _waiting(
     if meeting.state is not MeetingState.ATTESTED and not alone:
         return []
     rows = queries.waiting_boards(session, clock.today())
-    return [row for row in rows if address_of(row.held_on) == meeting.day.address]
+    return [row for row in rows if occasion.address_of(row.held_on) == meeting.day.address]
 
 
 def _lack(session: Session, row: queries.WaitingBoard, href: str) -> PanelLack:
@@ -368,7 +365,7 @@ def _link(posting: Posting, href: str, *, asked: bool) -> PanelLink:
         posting.notice_board.name,
         href,
         note=(f"{posting.paragraphs}. " if posting.minutes_version.paragraph_id else "")
-        + f"Sista dag för överklagande {short_date(posting.last_day)}",
+        + f"Sista dag för överklagande {ui.short_date(posting.last_day)}",
         state=state,
         kind="done" if down else "late" if cut or asked else "current",
     )
@@ -391,7 +388,7 @@ def _see_to(one: Posting, unseen: Sequence[domain.Pause], today: date) -> Task |
     """Return what has to be done about a notice that is up."""
     day = one.minutes_version.meeting.day
     href = url_for("publication.board", day=day)
-    where = f"{one.notice_board.name} för protokollet från den {long_date(day)}"
+    where = f"{one.notice_board.name} för protokollet från den {ui.long_date(day)}"
     if unseen:
         text = f"Svara på om anslaget visades på {where}"
         return Task(text, href, clock.day_of(unseen[0].ends), f"inte sett {domain.between(unseen)}")
@@ -418,7 +415,7 @@ def _put_up(session: Session, row: queries.WaitingBoard) -> Task:
     if row.number is not None:
         what = f"den omedelbart justerade {_label(session, row)}"
     return Task(
-        f"Sätt upp anslaget på {row.board_name} för {what} från den {long_date(row.held_on)}",
+        f"Sätt upp anslaget på {row.board_name} för {what} från den {ui.long_date(row.held_on)}",
         url_for("publication.board", day=row.held_on),
         due,
         _RULE,

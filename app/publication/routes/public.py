@@ -30,11 +30,10 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.config import Settings
-from app.kernel import causes, clock, db, ui
+from app.kernel import causes, clock, db, settings, ui
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.settings import full_address
 from app.kernel.web import Answer
 from app.publication import domain, queries, services
 from app.publication.queries import MeetingNotice, NoticeRow
@@ -172,7 +171,7 @@ def _id(number: str, *parts: object) -> str:
 
 
 def _absolute(endpoint: str, **values: Any) -> str:
-    return full_address(url_for(endpoint, **values))
+    return settings.full_address(url_for(endpoint, **values))
 
 
 def _moment(at: datetime) -> str:

@@ -25,14 +25,13 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.association.domain import ROLE_WORDS
+from app.documents import kinds
 from app.documents import services as documents
 from app.documents.engine import Rendered
-from app.documents.kinds import ANSLAGSBEVIS, ANSLAGSTID
 from app.documents.services import RenderedFile
-from app.kernel import clock, db, history, pace
+from app.kernel import clock, db, history, outbox, pace
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.errors import DomainError
-from app.kernel.outbox import messages_about, queue_mail
 from app.kernel.settings import full_address, settings
 from app.kernel.words import day_words, moment_words
 from app.meetings import queries as meetings
@@ -40,10 +39,7 @@ from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
 from app.publication import domain, queries
-from app.publication.documents import (
-    closing_context,
-    proof_context,
-)
+from app.publication.documents import closing_context, proof_context
 from app.publication.models import BoardWatch, Posting
 from app.registry import services as registry
 
@@ -89,11 +85,11 @@ def prove_posting(
         signed_by=_official(session, actor),
         replaces_broken=again,
     )
-    properties = ANSLAGSBEVIS.properties(context, posting.posted_at)
+    properties = kinds.ANSLAGSBEVIS.properties(context, posting.posted_at)
     name = f"anslagsbevis-{_name(posting)}.docx"
     posting.proof_id = registry.register_document(
         session,
-        ANSLAGSBEVIS,
+        kinds.ANSLAGSBEVIS,
         context,
         properties,
         actor=actor,
@@ -130,7 +126,7 @@ def prove_closing(
     name = f"anslagstid-{_name(posting)}.docx"
     posting.closing_proof_id = registry.register_document(
         session,
-        ANSLAGSTID,
+        kinds.ANSLAGSTID,
         context,
         actor=actor,
         filename=name,
@@ -279,12 +275,12 @@ def queue_warning_when_unseen(session: Session) -> None:
     posted_at = min(one.posted_at for one in up)
     since = max(last.last_seen_at, posted_at) if last else posted_at
     about = up[-1].id
-    told = messages_about(session, subject_type=ABOUT, subject_id=about)
+    told = outbox.messages_about(session, subject_type=ABOUT, subject_id=about)
     if now - since < _A_WHILE or any(one.created_at >= since for one in told):
         return
     people = {one.email: one.name for one in association.office_at(session, today) if one.email}
     for email, name in people.items():
-        queue_mail(
+        outbox.queue_mail(
             session,
             recipient=email,
             heading=_HEADING,

@@ -5,18 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from app.figures.domain import (
-    LISTING_WORDS,
-    WORK_OR_STUDIES,
-    Choice,
-    Count,
-    Gender,
-    Listing,
-    Measure,
-    keys_of,
-    ongoing,
-    total,
-)
+from app.figures import domain
+from app.figures.domain import Choice, Count, Gender, Listing, Measure
 from app.figures.domain.showing import change, number, percent, share, without_small
 
 COLUMNS = {
@@ -63,7 +53,7 @@ class Results:
     def charts(self) -> dict[str, Sequence[Bar]]:
         """Return the charts that have something to show, by heading."""
         both = {Listing.REASON: self.reasons, Listing.REFERRER: self.referrers}
-        return {LISTING_WORDS[listing]: bars for listing, bars in both.items() if bars}
+        return {domain.LISTING_WORDS[listing]: bars for listing, bars in both.items() if bars}
 
     @property
     def hidden_note(self) -> str:
@@ -98,11 +88,12 @@ class Results:
 
 def _line(before: Sequence[Count], during: Sequence[Count], work: set[str]) -> dict[str, int]:
     women, men, not_stated = (
-        ongoing(before, gender) + total(during, Measure.CARRIED, Measure.NEW, gender=gender)
+        domain.ongoing(before, gender)
+        + domain.total(during, Measure.CARRIED, Measure.NEW, gender=gender)
         for gender in (Gender.WOMEN, Gender.MEN, Gender.NOT_STATED)
     )
-    volume, ended = total(during, Measure.VOLUME), total(during, Measure.ENDED)
-    to_work = total(during, Measure.ENDED, among=work)
+    volume, ended = domain.total(during, Measure.VOLUME), domain.total(during, Measure.ENDED)
+    to_work = domain.total(during, Measure.ENDED, among=work)
     return {
         "participants": women + men + not_stated,
         "women": women,
@@ -127,7 +118,7 @@ def results(
 
     The participants of a year are those who were there when it began and those who came.
     """
-    work = keys_of(choices, WORK_OR_STUDIES)
+    work = domain.keys_of(choices, domain.WORK_OR_STUDIES)
     before = {key: [c for c in own if c.ends_on.year < (year or 0)] for key, own in counts.items()}
     during = {
         key: [c for c in own if year in {None, c.ends_on.year}] for key, own in counts.items()
@@ -142,10 +133,10 @@ def results(
         (key, name): n for key, line in lines.items() for name, n in line.items()
     }
     cells |= {
-        ("by", one.key): total(every, Measure.ENDED, Measure.REFERRED, among={one.key})
+        ("by", one.key): domain.total(every, Measure.ENDED, Measure.REFERRED, among={one.key})
         for one in choices
     }
-    cells["all", "new"] = total(every, Measure.NEW)
+    cells["all", "new"] = domain.total(every, Measure.NEW)
     reasons = [one for one in choices if one.listing is Listing.REASON]
     referrers = [one for one in choices if one.listing is Listing.REFERRER]
     sums: list[tuple[_Key, Sequence[_Key]]] = [

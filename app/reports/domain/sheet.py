@@ -11,16 +11,8 @@ from hashlib import sha256
 from typing import Any
 
 from app.applications.domain.agreeing import GrantedLine
-from app.figures.domain import (
-    GENDERS,
-    MEASURE_WORDS,
-    Choice,
-    Count,
-    Gender,
-    Listing,
-    Measure,
-    ongoing,
-)
+from app.figures import domain
+from app.figures.domain import Choice, Count, Gender, Listing, Measure
 from app.figures.domain.goals import (
     COMPUTED,
     VERDICT_WORDS,
@@ -193,17 +185,17 @@ class Sheet:
 
     def _about_participants(self) -> Iterator[tuple[str, Question]]:
         if not self.individual:
-            yield "attended", Question(MEASURE_WORDS[Measure.ATTENDED])
+            yield "attended", Question(domain.MEASURE_WORDS[Measure.ATTENDED])
             return
         rows = {} if self.earlier else {"carried": "Pågående vid periodens början"}
         rows |= {"new": "Nya", "ended": "Avslutade"}
         rows |= {f"why-{one.key}": one.name for one in self.reasons}
         for row, label in rows.items():
-            for gender, word in GENDERS.items():
+            for gender, word in domain.GENDERS.items():
                 yield f"{row}-{gender}", Question(f"{label}, {word.lower()}")
         for one in self.referrers:
             yield f"from-{one.key}", Question(one.name)
-        yield "volume", Question(MEASURE_WORDS[Measure.VOLUME])
+        yield "volume", Question(domain.MEASURE_WORDS[Measure.VOLUME])
         yield "own_total", Question("Deltagare under perioden enligt er egen lista")
         yield "own_ongoing", Question("Pågående vid periodens slut enligt er egen lista")
 
@@ -244,14 +236,16 @@ class Sheet:
 
     def row(self, name: str) -> list[int]:
         """Return a row of fields, gender by gender."""
-        return [self.count(f"{name}-{gender}") for gender in GENDERS]
+        return [self.count(f"{name}-{gender}") for gender in domain.GENDERS]
 
     @cached_property
     def rows(self) -> dict[str, list[int]]:
         """Return every row about participants by gender, typed or computed (rule FLOW)."""
         new, ended = self.row("new"), self.row("ended")
         opening = (
-            [ongoing(self.before, one) for one in GENDERS] if self.earlier else self.row("carried")
+            [domain.ongoing(self.before, one) for one in domain.GENDERS]
+            if self.earlier
+            else self.row("carried")
         )
         reasons = {f"why-{one.key}": self.row(f"why-{one.key}") for one in self.reasons}
         return {
@@ -267,7 +261,7 @@ class Sheet:
     def counts(self) -> list[Count]:
         """Return the answers as figures; those who ended are counted once, by reason."""
         named = {one.value: (one, Gender.ALL, "") for one in (Measure.VOLUME, Measure.ATTENDED)}
-        for gender in GENDERS:
+        for gender in domain.GENDERS:
             named |= {
                 f"{one}-{gender}": (one, gender, "") for one in (Measure.CARRIED, Measure.NEW)
             }

@@ -14,14 +14,12 @@ from app.association import queries as association
 from app.figures.domain.showing import number
 from app.followup import queries as followup
 from app.followup.domain import InitiativePanel
-from app.kernel import clock
+from app.kernel import clock, finding
 from app.kernel.actor import Actor
-from app.kernel.finding import without_numbers
 from app.kernel.hooks import Task
 from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries
-from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState
-from app.reports.domain.results import COLUMNS
+from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
 from app.reports.queries import Schedule
 from app.reports.queries.results import SoFar, so_far
 from app.reports.services.reminding import awaited_of
@@ -113,13 +111,13 @@ def _results(found: SoFar | None) -> InitiativePanel | None:
         set() if found.results.least else {"resultat", "kommentar"}
     )
     goals = [
-        {name: without_numbers(row[name]) for name in shown}
+        {name: finding.without_numbers(row[name]) for name in shown}
         for row in map(documents.goal_row, found.goals)
     ]
     if found.results.least:
         # Why people ended tells of health, also in a large group and from one report to the next.
         found = replace(found, results=replace(found.results, reasons=(), referrers=()))
-    labels = COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if found.final else {})
+    labels = results.COLUMNS | ({"ongoing": "Kvar när insatsen slutade"} if found.final else {})
     counted = {labels[name]: number(n) for name, n in found.results.whole.items() if n != 0}
     return InitiativePanel(
         _RESULTS, "reports/_results.html", {"so_far": found, "goals": goals, "counted": counted}

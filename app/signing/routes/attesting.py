@@ -21,8 +21,7 @@ from app.minutes import services as minutes_services
 from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, signed_for
 from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES
 from app.sealing import queries as sealing
-from app.signing import queries, services
-from app.signing.domain import METHOD_EXPLAINED, how_signed
+from app.signing import domain, queries, services
 from app.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
 from app.signing.policies import HANDLE_SIGNING, READ_SIGNING, is_signer
 
@@ -141,7 +140,7 @@ def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
     person = acting().person_id
     remote, upload = offered.remote, offered.upload
     return {
-        "explained": {method.value: words for method, words in METHOD_EXPLAINED.items()},
+        "explained": {method.value: words for method, words in domain.METHOD_EXPLAINED.items()},
         "offered": offered,
         "names": {
             "remote": remote.name if remote else "underskriftstjänsten",
@@ -189,7 +188,7 @@ def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
             "spans": span,
             "person_id": signer.person_id,
             "given": (one := given.get(signer.person_id)),
-            "how": how_signed(one) if one else "",
+            "how": domain.how_signed(one) if one else "",
             "on_paper": one is not None and one.method is AttestationMethod.ON_PAPER,
             # What a service has shown itself says how; what a person has read does not.
             "read": one is not None

@@ -26,17 +26,8 @@ from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing_queries
 from app.sealing import services as sealing
-from app.signing import queries
-from app.signing.domain import (
-    OPEN,
-    Begun,
-    Order,
-    Proven,
-    RemoteSettings,
-    SigningState,
-    ToSign,
-    again_after,
-)
+from app.signing import domain, queries
+from app.signing.domain import Begun, Order, Proven, RemoteSettings, SigningState, ToSign
 from app.signing.models import SigningRequest
 from app.signing.services.recording import end, open_version, record, waiting
 from app.signing.services.ways import Remote, ServiceDown, Upload, configured
@@ -52,7 +43,7 @@ def remote_form(session: Session, request: SigningRequest, *, return_to: str) ->
     Raises:
         DomainError: ``signing.not_offered``, ``signing.not_open``.
     """
-    if request.state not in OPEN:
+    if request.state not in domain.OPEN:
         raise DomainError("signing.not_open")
     version = minutes.version(session, request.minutes_version_id)
     return Remote(_remote_settings()).start(_order_of(version, request, return_to=return_to))
@@ -67,7 +58,7 @@ def answer_remote(session: Session, *, reference: str, answer: Mapping[str, Any]
         NotFound: when no request has the reference.
     """
     request = queries.request_by_reference(session, reference)
-    if request.state not in OPEN:
+    if request.state not in domain.OPEN:
         return request
     try:
         with session.begin_nested():
@@ -132,7 +123,9 @@ log = logging.getLogger(__name__)
 
 requests = Turns(
     SigningRequest,
-    open=and_(SigningRequest.state.in_(OPEN), SigningRequest.method == AttestationMethod.UPLOADED),
+    open=and_(
+        SigningRequest.state.in_(domain.OPEN), SigningRequest.method == AttestationMethod.UPLOADED
+    ),
     due_at=SigningRequest.next_at,
     number=SigningRequest.claims,
 )
@@ -218,7 +211,7 @@ def _wait_for_pdf(turn: Turn) -> None:
             end(session, request, SigningState.FAILED, export.failed_because)
         else:
             request.trouble = export.trouble or "Protokollet görs om till PDF innan det skickas."
-            request.next_at = clock.now() + again_after(0)
+            request.next_at = clock.now() + domain.again_after(0)
 
 
 def _finish(turn: Turn, proven: Proven) -> None:
@@ -239,7 +232,7 @@ def _finish(turn: Turn, proven: Proven) -> None:
 def _next(request: SigningRequest, *, tries: int) -> None:
     request.tries = tries
     request.trouble = ""
-    request.next_at = clock.now() + again_after(tries)
+    request.next_at = clock.now() + domain.again_after(tries)
 
 
 def _later(turn: Turn, trouble: str) -> None:

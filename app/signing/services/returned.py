@@ -22,14 +22,7 @@ from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing
 from app.signing import queries
 from app.signing.domain import Checked, Proven, Returned, Unreadable, as_returned, in_words
-from app.signing.services.recording import (
-    TITLES,
-    note,
-    open_version,
-    record,
-    refuse_while_sent,
-    waiting,
-)
+from app.signing.services import recording
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -48,28 +41,28 @@ def receive_signed(
         DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
             such PDF; ``signing.no_pdf``, ``signing.sent_to_service``, ``attest.…``.
     """
-    version = open_version(session, version_id)
-    refuse_while_sent(session, version.id)
+    version = recording.open_version(session, version_id)
+    recording.refuse_while_sent(session, version.id)
     made = sealing.export_of(session, version.file_version_id, sealed=False)
     if made is None or made.file_version is None:
         raise DomainError("signing.no_pdf")
     if documents.check_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
     compared = _compared(documents.content(made.file_version), content)
-    people = {one.person_id: one.name for one in waiting(version)}
+    people = {one.person_id: one.name for one in recording.waiting(version)}
     found = as_returned(compared.pages, compared.added, _seals(content), people)
     kept = documents.store(
         session,
         actor=actor,
         kind="underskrift",
-        title=TITLES[AttestationMethod.UPLOADED],
+        title=recording.TITLES[AttestationMethod.UPLOADED],
         filename=filename,
         media_type=PDF,
         content=content,
         data={"minutes_version": version.id, **asdict(found)},
     )
     sentence = "lade in en PDF från en signeringstjänst"
-    note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
+    recording.note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
     return kept
 
 
@@ -119,11 +112,11 @@ def accept_signed(
         DomainError: ``signing.nobody_chosen``, ``signing.sent_to_service``, ``attest.…``.
         NotFound: when the file is not a signed PDF of this version.
     """
-    refuse_while_sent(session, version_id)
+    recording.refuse_while_sent(session, version_id)
     file, _ = received(session, version_id, file_id)
     if not person_ids:
         raise DomainError("signing.nobody_chosen", field="person_ids")
-    return record(
+    return recording.record(
         session,
         actor=actor,
         version_id=version_id,
