@@ -1,7 +1,5 @@
 """What people write in the environment, read as they mean it; ``app.config`` asks here."""
 
-from __future__ import annotations
-
 import os
 import re
 import zlib

@@ -1,7 +1,5 @@
 """Makes the application of its capabilities."""
 
-from __future__ import annotations
-
 import os
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """People, logins, invitations and sessions."""
 
-from __future__ import annotations
-
 from flask import Flask
 from flask_login import LoginManager
 

@@ -1,7 +1,5 @@
 """Commands for the one who runs the installation."""
 
-from __future__ import annotations
-
 import click
 from flask.cli import AppGroup
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """People and logins: order of names, passwords, second factors, limits, permissions. Pure."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import unicodedata

@@ -1,7 +1,5 @@
 """Forms of logins and of the register of people."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from wtforms import SelectMultipleField, StringField

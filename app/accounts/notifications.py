@@ -1,7 +1,5 @@
 """The mails that the capability sends."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Invitation, User

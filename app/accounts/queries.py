@@ -1,7 +1,5 @@
 """Every question about people and logins, with a deterministic order."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Applications for co-financing: from the first draft to the board's decision and agreement."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.applications import cli, domain, policies, routes

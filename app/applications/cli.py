@@ -1,7 +1,5 @@
 """Commands: a whole application out to a file and in from one."""
 
-from __future__ import annotations
-
 from typing import BinaryIO
 
 import click

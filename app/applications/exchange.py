@@ -5,8 +5,6 @@ the form. Rows are moved as they are, with the same bytes and hashes; exporting 
 gives the same file again, byte for byte.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Who may do what with applications: each permission is an OR of ANDs."""
 
-from __future__ import annotations
-
 from app.applications.domain import Access, Part, states
 from app.kernel.actor import (
     Actor,

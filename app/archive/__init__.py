@@ -1,7 +1,5 @@
 """The archive package of a year, and the page that shows what has been verified."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.archive import cli, domain, routes

@@ -1,7 +1,5 @@
 """Commands: make the archive package of a year, and verify one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

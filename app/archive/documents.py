@@ -4,8 +4,6 @@ FGS Paketstruktur 2.0 is the Swedish adoption of the same. Every file but the ME
 stands in a ``file`` or ``mdRef`` with its size and SHA-256.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date

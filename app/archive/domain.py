@@ -1,7 +1,5 @@
 """Frozen facts about a year's package: meetings, their documents, who signed them, the files."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 import uuid

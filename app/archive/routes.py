@@ -1,7 +1,5 @@
 """The page of archive and verification, and the office's task when something was found."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 from flask import Blueprint, render_template, url_for

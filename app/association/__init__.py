@@ -1,7 +1,5 @@
 """The association itself: members, bodies, seats, settings from charter and rules of procedure."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.accounts import queries as accounts

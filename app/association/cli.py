@@ -1,7 +1,5 @@
 """Command for the one who runs the installation: the code that the set-up asks for."""
 
-from __future__ import annotations
-
 import click
 
 from app.association import queries

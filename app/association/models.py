@@ -1,7 +1,5 @@
 """Rows about the association: who belongs to it, its bodies, who sits where, its settings."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any
 

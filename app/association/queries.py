@@ -1,7 +1,5 @@
 """Every question about the association, its bodies, seats and settings, in a certain order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta

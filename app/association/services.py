@@ -1,7 +1,5 @@
 """Everything that can be done with the association, its bodies, seats and settings."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, replace
 from datetime import date

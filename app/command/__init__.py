@@ -1,7 +1,5 @@
 """The command ``klubba``: the program's commands, and those that start it (ADR 31)."""
 
-from __future__ import annotations
-
 import gc
 import os
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Starts Klubba on this machine: prepares the database, then runs web and worker."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

@@ -1,7 +1,5 @@
 """What the board has commissioned somebody to do, followed up until it is reported."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.commissions import domain, routes, services

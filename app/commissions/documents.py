@@ -1,7 +1,5 @@
 """The data that the Word list of commissions is filled with."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Commissions: what a decision asks somebody to do, by when, and how far it has come. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

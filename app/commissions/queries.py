@@ -1,7 +1,5 @@
 """Every question about commissions, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """Pages of commissions: the list, one of them, giving one at a §; and what they show elsewhere."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 

@@ -1,7 +1,5 @@
 """A rättelse: a signed note on a § whose minutes everybody has signed."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.correction import domain, exchange, routes, services

@@ -1,7 +1,5 @@
 """Rättelser in the file of a meeting."""
 
-from __future__ import annotations
-
 from app.correction.models import Correction
 from app.kernel.exchange import Left, Part
 from app.minutes.exchange import MEETING

@@ -1,7 +1,5 @@
 """Forms that write a rättelse, and sign it."""
 
-from __future__ import annotations
-
 from wtforms import HiddenField
 
 from app.correction.domain import LONGEST, Wanted

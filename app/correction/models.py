@@ -1,7 +1,5 @@
 """Rows about rättelser: signed notes on §§ of attested minutes, which themselves never change."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import cast
 

@@ -1,7 +1,5 @@
 """Who may make and read a rättelse: each permission is an OR of ANDs."""
 
-from __future__ import annotations
-
 from app.kernel.actor import Role, auditor, board, has_role, office, permission
 from app.meetings.policies import chairs_its_body, in_its_body
 

@@ -1,7 +1,5 @@
 """Every question about rättelser, in the order of their numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import NamedTuple

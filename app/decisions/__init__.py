@@ -1,7 +1,5 @@
 """What has been decided, as the public meets it: pages, and letters to those who want them."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.decisions import domain, routes, services

@@ -1,7 +1,5 @@
 """What the public meets of a decision: a line, who got what, how long it can be appealed. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Any, NamedTuple

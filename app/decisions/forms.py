@@ -1,7 +1,5 @@
 """The forms of those who want new decisions by mail."""
 
-from __future__ import annotations
-
 from app.kernel.forms import EmailAddress, Form
 
 

@@ -1,7 +1,5 @@
 """Who wants new notices by mail; a row is gone as soon as somebody leaves."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint

@@ -1,7 +1,5 @@
 """The letters to those who want new decisions by mail."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.decisions.models import Subscription

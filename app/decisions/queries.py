@@ -4,8 +4,6 @@ They start from published minutes, or from grants whose notice has been up: a dr
 here (rule O5).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The log keeps what it is told for ever, so nothing here is told to it: an addres
 somebody wants the letters, and no longer.
 """
 
-from __future__ import annotations
-
 import secrets
 
 from sqlalchemy import select

@@ -1,7 +1,5 @@
 """Decisions outside meetings: delegated ones and the chair's urgent ones."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.association.services import number_series

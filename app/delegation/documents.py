@@ -1,7 +1,5 @@
 """The data that the document of a delegated decision is filled with."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Decisions outside meetings: kinds, numbers, what each has to say (rules F17/K16). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date

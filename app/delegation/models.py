@@ -1,7 +1,5 @@
 """Rows about decisions outside meetings, and the § that notified each."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import cast
 

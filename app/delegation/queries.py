@@ -1,7 +1,5 @@
 """Every question about decisions outside meetings, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from sqlalchemy import Select, String, cast, exists, literal, select

@@ -1,7 +1,5 @@
 """Demonstration data, benchmarks and the style page; nobody imports it."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.devtools import cli, style_guide

@@ -3,8 +3,6 @@
 Times vary between machines, the ratios hardly do; so the budgets are ratios.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import tempfile

@@ -1,7 +1,5 @@
 """A year's applications for measuring lists and charts, put in as plain rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """What the measurements share: a row of the table, an application to throw away, a meeting."""
 
-from __future__ import annotations
-
 import re
 import statistics
 from collections.abc import Callable, Iterable, Iterator, Sequence

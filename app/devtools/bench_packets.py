@@ -5,8 +5,6 @@ written: no stamps, page numbers, contents or bookmarks of items. Each way runs 
 own, so that its peak of memory is its own; what a worker holds before it begins is taken away.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import resource

@@ -4,8 +4,6 @@ Each year holds six meetings of twenty §§, all attested and posted, 120 other 
 applications, a thousand records and three thousand rows in the log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Any

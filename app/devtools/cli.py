@@ -1,7 +1,5 @@
 """Commands of the developer: the demonstration and the measuring."""
 
-from __future__ import annotations
-
 import click
 from flask import Flask
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """The documents that are written from the code: rules, permissions, states, a schema."""
 
-from __future__ import annotations
-
 import json
 import sys
 import tempfile

@@ -4,8 +4,6 @@
 every later version against it.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

@@ -1,7 +1,5 @@
 """Who may reach which address: every route and every role, from the running application."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterator

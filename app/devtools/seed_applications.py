@@ -1,7 +1,5 @@
 """Whole applications: Vägen vidare with the real facts, and invented ones made after it."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from dataclasses import dataclass
 from datetime import date

@@ -3,8 +3,6 @@
 A key is called as its field, and may be left out when the field has a default.
 """
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import is_dataclass
 from enum import EnumType

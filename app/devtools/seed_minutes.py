@@ -4,8 +4,6 @@ Facts (dates, amounts, organisations, numbers, who was present when) follow publ
 real association; the sentences are our own and the people invented (``seed_people``).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """Plays the meeting of 2016-11-18 through the services, from an empty agenda to closed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

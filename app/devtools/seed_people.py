@@ -1,7 +1,5 @@
 """The demonstration association's invented people, and the organisations they come from."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from app.association.domain import PartyType

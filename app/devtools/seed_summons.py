@@ -4,8 +4,6 @@ Facts (dates, amounts, organisations) follow the public summons of a real associ
 sentences are our own and the people invented (``seed_people``).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, time

@@ -1,7 +1,5 @@
 """What the style page shows: invented people in a real kind of meeting."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

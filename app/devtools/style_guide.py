@@ -3,8 +3,6 @@
 Registered only in developer mode; reads and writes nothing.
 """
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Writes the tables of fields in docs/mallar.md: ``python -m app.devtools.word_fields``."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Published minutes: masked by a person, shown to everybody."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.disclosure import domain, routes, services

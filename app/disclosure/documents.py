@@ -1,7 +1,5 @@
 """The Word document of published minutes: its data, and a file that says nothing but its title."""
 
-from __future__ import annotations
-
 import zipfile
 from collections.abc import Mapping
 from datetime import UTC, date, datetime

@@ -3,8 +3,6 @@
 What the public sees starts from published versions: a draft has no way there (rule O5).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Sending extracts to those whom a decision concerns."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.dispatch import domain, routes, services

@@ -1,7 +1,5 @@
 """Whom an extract goes to, by which way, how it went, and what the mail says. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime

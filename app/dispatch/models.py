@@ -1,7 +1,5 @@
 """Rows about whom a § is to be sent to, and every extract that was sent."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import cast
 

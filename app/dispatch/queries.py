@@ -1,7 +1,5 @@
 """Every question about what is sent out, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple

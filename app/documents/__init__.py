@@ -1,7 +1,5 @@
 """Stored files and their versions; Word templates filled with data. Knows no rule."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.documents import cli, domain, services

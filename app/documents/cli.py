@@ -1,7 +1,5 @@
 """Commands: check the Word templates, and render the documents of a meeting to files."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from pathlib import Path

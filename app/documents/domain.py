@@ -1,7 +1,5 @@
 """What a file must be to be kept: names, sizes, contents that are what they say. Pure."""
 
-from __future__ import annotations
-
 import lzma
 import re
 import unicodedata

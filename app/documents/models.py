@@ -1,7 +1,5 @@
 """Rows about files: a document is a chain of immutable versions."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any, cast
 

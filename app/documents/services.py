@@ -1,7 +1,5 @@
 """What can be done with files: check an upload, keep a version, fill a template."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shutil

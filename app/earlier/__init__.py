@@ -1,7 +1,5 @@
 """Minutes from before Klubba: the file lies in the register, and what it says is read out here."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.earlier import domain, queries, routes

@@ -1,7 +1,5 @@
 """Who may read earlier minutes: as attested ones, and never the public."""
 
-from __future__ import annotations
-
 from app.kernel.actor import auditor, board, office, permission
 from app.meetings.policies import in_its_body
 

@@ -1,7 +1,5 @@
 """Every question about earlier minutes, with a deterministic order."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """Keeping earlier minutes: the file in the register, and what it says beside it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import asdict
 from itertools import count

@@ -1,7 +1,5 @@
 """Money out and back: an owner's request, its two approvals, the payment, and what is left."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.applications.queries.deciding import back_already

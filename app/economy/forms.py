@@ -1,7 +1,5 @@
 """Forms about money; those with an amount for each granted line get their fields from the lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, TypeVar
 

@@ -1,7 +1,5 @@
 """Who may do what with an initiative's money."""
 
-from __future__ import annotations
-
 from app.economy.domain import PRESIDIUM
 from app.followup.domain import owner, owns
 from app.kernel.actor import auditor, board, has_role, office, permission

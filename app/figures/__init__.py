@@ -1,7 +1,5 @@
 """Figures: what has been counted, who said so, and how the association breaks it down."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.figures import domain, routes

@@ -1,7 +1,5 @@
 """The form of one breakdown."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from wtforms import RadioField

@@ -1,7 +1,5 @@
 """Rows of figures and goals, in batches that never change, and the association's breakdowns."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import cast
 

@@ -1,7 +1,5 @@
 """Questions about figures, goals and breakdowns."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import fields
 from typing import Any, TypeVar

@@ -1,7 +1,5 @@
 """The office's pages of breakdowns."""
 
-from __future__ import annotations
-
 from flask import Blueprint, render_template
 
 from app.figures import domain, queries, services

@@ -1,7 +1,5 @@
 """Saving a batch of figures, and changing the association's breakdowns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import asdict, replace
 

@@ -1,7 +1,5 @@
 """Initiatives: what the association finances, from the signed agreement to the end."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.applications.queries.changing import initiative_in_force

@@ -1,7 +1,5 @@
 """An initiative's life: agreed, running, ended. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date

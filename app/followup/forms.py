@@ -1,7 +1,5 @@
 """What the office adds to an initiative that was moved in."""
 
-from __future__ import annotations
-
 import wtforms
 from wtforms import FieldList, FormField, RadioField
 

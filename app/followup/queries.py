@@ -1,7 +1,5 @@
 """Every question about initiatives, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ of them all together with the seal before. The worker makes them, a few minutes 
 so that no writer waits for another; ADR 30 tells what that does and does not hold.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import logging

@@ -5,8 +5,6 @@ before any row named them, so that every row of the copy finds its file. The cop
 another name and gets its own when it is whole.
 """
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

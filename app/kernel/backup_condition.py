@@ -1,7 +1,5 @@
 """How old the newest backup is, as told among the files of the installation."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import datetime, timedelta

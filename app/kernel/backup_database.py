@@ -1,7 +1,5 @@
 """The database's part of a backup: a copy of one moment, and putting it where there is nothing."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -4,8 +4,6 @@ The rows go past the models, in the form in which SQLite keeps them; that is als
 the log is sealed, so that its seals hold on the other side.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 What a disk refuses with is told apart in ``disk``; here come the database and how it is said.
 """
 
-from __future__ import annotations
-
 import re
 import sqlite3
 from dataclasses import dataclass

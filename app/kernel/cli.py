@@ -1,7 +1,5 @@
 """Commands of the ground: database, worker, backup, trust, and how the installation is."""
 
-from __future__ import annotations
-
 import json
 import os
 import threading

@@ -1,7 +1,5 @@
 """The only source of time: UTC moments, Swedish days, and a hand that tests can set."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import UTC, date, datetime

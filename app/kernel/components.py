@@ -5,8 +5,6 @@ define or import itself. Globals would not do: a value that a view calls ``table
 would hide the component, and a component would stand in for a value that the view left out.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cached_property
 

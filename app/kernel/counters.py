@@ -4,8 +4,6 @@ A series goes on after the highest of three marks: what has been given here, whi
 what papers from elsewhere bear; and what the office has said, which it may correct.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from sqlalchemy.dialects.postgresql import insert as postgresql_insert

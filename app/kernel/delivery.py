@@ -1,7 +1,5 @@
 """Handing letters from the outbox to the mail server, each at most once for each yes."""
 
-from __future__ import annotations
-
 import logging
 import time
 

@@ -1,7 +1,5 @@
 """Two people who edit the same thing: the second one is told, and sees both texts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import time
 from typing import Protocol, TypedDict

@@ -1,7 +1,5 @@
 """What the domain says no with, and the Swedish sentence that a person meets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 

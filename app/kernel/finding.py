@@ -10,8 +10,6 @@ organisation number has twenty or more where the month stands, and is never one.
 the day as a date, and pasted text brings line breaks and signs that cannot be seen.
 """
 
-from __future__ import annotations
-
 import hmac
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Forms in Swedish: what was typed is kept, refusals stand beside the field and in the summary."""
 
-from __future__ import annotations
-
 import datetime as dt
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence

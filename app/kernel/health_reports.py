@@ -1,7 +1,5 @@
 """What the last look at the installation saw, kept so that pages tell it without looking."""
 
-from __future__ import annotations
-
 import logging
 import time
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Encrypting what must be read again, with keys that come from SECRET_KEY."""
 
-from __future__ import annotations
-
 import base64
 import re
 from functools import lru_cache

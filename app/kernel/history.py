@@ -1,7 +1,5 @@
 """The append-only log of what was done, and the history of every state machine (rule O4)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """JSON from outside: read within limits, held against a schema, each fault with its place."""
 
-from __future__ import annotations
-
 import codecs
 import json
 import re

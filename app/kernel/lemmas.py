@@ -4,8 +4,6 @@ A word is kept as it stands, as the dictionary has it, and without its ending: d
 many compounds, and take "beslutet" for an adjective. Of a compound the last part is kept too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """State machines as typed tables, the life of background work among them. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """How a letter is, in a mark and in Swedish words, for every page that shows one. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable

@@ -8,8 +8,6 @@ and when the time has run out the next one takes it. Every turn has a number, so
 notices that the row is somebody else's now.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Money: whole öre inside, Decimal kronor at the edges, never a float. Pure."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 
 from app.kernel.errors import DomainError

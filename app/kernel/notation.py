@@ -1,7 +1,5 @@
 """How the file writes days, clocks, moments and keys; one way only, so that files compare."""
 
-from __future__ import annotations
-
 import json
 import re
 import unicodedata

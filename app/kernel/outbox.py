@@ -1,7 +1,5 @@
 """The outbox: mail is a row in the same transaction, and leaves only after the commit."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Sequence
 from datetime import datetime, timedelta

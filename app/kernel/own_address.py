@@ -4,8 +4,6 @@ Release 1 started without KLUBBA_URL, and its letters then led to the reader's o
 address is kept beside the stored files, where the worker finds it too.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import MutableMapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Whether the clock goes evenly: what cannot be undone waits when it has just jumped."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from datetime import timedelta

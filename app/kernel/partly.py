@@ -1,7 +1,5 @@
 """What autosave does with a form that has faults: what is right is stored, the rest is named."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any, TypedDict
 

@@ -4,8 +4,6 @@ What has one plain meaning is read. What cannot be read or has two meanings rais
 ``UnreadableError`` with a sentence that names the cause.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import date, time
 from decimal import Decimal

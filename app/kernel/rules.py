@@ -5,8 +5,6 @@ Nothing here claims to be legal advice: what the charter or the rules of procedu
 setting with a default.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

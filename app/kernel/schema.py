@@ -1,7 +1,5 @@
 """The whole schema: importing this module makes the kernel's own tables known."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from importlib import import_module
 from importlib.util import find_spec

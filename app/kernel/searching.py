@@ -1,7 +1,5 @@
 """Looking for text in columns, in Swedish on both databases."""
 
-from __future__ import annotations
-
 import re
 from datetime import date
 

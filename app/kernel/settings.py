@@ -1,7 +1,5 @@
 """The settings of the running application, for those who know no HTTP."""
 
-from __future__ import annotations
-
 from typing import cast
 
 from flask import current_app

@@ -1,7 +1,5 @@
 """Signs that programs leave for each other: the worker lives, a check saw this."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from enum import StrEnum
 from typing import Any

@@ -3,8 +3,6 @@
 Nobody looks a table through before it is passed on: a personnummer in it is masked (rule GDPR).
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -4,8 +4,6 @@ Pages and letters that go wrong long after the start cost more than a refusal at
 minutes may become unreachable by an upgrade.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import hmac

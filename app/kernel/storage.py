@@ -4,8 +4,6 @@ Whoever works in a folder holds a lock on it, which the system lets go when that
 Folders without a holder are removed by the next one, with the programs that still run there.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import hashlib

@@ -5,8 +5,6 @@ and every kind of line break is a newline. Hard spaces and hyphens stay: they ar
 searching folds them (``folded``).
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """One place for what every answer shares: headers, error pages, conflicts, autosave answers."""
 
-from __future__ import annotations
-
 import logging
 import re
 import unicodedata

@@ -1,7 +1,5 @@
 """Days, times and lists as Swedish sentences have them, for pages, documents and logs. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date, datetime, time
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Letters that did not arrive, whatever they are about: corrected and sent again in one place."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel.hooks import tasks

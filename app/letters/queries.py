@@ -1,7 +1,5 @@
 """Questions about letters that did not arrive."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from sqlalchemy import func, or_, select

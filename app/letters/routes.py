@@ -1,7 +1,5 @@
 """The page of letters that did not arrive, and the office's task about them."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from flask import Blueprint, render_template, url_for

@@ -1,7 +1,5 @@
 """What is done about a letter that did not arrive."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.kernel import history, outbox

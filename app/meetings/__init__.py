@@ -1,7 +1,5 @@
 """Meetings, agendas and summonses."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.association.services import seat_used

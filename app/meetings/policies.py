@@ -1,7 +1,5 @@
 """Who may do what with meetings: each permission is an OR of ANDs."""
 
-from __future__ import annotations
-
 from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission, signed_in
 from app.meetings.domain import ItemAccess, agenda_is_shared
 from app.meetings.models import Meeting

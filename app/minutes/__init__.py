@@ -1,7 +1,5 @@
 """Attendance, paragraphs, freezing, attestation, extracts."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.association.services import number_series, numbers_given, seat_used

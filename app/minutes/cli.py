@@ -1,7 +1,5 @@
 """Commands: a whole meeting out to a file and in from one."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import BinaryIO
 

@@ -1,7 +1,5 @@
 """The data that the Word documents of minutes are filled with, and that their pages show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, time
 from typing import Any, cast

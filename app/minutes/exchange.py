@@ -5,8 +5,6 @@ are moved as they are: a frozen, attested meeting stays frozen and attested, wit
 signatures. Exporting what was imported gives the same file again, byte for byte.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from datetime import date, time
 from typing import BinaryIO

@@ -1,7 +1,5 @@
 """Who may do what with minutes: each permission is an OR of ANDs."""
 
-from __future__ import annotations
-
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import object_session
 

@@ -1,7 +1,5 @@
 """Moving in: an office's own people, minutes, register, initiatives and calendar."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import errors, menu, worker

@@ -1,7 +1,5 @@
 """Forms of moving in: what is brought, and the fields of one row that was understood."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

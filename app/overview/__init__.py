@@ -1,7 +1,5 @@
 """The overview of the one who is signed in: what to do, what comes next, what has happened."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import menu

@@ -1,7 +1,5 @@
 """What the overview says of tasks and of what has happened. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

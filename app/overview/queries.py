@@ -1,7 +1,5 @@
 """What the overview asks the other capabilities' rows."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """All papers of a meeting as one PDF, made in the background."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import errors, worker

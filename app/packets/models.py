@@ -1,7 +1,5 @@
 """Rows about packets: each making of one, and office files that have become PDF already."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index

@@ -1,7 +1,5 @@
 """Every question about packets, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import date
 

@@ -1,7 +1,5 @@
 """Decisions per capsulam: off by default, and legally uncertain (rule PC)."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.association.services import number_series

@@ -1,7 +1,5 @@
 """A decision per capsulam as a document: its data."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date
 from typing import Any

@@ -4,8 +4,6 @@ Support for the form was not found in statute. It is off by default, asks every 
 the form and about the matter, and one "no" to the form stops it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """The mails about a question per capsulam: asked, reminded, ended."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.association.domain import in_text

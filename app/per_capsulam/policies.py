@@ -1,7 +1,5 @@
 """Who may read, prepare and answer questions per capsulam."""
 
-from __future__ import annotations
-
 from app.kernel.actor import Actor, auditor, board, office, permission, signed_in
 from app.per_capsulam.domain import PcState, answers_for_place
 from app.per_capsulam.models import PerCapsulamDecision

@@ -1,7 +1,5 @@
 """Every question about decisions per capsulam, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

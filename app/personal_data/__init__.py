@@ -1,7 +1,5 @@
 """What is stored about a person: told to everybody, and given to the one whom it is about."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.personal_data import routes

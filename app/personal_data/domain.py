@@ -1,7 +1,5 @@
 """Where a person is named in what is stored, and what the copy says of it (rule GDPR). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

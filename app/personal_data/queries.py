@@ -1,7 +1,5 @@
 """All that is stored about one person, from every table that names people (rule GDPR)."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """How the association treats personal data, and the copy of one's own (rule GDPR)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import date, datetime
 from itertools import groupby

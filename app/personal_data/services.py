@@ -1,7 +1,5 @@
 """Giving somebody a copy of what is stored about them, with a trace when the office does it."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.accounts.queries import person_entity

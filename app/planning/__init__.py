@@ -1,7 +1,5 @@
 """The year of meetings: the plan, its deadlines, the annual cycle, calendar feeds."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import errors, menu

@@ -1,7 +1,5 @@
 """The year of meetings: deadlines, a new year's days, the annual cycle and its wheel. Pure."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace

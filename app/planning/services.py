@@ -1,7 +1,5 @@
 """What can be done with the year: plans, what the year asks for, calendar feeds."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import asdict, dataclass, replace
 from datetime import date, time

@@ -1,7 +1,5 @@
 """The public notice board and what the public may see."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.documents.services import register_renderer

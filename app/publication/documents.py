@@ -1,7 +1,5 @@
 """The data that a proof of posting is filled with, and that its page shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """The notice board's dates: when to post, how long to appeal, when shown too little. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta

@@ -1,7 +1,5 @@
 """Forms that register what was done with notices by hand."""
 
-from __future__ import annotations
-
 from wtforms import RadioField
 from wtforms.validators import InputRequired
 

@@ -1,7 +1,5 @@
 """Rows about the notice board: what was posted, until when, and that it was really shown."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import cast
 

@@ -1,7 +1,5 @@
 """Who may do what with notices: each permission is an OR of ANDs."""
 
-from __future__ import annotations
-
 from app.kernel.actor import auditor, board, office, permission
 from app.meetings.policies import in_its_body
 

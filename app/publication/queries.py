@@ -1,7 +1,5 @@
 """Every question about notices, with a deterministic order; no draft is public (K18, O5)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta

@@ -1,7 +1,5 @@
 """The page where a member reads a meeting: papers, what is new, own notes, without network."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.meetings.services import own_notes

@@ -1,7 +1,5 @@
 """What has changed since somebody read, and how large the text is. Pure."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from datetime import date, timedelta

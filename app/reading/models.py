@@ -1,7 +1,5 @@
 """Rows about one person's reading; nobody else sees them, not even the office."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Questions about one's own reading; every one of them names the person."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from functools import lru_cache

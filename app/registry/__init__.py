@@ -1,7 +1,5 @@
 """The register (diarium): cases and records. The hub between the other capabilities."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.association.services import number_series, settings_changing

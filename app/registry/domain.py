@@ -1,7 +1,5 @@
 """The register's words and rules: numbers, confidentiality, lateness, permissions. Pure."""
 
-from __future__ import annotations
-
 import json
 import re
 import string

@@ -3,8 +3,6 @@
 Meetings and applications name them by these, which find or make them where a file is read.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import hashlib

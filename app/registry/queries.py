@@ -1,7 +1,5 @@
 """Every question about cases and records, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass

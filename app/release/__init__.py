@@ -1,7 +1,5 @@
 """What may leave by the web or by plain mail although something was found in it."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import errors, worker

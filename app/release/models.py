@@ -1,7 +1,5 @@
 """Rows about what was found in files, and what a person has let out all the same."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """What was found in files, and which finds somebody has decided about."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """What the program writes by itself: reminders to those who are awaited, news to the office."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import errors, menu, worker

@@ -1,7 +1,5 @@
 """When somebody is reminded, and when the office hears of what has come. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Rows about reminders that were sent or stopped, and about what the office has not heard of."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 
 from sqlalchemy import UniqueConstraint

@@ -1,7 +1,5 @@
 """Every question about reminders and arrivals."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 

@@ -1,7 +1,5 @@
 """The office's page of reminders: what is awaited, what was sent, and how to send or stop one."""
 
-from __future__ import annotations
-
 from flask import Blueprint, flash, render_template, request
 
 from app.kernel import clock, db

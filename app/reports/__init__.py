@@ -1,7 +1,5 @@
 """Reports: what the owners tell of their initiatives, and what it comes to together."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.followup.queries import reported

@@ -1,7 +1,5 @@
 """The form of a report, made from its questions, and that of an act on it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from wtforms import HiddenField, RadioField, SelectField

@@ -1,7 +1,5 @@
 """The attestation round: what signers say before they sign."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import errors, worker

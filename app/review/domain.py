@@ -1,7 +1,5 @@
 """What signers read, what has changed since they did, and when they are reminded. Pure."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Rows about the round before the signatures: comments, ready marks, refusals, what was read."""
 
-from __future__ import annotations
-
 from datetime import date, datetime
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """Who may read and say what before the signatures: each permission is an OR of ANDs."""
 
-from __future__ import annotations
-
 from app.kernel.actor import office, permission, signed_in
 from app.minutes.policies import signs
 

@@ -1,7 +1,5 @@
 """Every question about the round before the signatures, with a deterministic order."""
 
-from __future__ import annotations
-
 from datetime import date
 from typing import Any, NamedTuple
 

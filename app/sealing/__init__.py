@@ -1,7 +1,5 @@
 """Documents as archival PDF, sealed by the association."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import audit, errors, health, worker

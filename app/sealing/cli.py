@@ -1,7 +1,5 @@
 """Commands: make the association's own seal, check a file."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """The life of one making of an archival PDF. Pure."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import datetime
 

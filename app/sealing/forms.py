@@ -1,7 +1,5 @@
 """The form of the public page that checks a seal."""
 
-from __future__ import annotations
-
 from flask_wtf.file import FileField, FileRequired
 
 from app.kernel.forms import Form

@@ -1,7 +1,5 @@
 """Rows about archival PDFs: each is made of one stored Word document, at most once sealed."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint

@@ -1,7 +1,5 @@
 """Every question about archival PDFs, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Pages: how far a PDF has come and the PDF itself; the public check of a seal."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """The search field of the site: everything that somebody may read, by any form of its words."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.kernel import worker

@@ -1,7 +1,5 @@
 """A command: take in at once what the worker otherwise takes in little by little."""
 
-from __future__ import annotations
-
 import click
 from flask import Flask
 from flask.cli import AppGroup

@@ -1,7 +1,5 @@
 """What can be searched for, and the passage that shows a hit. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import date
 from enum import IntEnum, StrEnum

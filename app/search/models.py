@@ -4,8 +4,6 @@ No text and no rights are kept here: hits are shown from the rows themselves, to
 them now.
 """
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import ForeignKey, Index, String, UniqueConstraint

@@ -1,7 +1,5 @@
 """The page of the search, for everybody: each finds what he or she may read."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Keeping the index: what changes is found by its new words in the same transaction."""
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator

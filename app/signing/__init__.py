@@ -1,7 +1,5 @@
 """Ways to sign frozen minutes: in the tool, on paper, at an outside service."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.config import Settings

@@ -1,7 +1,5 @@
 """Rows about signing: what outside services have been asked, and minutes with signatures in."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """Who may see and take part in the signing of a frozen version: an OR of ANDs."""
 
-from __future__ import annotations
-
 from app.kernel.actor import Actor, auditor, board, office, permission
 from app.meetings.policies import in_its_body
 

@@ -1,7 +1,5 @@
 """Questions about signing: documents with signatures, and what services have been asked."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """One's own account: password, sessions and second factors; the office's reset."""
 
-from __future__ import annotations
-
 import re
 
 import flask

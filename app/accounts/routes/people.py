@@ -1,7 +1,5 @@
 """The register of people, kept by the office."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from flask import flash, render_template, request, url_for

@@ -1,7 +1,5 @@
 """Adding and removing one's own second factors, and the office's way to start somebody over."""
 
-from __future__ import annotations
-
 from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 

@@ -1,7 +1,5 @@
 """Signing in and out in one step or two, sessions, and the password one has."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The register of people, and how a person gets and loses a login."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable, Sequence
 from dataclasses import asdict, dataclass

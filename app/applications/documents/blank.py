@@ -1,7 +1,5 @@
 """The empty form of a call: every question, with a place for its answer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """What applications are: states, form, budget, access and their Swedish words. Pure."""
 
-from __future__ import annotations
-
 from app.applications.domain.agreeing import SENTENCES as AGREEING
 from app.applications.domain.asking import SENTENCES as ASKING
 from app.applications.domain.calls import CALLS

@@ -1,7 +1,5 @@
 """The agreement with an initiative's owner: what has to add up before it is offered. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence

@@ -6,8 +6,6 @@ Each function takes what somebody wrote, with or without spaces and hyphens, and
 as it is usually written.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from datetime import date

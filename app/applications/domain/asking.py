@@ -1,7 +1,5 @@
 """The pages on which the office says what a call asks, themselves made of questions. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 Amounts are whole öre. A cost row may name who pays for it; otherwise it is paid together.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 All amounts are whole öre by calendar year.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import date, timedelta

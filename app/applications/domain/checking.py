@@ -4,8 +4,6 @@ The format of an answer is checked when it is saved (``answering``); here is wha
 what must agree across the pages.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

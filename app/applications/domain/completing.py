@@ -1,7 +1,5 @@
 """Asking for completion: what a request and its letters have to say. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta

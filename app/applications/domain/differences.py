@@ -4,8 +4,6 @@ The page remembers a fingerprint of every answer as it was shown. With it a fiel
 the two has changed needs no question.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

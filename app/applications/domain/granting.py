@@ -6,8 +6,6 @@ its part of the costs that are paid together, or the whole amount when the budge
 Every clause is written without its leading "att".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 Nothing tells what the board has decided before its § is attested (rule DEC).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date

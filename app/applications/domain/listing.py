@@ -1,7 +1,5 @@
 """The list of applications: what it is narrowed to, its columns, the lengths of its bars. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime

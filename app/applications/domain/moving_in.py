@@ -1,7 +1,5 @@
 """A grant from before the move to Klubba, and what follows from the little that is known. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date

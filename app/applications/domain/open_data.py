@@ -1,7 +1,5 @@
 """What has been granted, as open data with the names of the 360Giving standard. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date

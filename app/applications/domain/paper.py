@@ -5,8 +5,6 @@ processor. A part begins at its title; a table holds questions beside or above t
 rows under the names of its columns. What is not taken in is always told.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """What the member organisations say together, and who may be recused (PREP, K12). Pure."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """What the program says no with about an application, and what is wrong with an answer. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Literal

@@ -4,8 +4,6 @@ A call keeps its changes as JSON, and so does each application from the day it i
 been answered keeps the questions that were asked.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace

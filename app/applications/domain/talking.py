@@ -1,7 +1,5 @@
 """Questions between an applicant and the office: what more time can mean. Pure."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from app.kernel.errors import DomainError

@@ -4,8 +4,6 @@ A choice can be typed in words as well: the page that shows two people's answers
 words back. What may be chosen is said by the domain, so that there is one sentence for it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """What an applicant and the office write to each other."""
 
-from __future__ import annotations
-
 from app.applications.forms.applying import NumbersForm
 from app.kernel.forms import Day, LongText
 

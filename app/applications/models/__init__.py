@@ -1,7 +1,5 @@
 """Rows about applications; the answers of the form are one JSON per section, money is rows."""
 
-from __future__ import annotations
-
 from app.applications.models.application import (
     Application,
     ApplicationFile,

@@ -1,7 +1,5 @@
 """Every question about applications, with a deterministic order."""
 
-from __future__ import annotations
-
 from app.applications.queries.applications import (
     access,
     answers,

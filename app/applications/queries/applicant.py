@@ -1,7 +1,5 @@
 """What the applicant's side asks: calls, drafts, what is sent, and its own page."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta

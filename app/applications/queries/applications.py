@@ -3,8 +3,6 @@
 Each begins with a year, so that a page of the latest years costs the same after twenty.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """What others are to do with applications: complete, give opinions, send drafts, sign."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date, datetime
 

@@ -1,7 +1,5 @@
 """What holds of the initiative that an application would change, and what stands in its way."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

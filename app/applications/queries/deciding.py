@@ -1,7 +1,5 @@
 """What is proposed, decided, written and agreed; what waits after the board; the frame (FRAME)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The preparation of an application: rounds, opinions, groups, their meetings and documents."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Questions between an applicant and the office."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from sqlalchemy import select

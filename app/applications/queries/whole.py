@@ -1,7 +1,5 @@
 """Everything that the page of one application shows, and what waits for whom."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """Pages of applications: the list, one application's workspace, and each step of its way."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.applications.domain.changing import applied_words

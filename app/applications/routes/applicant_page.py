@@ -1,7 +1,5 @@
 """The applicant's own page of one application, and what the applicant has been told."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from textwrap import shorten

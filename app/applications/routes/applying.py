@@ -1,7 +1,5 @@
 """Beginning an application, those who write it, and their remarks to each other."""
 
-from __future__ import annotations
-
 from flask import flash, request
 
 from app.applications import policies, queries

@@ -1,7 +1,5 @@
 """The pages on which the office says what a call asks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from flask import render_template, request, url_for

@@ -1,7 +1,5 @@
 """The office's proposal, the way to the agenda, what the board decided, the frame (rule FRAME)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from flask import flash, request

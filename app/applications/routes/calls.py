@@ -1,7 +1,5 @@
 """Calls, kept by the office, and what everybody may read about applying."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for

@@ -1,7 +1,5 @@
 """Choosing what to change in an initiative, and declining what was granted."""
 
-from __future__ import annotations
-
 from flask import url_for
 
 from app.applications import notifications, queries

@@ -1,7 +1,5 @@
 """What the office does with a submitted application: completion, register, dismiss, overrule."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from flask import flash, render_template, request

@@ -1,7 +1,5 @@
 """The pages on which an application is written, one part at a time, with its attachments."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """What the preparing people meet: what they are asked about, and their organisation's opinion."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from flask import render_template, request

@@ -1,7 +1,5 @@
 """A call's questions for everybody, as page, Word and PDF, and a filled-in form brought in."""
 
-from __future__ import annotations
-
 from flask import flash, render_template
 
 from app.applications.documents.blank import blank_context

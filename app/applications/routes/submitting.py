@@ -1,7 +1,5 @@
 """Checking, looking through, sending, the receipt, and taking an application back."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from typing import Any

@@ -1,7 +1,5 @@
 """Pages of questions between an applicant and the office."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from flask import flash

@@ -1,7 +1,5 @@
 """What applications put on the list "Att göra"."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from flask import url_for

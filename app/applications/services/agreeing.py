@@ -1,7 +1,5 @@
 """The agreement with the owner: written, offered, signed; then the initiative exists (AGR)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """What a call asks: begun from a ready form, then changed part by part."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Changing what was granted: begin a change, let a new owner in, decline a grant."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Asking the applicant to complete, taking it back, and taking the answer in."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 

@@ -1,7 +1,5 @@
 """What the board decided: stated in the meeting, in effect when the § is attested (rule DEC)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """Writing an application: begin a draft, save one page of it, its attachments, saved lists."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from copy import deepcopy
 from dataclasses import replace

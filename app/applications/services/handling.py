@@ -1,7 +1,5 @@
 """What the office does with a submitted application: register, dismiss, reserve, overrule."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.applications import notifications

@@ -3,8 +3,6 @@
 They are marked ``moved_in``: no list shows them as an application, a § or a signed agreement.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy import delete, select

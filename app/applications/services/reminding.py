@@ -1,7 +1,5 @@
 """What is awaited from applicants and groups, for the reminders."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 from functools import partial

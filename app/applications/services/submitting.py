@@ -1,7 +1,5 @@
 """Sending an application: checked, frozen, registered and acknowledged in one transaction."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import asdict, dataclass
 from datetime import date, datetime, time

@@ -1,7 +1,5 @@
 """Questions from an applicant, for more time too, and the office's answers."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy.orm import Session

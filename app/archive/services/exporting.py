@@ -1,7 +1,5 @@
 """A year's package on disk: made whole or not there at all, and verified."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """The series that the association numbers its papers in, and where one may go on (rule NUM)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

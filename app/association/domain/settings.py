@@ -1,7 +1,5 @@
 """What the settings are called, on their page and in the log. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from app.association.domain.charter import LOGIN_FACTOR_WORDS, SETTING_NAMES, Charter, as_written

@@ -1,7 +1,5 @@
 """The page where the office says which number comes next in each series (rule NUM)."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 from flask import request, url_for

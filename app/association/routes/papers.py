@@ -1,7 +1,5 @@
 """Pages where the office gives the documents its logotype, letterhead and own templates."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Any
 

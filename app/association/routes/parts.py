@@ -1,7 +1,5 @@
 """Pages of member organisations, bodies with their seats and § numbers, and notice boards."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date
 from typing import Any

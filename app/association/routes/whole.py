@@ -1,7 +1,5 @@
 """The association's own page, its set-up, and what it shows on the pages of others."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """New decisions by mail: one asks, confirms by the letter's link, and leaves by the same link."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from http import HTTPStatus
 

@@ -1,7 +1,5 @@
 """Decisions as lines that lead to them, from published minutes and from grants just announced."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """What the board has decided, for everybody: the start page, year by year, one by one."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import date, datetime, timedelta
 from typing import Any

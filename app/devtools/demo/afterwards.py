@@ -1,7 +1,5 @@
 """What happens after the demonstration's minutes were frozen: read, sent, corrected, published."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager
 from datetime import date, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """Who has answered the summons to the demonstration's next meeting, and what one has noted."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy import select

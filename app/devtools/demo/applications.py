@@ -1,7 +1,5 @@
 """Plays the demonstration's applications through the services, each on its own days."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, timedelta
 

@@ -1,7 +1,5 @@
 """What happens between the demonstration's meetings: decisions on delegation, wishes, times."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 from sqlalchemy import select

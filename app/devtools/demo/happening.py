@@ -1,7 +1,5 @@
 """What happens at the demonstration's §§ besides the decisions: a vote, a dissent, commissions."""
 
-from __future__ import annotations
-
 from datetime import date, time, timedelta
 from typing import Any
 

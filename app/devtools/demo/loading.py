@@ -1,7 +1,5 @@
 """Loads the demonstration into an empty database, whole or not at all."""
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.devtools.demo import seed_meetings

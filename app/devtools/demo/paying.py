@@ -1,7 +1,5 @@
 """The demonstration's money: earlier years are paid, one request is paid and one waits."""
 
-from __future__ import annotations
-
 from datetime import date, timedelta
 
 from sqlalchemy import select

@@ -1,7 +1,5 @@
 """The demonstration's association, members, bodies, seats and logins, put in as rows."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
 

@@ -1,7 +1,5 @@
 """The demonstration's meetings and applications around today, and the days that they fall on."""
 
-from __future__ import annotations
-
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta

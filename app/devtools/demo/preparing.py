@@ -1,7 +1,5 @@
 """Preparing the demonstration's applications: opinions, the group's position, the proposal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date, timedelta
 

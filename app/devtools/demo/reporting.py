@@ -1,7 +1,5 @@
 """The demonstration's reports: all are accepted but the latest, which waits for the office."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """The two meetings that follow real facts: the minutes of 2016-11-18, the summons of 2017-02-16."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 from app.devtools import seed_minutes, seed_minutes_play, seed_summons

@@ -1,7 +1,5 @@
 """Finding and masking what may not be published, and when publication ends. Pure."""
 
-from __future__ import annotations
-
 from app.disclosure.domain.masking import (
     check_provision,
     check_publishable,

@@ -4,8 +4,6 @@ Signatures, places to sign, who took part in each § as figures and the posting'
 before anything is looked for (rule GDPR).
 """
 
-from __future__ import annotations
-
 import calendar
 import hashlib
 import re

@@ -3,8 +3,6 @@
 Tracked changes count as accepted.
 """
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Iterator
 from io import BytesIO

@@ -1,7 +1,5 @@
 """The words that a template may use, and in Swedish what is wrong with one, with a suggestion."""
 
-from __future__ import annotations
-
 import difflib
 import re
 import zipfile

@@ -1,7 +1,5 @@
 """Fills a template with data: looked up, cleaned, escaped, and reported when missing."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The Word file as a container: opened, tidied, and written as the same bytes every time."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from collections.abc import Iterator, Mapping

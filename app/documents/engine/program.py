@@ -4,8 +4,6 @@ A program is made once per template and run once per document, which costs littl
 joining the strings.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

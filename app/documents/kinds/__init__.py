@@ -12,8 +12,6 @@ leaves a place to write in). The engine has to be told::
     render(template, context, properties=properties, vocabulary=PROTOKOLL.vocabulary)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from app.documents.kinds import applications, decisions, economy, meetings, reports

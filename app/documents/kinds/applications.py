@@ -1,7 +1,5 @@
 """The documents of an application: as it was sent, completion, preparation, board, agreement."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """The documents around meetings: one §, decisions outside them, notices, the year's plan."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import PurePosixPath
 

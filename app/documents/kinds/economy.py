@@ -1,7 +1,5 @@
 """The document with which an initiative's owner asks for its money."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Empty, Group, Rows

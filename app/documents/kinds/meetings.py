@@ -1,7 +1,5 @@
 """The documents of a meeting: summons, minutes, extract, proof of posting."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """What vocabularies are put together from: kinds of documents, fields, lists, the common head."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The documents of follow-up: an owner's report, and Läget i insatserna."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Group, Rows

@@ -1,7 +1,5 @@
 """A PDF as its sender sees it, made to stand when its pages are moved into another file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from io import BytesIO
 from typing import Any, cast

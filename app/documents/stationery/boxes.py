@@ -5,8 +5,6 @@ of its own. So the shape stays as it is drawn, and its text gets a clear box of 
 on top, which both programs show alike.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from docx.shared import RGBColor

@@ -4,8 +4,6 @@ The letterhead's header stands above Klubba's own lines and its footer below the
 and the marks of attestation stay whatever the letterhead is like.
 """
 
-from __future__ import annotations
-
 import hashlib
 from copy import deepcopy
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Klubba writes the kind of document, date, case number and page number itself, so
 says of those is taken out. So are all fields, links and objects.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """A Word file from the office: opened, and without what runs or fetches anything."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 import zlib

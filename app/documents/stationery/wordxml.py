@@ -1,7 +1,5 @@
 """Small ways about the XML of a Word file: finding, measuring, and whose header a page has."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import TypeAlias, cast

@@ -1,7 +1,5 @@
 """The life of a request for payment, who takes its steps, and the words for it. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """What those who check and approve a request should know, and may let pass."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Pages of all payments: what waits, the lists for the accounting firm, and a year's book."""
 
-from __future__ import annotations
-
 from flask import Blueprint, flash, render_template, request
 
 from app.economy import documents, forms, queries

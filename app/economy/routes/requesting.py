@@ -1,7 +1,5 @@
 """Pages of one request: writing it, reading it, and each step up to its payment."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """From approved to paid: the list for the accounting firm, and its word that the money has left."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """What is counted and how it is broken down. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from datetime import date

@@ -1,7 +1,5 @@
 """A goal with its result, and whether the two agree. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace

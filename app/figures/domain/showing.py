@@ -1,7 +1,5 @@
 """How figures are shown: shares with their wholes, and no small groups. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import TypeVar
 

@@ -1,7 +1,5 @@
 """What the kernel itself says of the installation, each part in the order in which it is told."""
 
-from __future__ import annotations
-
 from app.kernel import health
 from app.kernel.conditions import address, database, files, time, worker
 

@@ -1,7 +1,5 @@
 """The address that letters lead to answers, and the proxy in front tells what it should."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

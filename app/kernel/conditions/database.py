@@ -1,7 +1,5 @@
 """The database answers; whether its schema fits is told by ``schema_state``."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

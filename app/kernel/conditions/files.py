@@ -1,7 +1,5 @@
 """The stored files are there, and there is room for more."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Why another machine could not be asked, in Swedish."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from dataclasses import dataclass

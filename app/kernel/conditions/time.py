@@ -1,7 +1,5 @@
 """The clock is right: deadlines, signatures and notices follow it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The worker does its rounds: letters, PDFs and the watch of the notice board follow it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Rows written as a file; a file looked through for what is wrong in it, and made rows again."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The finished letter of a row in the outbox: from whom, to whom, as a server wants it written."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from email.header import Header
 from email.message import EmailMessage

@@ -1,7 +1,5 @@
 """Where letters go in this installation, and whether they can leave, asked of the server itself."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """The agenda's own words: items and their numbers, att-satser, what waits to come up. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Sequence

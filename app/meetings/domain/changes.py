@@ -1,7 +1,5 @@
 """What a revised summons changes, told in sentences (rule SUM). Pure, on frozen contexts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The way of a meeting: its steps, the next one, what is missing before it is sent. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

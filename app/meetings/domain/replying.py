@@ -1,7 +1,5 @@
 """Who comes to a meeting, and which substitute is asked to serve (rule SUB). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta

@@ -1,7 +1,5 @@
 """Questions about the agenda: items, annexes, cases, writers, what waits and what is gone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """Who reads the papers without logging in, and what they may not read there (rules O3, GDPR)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from datetime import date
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Questions about meetings, and the frozen rows that all questions here answer with."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

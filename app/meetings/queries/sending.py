@@ -1,7 +1,5 @@
 """Questions about who is called, what was sent, how each mail has gone and who has opened it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date, datetime
 from itertools import groupby

@@ -4,8 +4,6 @@ The agenda goes on being written after the summons. What was sent lies frozen wi
 its annexes are registered with it; nothing is copied for the readers.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Pages of meetings: the year, one meeting's workspace, its agenda and its summons."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.meetings.queries import MovedMeeting

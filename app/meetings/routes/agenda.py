@@ -1,7 +1,5 @@
 """Writing the agenda: the list in order, one item at a time, its annexes and who else writes it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date
 from typing import Any

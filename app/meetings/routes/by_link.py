@@ -1,7 +1,5 @@
 """The summons and its annexes behind each one's own link, for a board without logins."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from flask import Blueprint, Response, render_template, url_for

@@ -4,8 +4,6 @@ The same facts always give the same HTML, and most readers of a meeting read wha
 read, so a part is taken from memory when its arguments are those of an earlier one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from datetime import date, datetime, time
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The year's meetings: planned, changed, cancelled; what waits for one or was removed."""
 
-from __future__ import annotations
-
 from datetime import date
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Answering the summons, and what pages show of the answers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from typing import Any

@@ -1,7 +1,5 @@
 """The summons: looked through and sent by the office, read by those who got it, followed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """The pages of one meeting, as the row of tabs that each of them has."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from flask import request, url_for

@@ -1,7 +1,5 @@
 """What meetings put on the list "Att göra"."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date, timedelta
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Words, marks and groups that the pages of meetings show."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from datetime import date
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Writing the agenda: items with proposals, in order; nobody's text is lost (rule O4)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import asdict

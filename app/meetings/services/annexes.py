@@ -1,7 +1,5 @@
 """Annexes: files that belong to the meeting, numbered per meeting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import PurePath
 

@@ -1,7 +1,5 @@
 """The last meeting's agenda as a start for the next."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

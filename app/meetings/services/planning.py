@@ -1,7 +1,5 @@
 """Planning a meeting: its day and place, who is called; moved, cancelled, held after all."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Iterable
 from datetime import date, time

@@ -1,7 +1,5 @@
 """Answers to the summons, and substitutes asked in the order of call (rule SUB)."""
 
-from __future__ import annotations
-
 import hmac
 from base64 import urlsafe_b64encode
 from collections.abc import Callable

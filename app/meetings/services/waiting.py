@@ -1,7 +1,5 @@
 """Items that come from elsewhere: what waits for a meeting, who else writes, what is put back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date
 

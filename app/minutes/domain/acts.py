@@ -1,7 +1,5 @@
 """What happened at a § as it reads, and what is missing in it (rules K1, K2, K6). Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What the roster must say before the minutes are frozen (rules F16, K12, ATT). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about

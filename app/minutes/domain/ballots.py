@@ -4,8 +4,6 @@ The result is worked out from the votes each time it is asked for; only what the
 the chair's casting vote and whom the lot fell on, is kept.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ Places in the minutes are counted from 1 in the order of the paragraphs; they ar
 People are told by the ids of their rows in the roster (``Attendee.id``).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

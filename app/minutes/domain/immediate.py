@@ -3,8 +3,6 @@
 The § is the very same unit as in the minutes; around it stands who took part in it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 The questions are those of ``motions.suggestions``; a vote settles the one it was called on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum

@@ -4,8 +4,6 @@ Rule K3: motions, the order in which they were put and the outcome stand in the 
 that was withdrawn is kept, and never printed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What becomes of a matter at a § (rule F13), and the course of the meeting. Pure."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ Rules F13/K11 and K14 (quorum per §), K10 (co-opted and guests never count), SU
 ATT (who leads and who writes each §).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import time

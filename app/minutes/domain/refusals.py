@@ -1,7 +1,5 @@
 """What the minutes say no with, from attendance to attestation. Pure."""
 
-from __future__ import annotations
-
 SENTENCES = {
     "minutes.proposal_fell": (
         "Enligt {paragraph} i protokollet beslutade styrelsen inte som förslaget. Ange vad den "

@@ -1,7 +1,5 @@
 """The lists of the front page, where everybody was, and recusal, in words (K12, K13). Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Sentences of Swedish minutes that the tool composes from rows. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, time
 

@@ -1,7 +1,5 @@
 """The words of minutes: capacities, modes, changes, signers, methods, § numbers. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass

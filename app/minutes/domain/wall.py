@@ -4,8 +4,6 @@ Drafts, notes and the background that the secretary writes are not for the room;
 one that was sent, and a secret ballot gives its numbers alone.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Questions about frozen minutes: versions, signatures, extracts, the year's decisions."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime

@@ -1,7 +1,5 @@
 """The whole minutes of a meeting as frozen facts, in few statements."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, TypeVar
 

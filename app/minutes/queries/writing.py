@@ -1,7 +1,5 @@
 """Questions while minutes are written: rows one at a time, the room, the series of § numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time

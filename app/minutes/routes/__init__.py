@@ -1,7 +1,5 @@
 """Pages of minutes: attendance, the text, freezing, extracts, decisions."""
 
-from __future__ import annotations
-
 from flask import Flask
 
 from app.minutes.routes import (  # add their pages

@@ -1,7 +1,5 @@
 """Files and pasted text, read by their content into the one shape of ``domain.source``."""
 
-from __future__ import annotations
-
 import zipfile
 from io import BytesIO
 

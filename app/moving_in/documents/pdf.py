@@ -1,7 +1,5 @@
 """The text of a PDF: its ruled tables, and the rest line by line; a wide gap in a line is a tab."""
 
-from __future__ import annotations
-
 import ctypes
 import math
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Letters at their places on a page, and which of their lines belong together."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The tables of a PDF: by the rules that are drawn, or else by where the head's words stand."""
 
-from __future__ import annotations
-
 import math
 import re
 from bisect import bisect

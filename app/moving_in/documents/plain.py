@@ -1,7 +1,5 @@
 """Plain text in the encodings and with the separators that offices' programs write."""
 
-from __future__ import annotations
-
 import csv
 import email.policy
 import io

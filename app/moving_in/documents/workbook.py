@@ -1,7 +1,5 @@
 """A workbook of Excel: every sheet's cells, as they are shown and as they are stored."""
 
-from __future__ import annotations
-
 import re
 import warnings
 from datetime import date, datetime, time, timedelta

@@ -1,7 +1,5 @@
 """What offices' files say, in plain shapes, and the rules that read facts out of them. Pure."""
 
-from __future__ import annotations
-
 from app.kernel.actor import office, permission
 from app.moving_in.domain import calendar, initiatives, minutes, people, register
 

@@ -1,7 +1,5 @@
 """Which days of a calendar or a list are the board's meetings, as rows to look through. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The days of a table with named columns, or of lines that each name a day. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Running text without what only its page or its mail has done to it. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace

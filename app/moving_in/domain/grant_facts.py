@@ -1,7 +1,5 @@
 """What a sentence or a cell says of a grant: kronor by year, the decision, the case. Pure."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from datetime import date

@@ -1,7 +1,5 @@
 """Granted initiatives in a table: a row for each year, or a column for each. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Granted initiatives in running text: a paragraph each, or a name with lines below it. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

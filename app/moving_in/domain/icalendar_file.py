@@ -1,7 +1,5 @@
 """The days of a calendar file, in Swedish time and with each repetition by itself. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Granted initiatives with kronor by year, as rows to look through. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date

@@ -1,7 +1,5 @@
 """What a line about people mentions: names, roles, members, addresses and terms. Pure."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence

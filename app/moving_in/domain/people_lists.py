@@ -1,7 +1,5 @@
 """Whom a list names, and what it says: by columns, side by side, or in running text. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace

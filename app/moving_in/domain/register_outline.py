@@ -1,7 +1,5 @@
 """A register that has a heading for each case, with its records in lines or a table below. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

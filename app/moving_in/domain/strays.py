@@ -3,8 +3,6 @@
 They are read only when somebody has said what they are.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

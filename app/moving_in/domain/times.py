@@ -3,8 +3,6 @@
 The patterns are for text that has been through :func:`flat`; ``kernel.reading`` reads their finds.
 """
 
-from __future__ import annotations
-
 import re
 from calendar import monthrange
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The imports that there are, what the association has already, and what builds on an import."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from datetime import datetime
 from functools import cache

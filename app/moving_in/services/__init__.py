@@ -1,7 +1,5 @@
 """Everything that can be done with an import, and the kinds that there are."""
 
-from __future__ import annotations
-
 from app.moving_in.services import calendar, initiatives, minutes, people, register
 from app.moving_in.services.kind import Kind
 

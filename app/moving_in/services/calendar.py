@@ -1,7 +1,5 @@
 """The year's meetings go into the year's plan; they take no case number until it is adopted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """An import before it is saved: files are read, recognised and corrected. Nothing else changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Granted initiatives become initiatives like any other, each in its case."""
 
-from __future__ import annotations
-
 from itertools import count
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """What one kind of thing to move in consists of. Page, command and taking back are common."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

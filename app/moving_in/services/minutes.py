@@ -1,7 +1,5 @@
 """Earlier minutes: the file goes into the register, and the series of §§ goes on after it."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """People and seats: saved through the same services as when they are typed one by one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Taking a mistaken import back, as long as nothing builds on it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

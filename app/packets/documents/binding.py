@@ -1,7 +1,5 @@
 """The whole packet in one file: first pages, summons, annexes; numbered and bookmarked."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime

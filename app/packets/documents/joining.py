@@ -3,8 +3,6 @@
 Each page gets its stamp and its number on top of what it shows; nothing is decoded or drawn anew.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from io import BytesIO

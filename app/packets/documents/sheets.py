@@ -1,7 +1,5 @@
 """What the packet draws itself: stamps, pictures, plain text, what could not be a PDF."""
 
-from __future__ import annotations
-
 import warnings
 from io import BytesIO
 

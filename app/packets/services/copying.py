@@ -1,7 +1,5 @@
 """Office files of a sent summons made into PDF at once, so that they are read on the page."""
 
-from __future__ import annotations
-
 import logging
 import math
 import time

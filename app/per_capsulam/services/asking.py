@@ -1,7 +1,5 @@
 """A question per capsulam: prepared, sent frozen to every regular, answered, reminded (rule PC)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date

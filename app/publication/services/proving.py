@@ -6,8 +6,6 @@ It looks at the board now and then as the public does, and remembers in between 
 the page. What is noted are spans of time that only grow.
 """
 
-from __future__ import annotations
-
 import logging
 import mmap
 import socket

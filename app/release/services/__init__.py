@@ -1,7 +1,5 @@
 """Deciding what may go out; looking through files is the worker's."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """What may have to stay inside in files of every kind, looked for in the background."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from collections.abc import Callable, Iterator, Mapping

@@ -25,8 +25,6 @@ today's date, and only when a reminder is sent. The worker does the rest on work
 days, never at night and never twice, and the office follows it at ``/paminnelser``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime

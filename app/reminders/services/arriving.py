@@ -3,8 +3,6 @@
 A capability calls :func:`arrived` in the transaction that takes something in.
 """
 
-from __future__ import annotations
-
 from sqlalchemy.orm import Session
 
 from app.association import queries as association

@@ -1,7 +1,5 @@
 """Which reports an initiative owes, the life of one, and who may do what. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta

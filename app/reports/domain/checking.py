@@ -1,7 +1,5 @@
 """What keeps a report from being sent, and what its reader should notice. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from datetime import date
 from itertools import accumulate

@@ -1,7 +1,5 @@
 """What the reports come to together, for a year or since the start. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """One report: what it asks, what is answered, and the figures that the answers are. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date

@@ -1,7 +1,5 @@
 """Questions about the reports of initiatives."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

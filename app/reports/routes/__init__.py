@@ -1,7 +1,5 @@
 """Pages of one report: written, checked and sent, read, accepted or sent back."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 

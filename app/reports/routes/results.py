@@ -1,7 +1,5 @@
 """Pages about all initiatives: who has reported, and Läget i insatserna."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from flask import Blueprint, flash, render_template, request, url_for

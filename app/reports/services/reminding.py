@@ -1,7 +1,5 @@
 """Which reports the owners are reminded of, and when (rule LATE)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from datetime import date, timedelta
 from functools import partial

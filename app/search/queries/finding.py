@@ -1,7 +1,5 @@
 """Looking for things: every word must be there, and the person may read what is found."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from datetime import date

@@ -4,8 +4,6 @@ A policy that looks at few facts of a row (its body, its state) is itself asked 
 fact, and the answers become the condition: what it says is written nowhere else.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from datetime import date, datetime
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """What each thing says: the index is made from it, and hits are shown by it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any, NamedTuple

@@ -3,8 +3,6 @@
 Nothing is fetched from the network: an issuer is trusted when its certificate lies in a file.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine, Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """What shows a signature on paper, and the two kinds of outside service with their settings."""
 
-from __future__ import annotations
-
 import binascii
 import hashlib
 import json

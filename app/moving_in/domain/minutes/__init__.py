@@ -1,7 +1,5 @@
 """Earlier minutes as rows to look through: the meeting, who took part, and the §§. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """What minutes say around their §§: when, where and who."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """One § of earlier minutes: its heading, case, text, decision and who was to get it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
