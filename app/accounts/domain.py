@@ -152,8 +152,10 @@ _HELPED = {
     "accounts.reset_second_factor": "tvåstegsinloggningen återställdes",
     "accounts.change_address": "adressen att logga in med byttes",
     "accounts.invite_again": "en länk till ett nytt lösenord skickades",
+    "accounts.invite": "inloggningen lämnades ut",
 }
-HELP_ACTIONS = tuple(_HELPED)
+HELP_OR_INVITATION = tuple(_HELPED)  # where two must act, it matters who gave the second a login
+HELP_ACTIONS = tuple(one for one in _HELPED if one != "accounts.invite")
 HELP_TOLD = timedelta(days=365)  # after what others did to a login, its signatures say so
 
 

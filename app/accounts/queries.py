@@ -318,7 +318,9 @@ def has_second_factor(session: Session, user_id: int) -> bool:
     return bool(session.scalar(select(app.exists() | key.exists())))
 
 
-def help_given(session: Session, user: User, *, since: datetime) -> list[AuditEntry]:
+def help_given(
+    session: Session, user: User, actions: tuple[str, ...], *, since: datetime
+) -> list[AuditEntry]:
     """Return the last time that others did each of the things that could let them in as somebody.
 
     The oldest first: the second factors reset, another address, a link to a new password.
@@ -328,7 +330,7 @@ def help_given(session: Session, user: User, *, since: datetime) -> list[AuditEn
         .where(
             AuditEntry.subject_type == Person.__tablename__,
             AuditEntry.subject_id == user.person_id,
-            AuditEntry.action.in_(domain.HELP_ACTIONS),
+            AuditEntry.action.in_(actions),
             AuditEntry.user_id.is_distinct_from(user.id),
             AuditEntry.at > since,
         )

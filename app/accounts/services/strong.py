@@ -270,16 +270,17 @@ def confirm_strongly(
     if could_be_recovery(domain.clean_code(code)) and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
     how = second_factor(session, user, code, assertion, bound_to=bound_to)
-    return domain.assurance(f"password_{how}", _help(session, user))
+    return domain.assurance(f"password_{how}", _help(session, user, domain.HELP_ACTIONS))
 
 
 def with_help_told(session: Session, actor: Actor, sentence: str) -> str:
     """Return a sentence of the log with what others have lately done to the actor's login."""
-    return domain.assurance(sentence, _help(session, queries.user(session, actor.user_id)))
+    user = queries.user(session, actor.user_id)
+    return domain.assurance(sentence, _help(session, user, domain.HELP_OR_INVITATION))
 
 
-def _help(session: Session, user: User) -> list[tuple[str, date, str]]:
-    helped = queries.help_given(session, user, since=clock.now() - domain.HELP_TOLD)
+def _help(session: Session, user: User, actions: tuple[str, ...]) -> list[tuple[str, date, str]]:
+    helped = queries.help_given(session, user, actions, since=clock.now() - domain.HELP_TOLD)
     return [(one.action, clock.day_of(one.at), one.actor_name) for one in helped]
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from app.accounts.models import User
 from app.association.models import Setting
 from app.economy import queries
 from app.economy.services import adjusting
@@ -184,10 +185,15 @@ def test_rule_back_nothing_is_settled_while_what_was_paid_is_unknown(desk):
         adjusting.settle(desk.session, entry, claim=None)
 
 
-def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk):
+@pytest.mark.parametrize(
+    ("password", "help_given"),
+    [("chosen", "en länk till ett nytt lösenord skickades"), (None, "inloggningen lämnades ut")],
+)
+def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk, password, help_given):
+    desk.session.get_one(User, desk.actors[desk.director].user_id).password_hash = password
     person = f"/forbundet/personer/{desk.actors[desk.director].person_id}"
     form = desk.clerk.get(f"{person}/bjud-in").form()
     desk.clerk.post(f"{person}/bjud-in", data=form)
     desk.approved()
-    told = f"en länk till ett nytt lösenord skickades {TODAY} av {desk.actors[desk.clerk].name}"
+    told = f"{help_given} {TODAY} av {desk.actors[desk.clerk].name}"
     assert told in desk.clerk.get(f"{desk.home}/rekvisitioner/1").words
