@@ -154,6 +154,8 @@ def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
     ore = Counter({(one.text, one.year): one.ore for one in followup.granted_lines(session, found)})
     for answer in followup.moved(session, found):
         ore.update(answer)
+    for answer in followup.released(session, found):
+        ore.subtract(answer)
     return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
 
 

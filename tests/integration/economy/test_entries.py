@@ -11,6 +11,7 @@ from app.economy.services import adjusting
 from app.kernel import clock
 from app.kernel.errors import DomainError
 from app.reminders.services import send_due
+from app.reports import queries as reports
 from tests.factories.economy import KR, RENT, STAFF
 from tests.factories.reports import send_report
 
@@ -197,3 +198,12 @@ def test_rule_pay_an_approval_tells_who_has_helped_with_the_login(desk, password
     desk.approved()
     told = f"{help_given} {TODAY} av {desk.actors[desk.clerk].name}"
     assert told in desk.clerk.get(f"{desk.home}/rekvisitioner/1").words
+
+
+def test_a_report_leaves_out_what_has_gone_back_to_the_frame(desk):
+    desk.enter("aterfor", staff="1 000")
+
+    sheet = reports.sheet(desk.session, reports.schedule(desk.session, desk.found), 1)
+
+    lines = {one.text: one.ore for one in sheet.granted}
+    assert lines == {"Personal": 79_000 * KR, "Lokal": 20_000 * KR}
