@@ -227,8 +227,10 @@ def test_a_whole_sheet_leaves_its_headings_parts_and_sums_behind(writing: Any) -
 def test_what_the_page_cannot_count_is_never_called_even(writing: Any) -> None:
     page = writing("Fatima", f"{FULL}/del/budget")
     page.locator("#costs-0-amounts-0").fill("1,5 mkr")
+    expect(page.locator("[data-agreement-text]")).to_contain_text("Kostnaderna är 15 248 218 kr")
+    page.locator("#costs-0-amounts-0").fill("ca 1,5 miljoner")
     expect(page.locator("[data-agreement-text]")).to_have_text(
-        "”1,5 mkr” är inte med i summorna än."
+        "”ca 1,5 miljoner” är inte med i summorna än."
     )
     expect(page.locator("[data-agreement]")).to_have_attribute("data-agrees", "nej")
 
