@@ -24,7 +24,7 @@ def init_app(app: Flask) -> None:
     worker.now_and_then.subscribe(services.queue_letters)
     worker.now_and_then.subscribe(services.tidy)
     for door, label, order in (
-        (menu.OWN, menu.PUBLIC_PAGES, 73),
+        (menu.OWN, menu.PUBLIC_PAGES, 74),
         (menu.PUBLIC_PAGES, "Beslut", 75),
     ):
         menu.add_place(

@@ -57,7 +57,7 @@ def test_what_is_ones_own_is_under_ones_initials(client, db_session, sign_in):
     assert list(links(client.get("/oversikt"), "Min meny")) == ["Mitt konto", "Publika sidor"]
 
     sign_in(client, Role.DIRECTOR)
-    own = ["Mitt konto", "Förbundet", "Publika sidor"]
+    own = ["Mitt konto", "Förbundet", "Flytta in", "Publika sidor"]
     assert list(links(client.get("/oversikt"), "Min meny")) == own
 
 
