@@ -70,6 +70,7 @@ def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(
     tampering.execute(
         db_session, "UPDATE attestation SET method = 'remote', evidence_id = 1 WHERE id = 1"
     )
+    db_session.expire_all()  # the nightly check has a session of its own
     check(db_session)
 
     page = office.get("/arkiv")
@@ -77,7 +78,7 @@ def test_a_finding_is_shown_and_becomes_a_task_that_is_late_at_once(
     assert "Kontrollen fann fel" in page.text
     assert "attestation 1" in page.text
     [task] = asked(app, db_session, actor)
-    assert "2 fel" in task.text  # the chain's and the capability's own
+    assert "3 fel" in task.text  # the chain's, the log's, and the evidence that is none
     assert task.late(kernel_clock.today())
     assert asked(app, db_session, world.actor(world.chair)) == []
 
