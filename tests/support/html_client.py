@@ -24,6 +24,9 @@ from werkzeug.test import TestResponse
 from tests.support import page_lint
 
 _SERVER_ERROR = 500
+_WHOLE_DATE = re.compile(
+    r'<span class="nowrap">([\d-]{10})</span>'
+)  # reads as part of its sentence
 _CHANGING = re.compile(r'\d+|(?<=name="csrf_token" value=")[^"]*')
 
 
@@ -33,7 +36,7 @@ class Page(TestResponse):
     @cached_property
     def tree(self) -> Element:
         """Return the parsed page; a strict parser has looked at it when it was new."""
-        return page_lint.quickly(self.text)
+        return page_lint.quickly(_WHOLE_DATE.sub(r"\1", self.text))
 
     @property
     def heading(self) -> str:

@@ -71,7 +71,7 @@ def test_a_duty_is_noted_and_taken_back_on_its_page(office, world):
     page = office.get(
         office.post(DUTY, data=form | {"done_on": "2017-02-10", "reference": "§ 12"}).location
     )
-    assert "2017-02-10, § 12" in page.words.replace(" ,", ",")
+    assert "2017-02-10, § 12" in page.words
     assert office.get(DUTY).value("reference") == "§ 12"
 
     page = office.get(office.post(f"{DUTY}/angra").location)
