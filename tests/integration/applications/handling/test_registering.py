@@ -147,12 +147,11 @@ class TestOverrideParties:
 class TestQuestions:
     def test_rule_o1_what_waits_to_be_registered_has_its_day(self, db_session, make):
         make(S.DRAFT)
-        make(S.REGISTERED)
-        found = make()
+        registered, found, day = make(S.REGISTERED), make(), date(2017, 2, 15)
         assert [
-            (row.application_id, clock.day_of(row.submitted_at), row.number)
+            (row.application_id, row.state, clock.day_of(row.submitted_at), row.number)
             for row in waiting(db_session)
-        ] == [(found.id, date(2017, 2, 15), None)]
+        ] == [(registered.id, S.REGISTERED, day, None), (found.id, S.SUBMITTED, day, None)]
 
     def test_the_requests_of_one_s_own_applications(self, db_session, make, ask, fatima, world):
         found = make()
