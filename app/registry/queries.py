@@ -169,8 +169,8 @@ def _newest(*, case_ids: Sequence[int]) -> Statement:
 
 def counted(session: Session, *groups: ColumnElement[bool]) -> tuple[int, ...]:
     """Return how many cases each condition holds for."""
-    counts = (func.count(Case.id).filter(one) for one in groups)
-    return tuple(session.execute(select(*counts).where(_CASE_STANDS)).one())
+    counts = (select(func.count(Case.id)).where(one, _CASE_STANDS) for one in groups)
+    return tuple(session.execute(select(*(one.scalar_subquery() for one in counts))).one())
 
 
 def one_of(asked: Iterable[Select[Any]]) -> ColumnElement[bool]:

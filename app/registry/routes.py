@@ -76,6 +76,9 @@ def unregistered() -> Answer:
     return _list_page(CaseFilter(), "Oregistrerat", empty="Ingen ansökan väntar på att registreras")
 
 
+_COUNTED = ("Pågår", "Oregistrerat")  # what there is to do; the other tabs only grow
+
+
 @cache
 def _tabs() -> dict[str, ColumnElement[bool]]:
     """Return which cases each tab has, by its label."""
@@ -95,6 +98,7 @@ def _list_page(
     among = [tabs[tab]] if tab else []
     page = max(1, request.args.get("sida", 1, type=int))
     found = queries.cases(session, wanted, *among, page=min(page, 10_000))
+    counts = queries.counted(session, *(tabs[one] for one in _COUNTED))
     return render_template(
         "registry/index.html",
         wanted=wanted,
@@ -102,7 +106,7 @@ def _list_page(
             _case_part(row, (waits or {}).get(row.id), today, state=waits is None)
             for row in found[: queries.PAGE]
         ],
-        place_counts=tuple(zip(tabs, queries.counted(session, *tabs.values()), strict=True)),
+        place_counts=tuple(zip(_COUNTED, counts, strict=True)),
         more=len(found) > queries.PAGE,
         page=page,
         this_year=today.year,

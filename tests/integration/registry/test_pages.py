@@ -121,7 +121,7 @@ def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
         assert [one for one in every if one.number in words] == listed, tab
 
     page = office.get("/diarium/pagar")
-    assert {"Pågår 3", "Avslutade 1", "Oregistrerat 1"} <= {a.text for a in page.tree.iter("a")}
+    assert {"Pågår 3", "Avslutade", "Oregistrerat 1"} <= {a.text for a in page.tree.iter("a")}
     assert "Registrera senast" in page.words
 
 
