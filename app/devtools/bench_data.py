@@ -66,7 +66,9 @@ def app_in(folder: Path) -> Flask:
         secret_key="a secret for measuring only, not for use",  # noqa: S106 -- thrown away
         storage_dir=folder / "files",
     )
-    return create_app(settings)
+    app = create_app(settings)
+    app.testing = True  # or the watch of the notice board asks for an address that is not ours
+    return app
 
 
 @contextmanager

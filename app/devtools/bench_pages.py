@@ -93,7 +93,6 @@ def pages(folder: Path) -> tuple[list[Page], dict[str, tuple[Page, Page]]]:
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:
     app = app_in(folder)
-    app.testing = True  # no server answers the watch of the notice board, whose writes would count
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [
         (item, f"underlag-{item + 1}-{annex}.txt", f"Underlag {item + 1}:{annex}\n".encode())
