@@ -8,9 +8,12 @@ from werkzeug.middleware.proxy_fix import ProxyFix
 
 from app import (
     accounts,
+    annual_report,
     applications,
     archive,
     association,
+    books,
+    budget,
     commissions,
     correction,
     decisions,
@@ -23,6 +26,7 @@ from app import (
     environment,
     figures,
     followup,
+    indicators,
     letters,
     meetings,
     minutes,
@@ -42,6 +46,10 @@ from app import (
     sealing,
     search,
     signing,
+    social_accounts,
+    statements,
+    surveys,
+    year,
 )
 from app.config import ROOT, Settings
 from app.kernel import (
@@ -89,6 +97,14 @@ CAPABILITIES = (
     publication,
     dispatch,
     disclosure,
+    books,
+    budget,
+    statements,
+    surveys,
+    indicators,
+    social_accounts,
+    annual_report,
+    year,
     decisions,
     archive,
     overview,
