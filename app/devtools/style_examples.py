@@ -3,7 +3,9 @@
 from datetime import UTC, datetime
 from typing import Any
 
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight
 from app.kernel import causes
+from app.kernel.money import kronor
 
 CLAUSES = (
     (
@@ -276,3 +278,41 @@ ERRORS: dict[str, dict[str, Any]] = {
     "500": {},
     "503": {"cause": causes.BUSY, "posted": True},
 }
+
+
+def _kronor(*amounts: int) -> tuple[Cell, ...]:
+    return tuple(
+        Cell(kronor(100 * one, unit=False), 100 * one, Unit.ORE, "#listor") for one in amounts
+    )
+
+
+_RESULT = Table(
+    "result",
+    "Resultaträkning",
+    ("Kronor", "2024", "2023"),
+    (
+        Row("running", "Verksamheten", weight=Weight.HEADING),
+        Row("income", "Intäkter", _kronor(5_400_000, 5_250_000), note="1"),
+        Row("costs", "Kostnader", _kronor(-5_823_486, -4_980_200), note="2"),
+        Row("result", "Årets resultat", _kronor(-423_486, 269_800), Weight.SUM),
+    ),
+    remark="Beloppen är avrundade till hela kronor.",
+)
+_COSTS = Table(
+    "costs",
+    "Kostnad per insats",
+    ("Insats", "Utfall", "Budget", "Mål"),
+    (
+        Row("a", "Vägen vidare", (*_kronor(580_000, 600_000), Cell("Uppnått", mark="done"))),
+        Row("b", "Ung kraft", (*_kronor(310_000, 250_000), Cell("Inte uppnått", mark="rejected"))),
+        Row("sum", "Summa", _kronor(890_000, 850_000), Weight.SUM),
+    ),
+)
+CHAPTER = Chapter(
+    "Årets resultat",
+    (
+        "Förbundet använde **mer än årets bidrag**, som planerat.",
+        _RESULT,
+        Chart(_COSTS, (0, 1), "Ung kraft kostade mer än budgeterat, Vägen vidare mindre."),
+    ),
+)

@@ -1,4 +1,4 @@
-"""Saving a batch of figures, and changing the association's breakdowns."""
+"""Saving a batch of figures, changing the breakdowns, and making files of exhibits."""
 
 from collections.abc import Iterable
 from dataclasses import asdict, replace
@@ -6,7 +6,9 @@ from dataclasses import asdict, replace
 from sqlalchemy.orm import Session
 
 from app.figures import queries
+from app.figures.documents.workbook import workbook
 from app.figures.domain import UNKNOWN, Choice, Count
+from app.figures.domain.exhibits import Table
 from app.figures.domain.goals import Outcome
 from app.figures.models import Breakdown, Figure, FigureBatch, Goal
 from app.kernel import clock, history
@@ -74,3 +76,8 @@ def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
         before=asdict(before) if before else {},
     )
     return choice
+
+
+def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
+    """Return the tables as an Excel file, a sheet for each."""
+    return workbook(title, tables, clock.today())

@@ -59,20 +59,26 @@ def plain(text: str) -> str:
     return f"'{text}" if text.startswith(_STARTS_FORMULA) else text
 
 
-def as_xlsx(title: str, head: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
-    """Return a workbook with one sheet: a head that stays, filters, real numbers and days.
+def new_book(out: io.BytesIO, title: str, made_on: date) -> xlsxwriter.Workbook:
+    """Return a workbook in which text stays text.
 
     ``made_on`` is written as the file's day, so that the same data give the same bytes.
     """
-    out = io.BytesIO()
     options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
     book = xlsxwriter.Workbook(out, {**options, "strings_to_numbers": False})
     book.set_properties(
         {
             "title": title,
-            "created": datetime(made_on.year, made_on.month, made_on.day),  # noqa: DTZ001 -- as above
+            "created": datetime(made_on.year, made_on.month, made_on.day),  # noqa: DTZ001 -- a day has no zone
         }
     )
+    return book
+
+
+def as_xlsx(title: str, head: Sequence[str], rows: Iterable[Row], *, made_on: date) -> bytes:
+    """Return a workbook with one sheet: a head that stays, filters, real numbers and days."""
+    out = io.BytesIO()
+    book = new_book(out, title, made_on)
     sheet = book.add_worksheet(title[:31])
     heading = {"bold": True, "bottom": 1, "text_wrap": True, "valign": "top"}
     right = {"align": "right", "indent": 1}  # clear of the next column's text

@@ -1,7 +1,12 @@
 """Tables, charts and chapters as data: made once, shown on the page, in Word and in Excel. Pure."""
 
-from dataclasses import dataclass
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+from datetime import date
 from enum import StrEnum
+
+_FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
 
 
 class Unit(StrEnum):
@@ -9,7 +14,7 @@ class Unit(StrEnum):
 
     ORE = "ore"
     COUNT = "count"
-    PER_CENT = "per_cent"
+    PER_CENT = "per_cent"  # whole: 30 is 30 %
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +57,27 @@ class Table:
     rows: tuple[Row, ...]
     remark: str = ""
 
+    @property
+    def has_notes(self) -> bool:
+        """Say whether the table needs a column for the numbers of notes."""
+        return any(row.note for row in self.rows)
+
+    @property
+    def numeric(self) -> tuple[bool, ...]:
+        """Say of each column after the labels whether it holds numbers, and so stands right."""
+        return tuple(self._numbers_in(place) for place in range(len(self.columns) - 1))
+
+    def cells_of(self, row: Row) -> tuple[Cell, ...]:
+        """Return a cell for each column after the labels; those that the row lacks are empty."""
+        wanted = len(self.columns) - 1
+        return (row.cells + (Cell(""),) * wanted)[:wanted]
+
+    def _numbers_in(self, place: int) -> bool:
+        cells = [self.cells_of(row)[place] for row in self.rows]
+        return any(cell.value is not None and not cell.mark for cell in cells) or all(
+            not cell.mark and _FIGURE.fullmatch(cell.text) for cell in cells
+        )
+
 
 @dataclass(frozen=True, slots=True)
 class Chart:
@@ -61,6 +87,31 @@ class Chart:
     series: tuple[int, ...]  # which of a row's cells are drawn
     description: str  # what it shows, for whoever does not see it
 
+    @property
+    def names(self) -> list[str]:
+        """Return what each series is called."""
+        return [self.table.columns[place + 1] for place in self.series]
+
+    def drawn(self, row: Row) -> list[Cell]:
+        """Return a cell for each series; none for a row that has no bars."""
+        if row.weight is not Weight.PLAIN:
+            return []
+        return [self.table.cells_of(row)[place] for place in self.series]
+
+    def spans(self, row: Row) -> list[tuple[int, int]]:
+        """Return where each bar of a row begins and how long it is, in per cent of the width.
+
+        Shares are drawn against the whole, and what is below zero goes to the left.
+        """
+        cells = [cell for one in self.table.rows for cell in self.drawn(one)]
+        whole = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
+        values = [0, whole, *(cell.value or 0 for cell in cells)]
+        least, width = min(values), (max(values) - min(values)) or 1
+        return [
+            (100 * (min(value, 0) - least) // width, -(-100 * abs(value) // width))
+            for value in (cell.value or 0 for cell in self.drawn(row))
+        ]
+
 
 @dataclass(frozen=True, slots=True)
 class Chapter:
@@ -69,3 +120,40 @@ class Chapter:
     heading: str
     parts: tuple[str | Table | Chart, ...] = ()
     level: int = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Signer:
+    """Somebody who signs a document, and as what."""
+
+    name: str
+    function: str
+
+
+@dataclass(frozen=True, slots=True)
+class Paper:
+    """A whole document: front page, contents, chapters, signatures and annexes."""
+
+    kind: str  # "Årsredovisning"
+    title: str  # "Årsredovisning 2024"
+    day: date
+    chapters: tuple[Chapter, ...]
+    annexes: tuple[Chapter, ...] = ()  # each of level 1 begins an annex
+    subtitle: str = ""
+    state: str = ""  # on the front page: "Utkast", "Fastställd av styrelsen 2025-03-20 § 14"
+    case_number: str = ""
+    signers: tuple[Signer, ...] = ()
+    signing: str = ""  # the sentence above their names
+
+
+def as_annex(heading: str, chapters: Iterable[Chapter]) -> tuple[Chapter, ...]:
+    """Return the chapters of a document of its own as one annex of another."""
+    return Chapter(heading), *(replace(one, level=one.level + 1) for one in chapters)
+
+
+def tables_in(chapters: Iterable[Chapter]) -> Iterator[Table]:
+    """Yield every table, also those of the charts."""
+    for chapter in chapters:
+        for part in chapter.parts:
+            if not isinstance(part, str):
+                yield part.table if isinstance(part, Chart) else part
