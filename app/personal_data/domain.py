@@ -48,6 +48,7 @@ ABOUT = {  # what names a row, and what it is called before the name
     "member_organisation": ("name", "Medlem"),
     "per_capsulam_decision": ("heading", "Beslut"),
     "application_call": ("title", "Utlysning"),
+    "year_document": ("year", "Årets dokument för"),
 }
 APPLICATIONS = "Ansökningar"
 CONTACT = ("contacts", "role")
@@ -201,6 +202,14 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             ("per_capsulam_decision",),
         ),
     ),
+    "Årsredovisningar": (
+        Held(
+            "year_signature",
+            "person_id",
+            {"function": "Skrev under som", "signed_on": "Dag", "how": "Anteckning"},
+            ("year_document",),
+        ),
+    ),
     "Betalningar som du har velat stryka": (
         Held(
             "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
@@ -244,6 +253,7 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
     "Brev och handlingar": (
         Held("outbox_message", "recipient", {"heading": "Brev", "sent_at": "Skickat"}),
         Held("dispatch", "address", {"recipient": "Utdrag till", "made_at": "Skickat"}),
+        Held("year_sending", "address", {"name": "Till", "sent_on": "Skickat"}, ("year_document",)),
         Held("notice_subscription", "email", {"asked_at": "Bad om nya beslut med e-post"}),
     ),
     "Egna anteckningar och val": (

@@ -1,0 +1,191 @@
+"""The life of a document of the year: from a draft to the members' answers. Pure."""
+
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass
+from datetime import date
+from enum import Enum, StrEnum, auto
+
+from app.kernel.machine import Machine, Transition
+from app.kernel.words import day_words
+from app.statements.domain import Kind
+
+KIND_WORDS = {
+    Kind.PLAN: "Verksamhetsplan och budget",
+    Kind.INTERIM: "Delårsrapport",
+    Kind.ANNUAL: "Årsredovisning",
+}
+KIND_PATHS = {
+    Kind.PLAN: "verksamhetsplan",
+    Kind.INTERIM: "delarsrapport",
+    Kind.ANNUAL: "arsredovisning",
+}
+THE_KIND = {
+    Kind.PLAN: "verksamhetsplanen",
+    Kind.INTERIM: "delårsrapporten",
+    Kind.ANNUAL: "årsredovisningen",
+}
+
+
+def title(kind: Kind, year: int) -> str:
+    """Return "Årsredovisning 2024"."""
+    return f"{KIND_WORDS[kind]} {year}"
+
+
+def path(kind: Kind, year: int) -> str:
+    """Return the address of a document's page."""
+    return f"/aret/{year}/{KIND_PATHS[kind]}"
+
+
+class DocumentState(StrEnum):
+    """How far a document has come; only an årsredovisning goes further than adopted."""
+
+    DRAFTING = "drafting"
+    PROPOSED = "proposed"
+    ADOPTED = "adopted"
+    SIGNED = "signed"
+    AUDITED = "audited"
+    CLOSED = "closed"
+
+
+STATE_WORDS = {
+    DocumentState.DRAFTING: "Utkast",
+    DocumentState.PROPOSED: "Låst förslag",
+    DocumentState.ADOPTED: "Fastställd",
+    DocumentState.SIGNED: "Underskriven",
+    DocumentState.AUDITED: "Reviderad",
+    DocumentState.CLOSED: "Avslutad",
+}
+STATE_MARKS = {
+    DocumentState.DRAFTING: "draft",
+    DocumentState.PROPOSED: "locked",
+    DocumentState.ADOPTED: "done",
+    DocumentState.SIGNED: "done",
+    DocumentState.AUDITED: "done",
+    DocumentState.CLOSED: "done",
+}
+
+
+def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
+    """Say whether a document has come at least so far."""
+    order = list(DocumentState)
+    return order.index(state) >= order.index(wanted)
+
+
+def is_final(kind: Kind, state: DocumentState) -> bool:
+    """Say whether the document is what leaves the association: adopted, and signed if it must."""
+    needed = DocumentState.SIGNED if kind is Kind.ANNUAL else DocumentState.ADOPTED
+    return has_reached(state, needed)
+
+
+class DocumentEvent(StrEnum):
+    """What can happen to a document."""
+
+    FREEZE = "freeze"
+    REOPEN = "reopen"
+    ADOPT = "adopt"
+    SIGN = "sign"
+    AUDIT = "audit"
+    CLOSE = "close"
+    UNCLOSE = "unclose"
+
+
+DOCUMENT_MACHINE: Machine[DocumentState, DocumentEvent, None] = Machine(
+    "year_document",
+    DocumentState.DRAFTING,
+    [
+        Transition(DocumentState.DRAFTING, DocumentEvent.FREEZE, DocumentState.PROPOSED),
+        Transition(DocumentState.PROPOSED, DocumentEvent.REOPEN, DocumentState.DRAFTING),
+        Transition(DocumentState.PROPOSED, DocumentEvent.ADOPT, DocumentState.ADOPTED),
+        Transition(DocumentState.ADOPTED, DocumentEvent.SIGN, DocumentState.SIGNED),
+        Transition(DocumentState.SIGNED, DocumentEvent.AUDIT, DocumentState.AUDITED),
+        Transition(DocumentState.AUDITED, DocumentEvent.CLOSE, DocumentState.CLOSED),
+        Transition(DocumentState.CLOSED, DocumentEvent.UNCLOSE, DocumentState.AUDITED),
+    ],
+)
+
+
+def proposal(kind: Kind, year: int) -> tuple[str, ...]:
+    """Return the att-satser that the board is proposed; the first is the one that adopts."""
+    return {
+        Kind.PLAN: (
+            f"fastställa verksamhetsplan och budget för {year}",
+            "skicka verksamhetsplanen och budgeten till medlemmarna",
+        ),
+        Kind.INTERIM: (
+            f"fastställa delårsrapporten för {year}",
+            "överlämna delårsrapporten till revisorerna och medlemmarna",
+        ),
+        Kind.ANNUAL: (
+            f"fastställa årsredovisningen för {year}",
+            "överlämna årsredovisningen till revisorerna och medlemmarna",
+        ),
+    }[kind]
+
+
+class Meaning(Enum):
+    """What an attested § says about a document."""
+
+    ADOPTS = auto()
+    RETURNS = auto()
+    TABLES = auto()
+    UNCLEAR = auto()
+
+
+_RETURNS = re.compile(r"(återremittera|avslå|(inte|ej) (fastställa|godkänna|anta))\b")
+_ADOPTS = r"(fastställa|godkänna|anta) (förbundets )?{what}( för)?( år)?( {year})?"
+_NAMES = {
+    Kind.PLAN: r"verksamhetsplan(en)? (och|med) budget(en)?",
+    Kind.INTERIM: r"delårsrapport(en)?",
+    Kind.ANNUAL: r"årsredovisning(en)?",
+}
+
+
+def meaning(kind: Kind, year: int, clauses: Iterable[str]) -> Meaning:
+    """Read a §. Only plain words adopt; what else a board may write, a person reads (rule DEC)."""
+    said = [" ".join(clause.split()).rstrip(".,").casefold() for clause in clauses]
+    adopting = re.compile(_ADOPTS.format(what=_NAMES[kind], year=year))
+    found = {
+        Meaning.ADOPTS: any(adopting.fullmatch(clause) for clause in said),
+        Meaning.RETURNS: any(_RETURNS.match(clause) for clause in said),
+        Meaning.TABLES: any(clause.startswith("bordlägga") for clause in said),
+    }
+    meant = [one for one, holds in found.items() if holds]
+    return meant[0] if len(meant) == 1 else Meaning.UNCLEAR
+
+
+def decided_in(paragraph_label: str, day: date) -> str:
+    """Return "§ 12 den 24 mars 2025"."""
+    return f"{paragraph_label} den {day_words(day)}"
+
+
+class Way(StrEnum):
+    """How a member of the board has answered for her signature."""
+
+    LOGIN = "login"
+    PAPER = "paper"
+    EXCUSED = "excused"
+
+
+@dataclass(frozen=True, slots=True)
+class Signatory:
+    """A regular of the board, as she stands under the årsredovisning."""
+
+    person_id: int
+    name: str
+    function: str
+    member: str = ""
+
+
+def awaited(
+    then: Collection[Signatory], now: Collection[Signatory], answered: Collection[int], signed: int
+) -> list[Signatory]:
+    """Return who has yet to sign: the regulars of the decision's day who still are (rule F22).
+
+    Whose term has ended is not waited for. When that leaves no signature at all, today's board
+    signs.
+    """
+    decided = {one.person_id for one in then}
+    open_ones = [one for one in now if one.person_id not in answered]
+    staying = [one for one in open_ones if one.person_id in decided]
+    return staying if staying or signed else open_ones
