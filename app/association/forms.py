@@ -476,6 +476,11 @@ class SettingsForm(Form):
         [InputRequired("Skriv ett antal personer.")],
         description="Mindre grupper döljs i sammanställningar för styrelsen och allmänheten.",
     )
+    smallest_answers = Whole(
+        CALLED["smallest_answers"],
+        [InputRequired("Skriv ett antal svar.")],
+        description="Resultat som bygger på färre svar döljs utanför kansliet.",
+    )
     move_percent = Whole(
         CALLED["move_percent"],
         [InputRequired("Skriv ett antal procent.")],

@@ -206,6 +206,7 @@ class Charter:
     report_days_before: int = 14  # rule LATE
     report_days_after: int = 7
     smallest_group: int = 5  # rule SMALL
+    smallest_answers: int = 10  # rule SMALL, in the results of surveys
     move_percent: int = 10  # rule MOVE: of a year's grant, what the office may move between costs
     case_pattern: str = "{year}/{serial:04d}"  # rule O9
     appeal_text: str = APPEAL_TEXT  # rule F28
@@ -301,6 +302,7 @@ SETTINGS: Mapping[str, Mapping[str, tuple[str, str]]] = {
         "report_days_before": ("Förbundets val", "dagar före"),
         "report_days_after": ("Förbundets val", "dagar efter"),
         "smallest_group": ("Förbundets val", "personer"),
+        "smallest_answers": ("Förbundets val", "svar"),
     },
     "Diarium": {
         "case_pattern": ("Diarieplanen", ""),
@@ -349,6 +351,7 @@ _RANGES = {
     "report_days_before": (0, 60),
     "report_days_after": (0, 60),
     "smallest_group": (3, 50),
+    "smallest_answers": (3, 50),
 }
 
 

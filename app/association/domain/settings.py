@@ -28,6 +28,7 @@ CALLED = {
     "report_days_before": "Första påminnelsen om en rapport",
     "report_days_after": "Påminnelse om en sen rapport",
     "smallest_group": "Minsta grupp deltagare som visas",
+    "smallest_answers": "Minsta antal enkätsvar som visas",
     "move_percent": "Kansliet får omfördela",
     "board_shown_tolerance_hours": "Längsta avbrott på anslagstavlan",
     "login_second_factor": "Tvåstegsinloggning",
