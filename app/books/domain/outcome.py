@@ -1,0 +1,182 @@
+"""A year's öre on the lines of the årsredovisning, from balances and their places. Pure.
+
+Every amount has the sign that a note prints: income, costs, assets and debts are all positive.
+Nothing is rounded here; a sum is rounded from its öre by ``whole_kronor``.
+"""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date
+
+from app.books.domain.ledger import Balances, dimension_of
+from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, Line, Section
+
+
+def whole_kronor(ore: int) -> int:
+    """Return the kronor that are printed: half a krona goes away from nothing."""
+    return (abs(ore) + 50) // 100 * (-1 if ore < 0 else 1)
+
+
+def is_year_end(day: date) -> bool:
+    """Say whether books that end on the day are a whole year's."""
+    return (day.month, day.day) == (12, 31)
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """Where an account or an object belongs; an object without a line follows its accounts."""
+
+    line: str | None = None
+    initiative_id: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Post:
+    """What an account has on one object, or on none."""
+
+    account: str
+    name: str
+    line: Line
+    ore: int
+    initiative_id: int | None = None
+    object_name: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """A year of the books, or its first part."""
+
+    year: int
+    ends_on: date
+    book_id: int
+    compared: bool  # read from the comparison figures in next year's file
+    posts: tuple[Post, ...]
+    opening: "Outcome | None" = None  # the balansräkning at the start of the year, if known
+
+    @property
+    def whole_year(self) -> bool:
+        """Say whether it runs to the end of the year."""
+        return is_year_end(self.ends_on)
+
+    @property
+    def lines(self) -> dict[str, int]:
+        """Return öre by the key of the line; those of equity are without the year's result."""
+        found = _summed((one.line.key, one.ore) for one in self.posts)
+        # Programs move a result to equity at once, next year or never: what is left is certain.
+        unmoved = self.equity - self.result - self._booked(Section.EQUITY)
+        return found | {EQUITY_BROUGHT: found.get(EQUITY_BROUGHT, 0) + unmoved}
+
+    def total(self, section: Section) -> int:
+        """Return the sum of a section; that of equity holds the year's result."""
+        return self.equity if section is Section.EQUITY else self._booked(section)
+
+    def _booked(self, section: Section) -> int:
+        return sum(one.ore for one in self.posts if one.line.section is section)
+
+    @property
+    def result(self) -> int:
+        """Return årets resultat: less than nothing for a loss."""
+        return -sum(section.sign * self._booked(section) for section in RESULTS)
+
+    @property
+    def assets(self) -> int:
+        """Return summa tillgångar."""
+        return sum(map(self._booked, ASSETS))
+
+    @property
+    def equity(self) -> int:
+        """Return eget kapital, with the year's result."""
+        return self.assets - sum(map(self._booked, DEBTS))
+
+    @property
+    def costs(self) -> list[Post]:
+        """Return the posts of verksamhetens kostnader."""
+        return [one for one in self.posts if one.line.section is Section.COST]
+
+    @property
+    def initiatives(self) -> dict[int, int]:
+        """Return the costs that are booked on each initiative, by its id (rule PAID)."""
+        return _summed((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
+
+    @property
+    def other_objects(self) -> dict[str, int]:
+        """Return the costs of objects that are no initiative in Klubba, by their names."""
+        apart = [one for one in self.costs if one.object_name and not one.initiative_id]
+        return _summed((one.object_name, one.ore) for one in apart)
+
+
+def _summed[K](amounts: Iterable[tuple[K, int]]) -> dict[K, int]:
+    found: Counter[K] = Counter()
+    for key, ore in amounts:
+        found[key] += ore
+    return dict(found)
+
+
+@dataclass(frozen=True, slots=True)
+class Placing:
+    """How one book is read. One dimension only: each of them parts the same kronor."""
+
+    places: Mapping[str, Place]
+    lines: Mapping[str, Line]
+    names: Mapping[str, str]
+    dimension: str
+
+    def posts(self, balances: Balances) -> tuple[Post, ...]:
+        """Return every öre of a year once, on one line; what has no place is left out."""
+        objects = {
+            key: amounts
+            for key, amounts in balances.parts.items()
+            if dimension_of(key) == self.dimension
+        }
+        return tuple(
+            post
+            for account, ore in sorted((balances.closing | balances.results).items())
+            for post in self._parted(account, ore, objects)
+            if post.ore
+        )
+
+    def _parted(
+        self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
+    ) -> Iterator[Post]:
+        place, name = self.places.get(account, Place()), self.names.get(account, "")
+        line = self.lines.get(place.line or "")
+        if line is None:
+            return
+        sign = line.section.sign
+        for key, amounts in objects.items():
+            own = self.places.get(key, Place())
+            wanted = self.lines.get(own.line or "", line)
+            part = amounts.get(account, 0)
+            ore -= part
+            yield Post(
+                account,
+                name,
+                # A project's line takes its costs and leaves its income, and the other way round.
+                wanted if wanted.section is line.section else line,
+                sign * part,
+                own.initiative_id or place.initiative_id,
+                self.names.get(key) or key.partition(":")[2],
+            )
+        yield Post(account, name, line, sign * ore, place.initiative_id)
+
+
+@dataclass(frozen=True, slots=True)
+class KeyFigures:
+    """A year in the five-year overview; what nobody has said is None."""
+
+    year: int
+    income: int | None = None
+    cost: int | None = None
+    result: int | None = None
+    equity: int | None = None
+    assets: int | None = None
+    staff: int | None = None
+    booked: bool = False  # the amounts come from the books, not from somebody's typing
+
+    @property
+    def solidity(self) -> int | None:
+        """Return equity in whole per cent of the assets."""
+        if self.equity is None or not self.assets:
+            return None
+        return whole_kronor(self.equity * 10_000 // self.assets)
