@@ -8,9 +8,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
+from typing import TypeVar
 
 from app.books.domain.ledger import Balances, dimension_of
 from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, Line, Section
+
+K = TypeVar("K")
 
 
 def whole_kronor(ore: int) -> int:
@@ -106,7 +109,7 @@ class Outcome:
         return _summed((one.object_name, one.ore) for one in apart)
 
 
-def _summed[K](amounts: Iterable[tuple[K, int]]) -> dict[K, int]:
+def _summed(amounts: Iterable[tuple[K, int]]) -> dict[K, int]:
     found: Counter[K] = Counter()
     for key, ore in amounts:
         found[key] += ore
