@@ -14,7 +14,7 @@ from app.config import Settings
 from app.kernel import clock, health, outbox
 from app.kernel.conditions.database import reading
 from app.kernel.health import Condition, State
-from app.kernel.mail.letters import ascii_domain
+from app.kernel.mail.letters import WholeHeadings, ascii_domain
 from app.kernel.mail.problems import HaltedError, MailError
 from app.kernel.mail.smtp import Patience, SmtpMailer
 from app.kernel.settings import settings
@@ -60,7 +60,9 @@ class FolderMailer:
         """Write the letter to the folder."""
         self._folder.mkdir(parents=True, exist_ok=True)
         name = str(message["Message-ID"]).strip("<>").partition("@")[0]
-        (self._folder / f"{name}.eml").write_bytes(bytes(message))
+        beyond = any(not one.addr_spec.isascii() for one in message["To"].addresses)
+        content = message.as_bytes(policy=WholeHeadings(utf8=beyond))
+        (self._folder / f"{name}.eml").write_bytes(content)
 
     def close(self) -> None:
         """Do nothing."""

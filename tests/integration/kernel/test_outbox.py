@@ -351,3 +351,14 @@ def test_the_mails_about_one_thing_are_listed_in_order(db_session):
     found = outbox.messages_about(db_session, subject_type="x", subject_id=1)
 
     assert [m.id for m in found] == [first.id, third.id]
+
+
+def test_a_kept_mail_has_its_address_as_it_was_written(app, db_session):
+    queue(db_session, "björn@example.se")
+    db_session.commit()
+    settings = app.extensions["settings"]
+
+    deliver(settings)
+
+    (kept,) = Path(settings.storage_dir.parent / "mail").glob("*.eml")
+    assert "To: björn@example.se".encode() in kept.read_bytes()
