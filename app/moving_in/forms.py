@@ -1,5 +1,6 @@
 """Forms of moving in: what is brought, and the fields of one row that was understood."""
 
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -46,6 +47,11 @@ class BringForm(Form):
                 yield file.filename, file.read()
         if (self.text.data or "").strip():
             yield documents.PASTED, (self.text.data or "").encode()
+
+    def left_behind(self) -> Iterator[tuple[str, int]]:
+        """Yield name and size of a file that the script found too large to send."""
+        if said := re.fullmatch(r"([0-9]{1,15}) (.+)", request.form.get("too_large", "")):
+            yield said[2], int(said[1])
 
 
 def _control(one: Field, text: str, doubt: str) -> Any:

@@ -73,6 +73,7 @@ def _bring(form: forms.BringForm, move_id: int | None = None) -> Move | None:
         context = queries.context(session)
     kind = KINDS.get(form.kind.data or "")
     readings = [drafting.read(name, content, context, kind) for name, content in form.brought()]
+    readings += [drafting.too_large(name, size) for name, size in form.left_behind()]
     if not readings:
         form.refuse(DomainError("moving_in.nothing", field="files"))
     elif not wants_json() and all(one.refusal for one in readings):
@@ -237,6 +238,9 @@ def correct(move_id: int) -> Answer:
                 group, _, place = said.partition(":")
                 added = drafting.add_child(session, move_id=move_id, place=place, group=group)
                 new = forms.field_id(added)
+            elif act == "turn":
+                drafting.turn(session, move_id=move_id, place=said)
+                new = forms.field_id(said)
             elif act == "same":
                 drafting.fill_in_the_rest(session, move_id=move_id, place=said)
     except DomainError as error:

@@ -115,6 +115,11 @@ def find_case(session: Session, number: str) -> Case | None:
     return session.scalar(select(Case).where(Case.number == number, _CASE_STANDS))
 
 
+def find_cases(session: Session, numbers: Collection[str]) -> Sequence[Case]:
+    """Return the cases that have one of some numbers."""
+    return session.scalars(select(Case).where(Case.number.in_(numbers), _CASE_STANDS)).all()
+
+
 def case_by_number(session: Session, number: str) -> Case:
     """Return the case with a number; raises NotFound."""
     found = find_case(session, number)

@@ -35,7 +35,8 @@ export const start = (part) => {
   const send = async (name, value) => {
     const body = new FormData();
     for (const field of ["csrf_token", "kind"]) body.set(field, form.elements[field].value);
-    body.set(name, value);
+    if (value.size > LARGEST) body.set("too_large", `${value.size} ${value.name}`); // named among what was not read
+    else body.set(name, value);
     const answer = await fetch(address, { method: "POST", body, headers: { Accept: "application/json" } });
     if (!answer.ok) throw new Error(String(answer.status));
     const { more, done } = await answer.json();
@@ -46,9 +47,7 @@ export const start = (part) => {
   /** @param {File[]} given */
   const bring = async (given) => {
     const files = given.filter((file) => !LEFT_OVER.test(file.name)).sort((a, b) => a.name.localeCompare(b.name, "sv"));
-    const large = files.find((file) => file.size > LARGEST);
     if (busy) return;
-    if (large) return tell(`${large.name} är större än 25 MB. Ta bort den ur urvalet och försök igen.`);
     if (files.length === 0) return tell("Det finns inga filer i mappen.");
     const text = form.elements.text.value;
     const all = [...files.map((file) => ["files", file]), ...(text.trim() ? [["text", text]] : [])];

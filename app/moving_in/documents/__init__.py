@@ -31,7 +31,7 @@ def read(filename: str, content: bytes) -> Source:
     if not content:
         raise DomainError("documents.empty", name=name)
     if len(content) > MAX_UPLOAD:
-        raise DomainError("documents.too_large", name=name, size=-(-len(content) // 1024**2))
+        raise too_large(name, len(content))
     try:
         source = _by_content(name, content)
     except DomainError:
@@ -47,6 +47,11 @@ def read(filename: str, content: bytes) -> Source:
     if source.form is not Form.PDF and not source.text.strip():
         raise DomainError("moving_in.empty", name=name)
     return source
+
+
+def too_large(name: str, size: int) -> DomainError:
+    """Return the refusal of a file of so many bytes."""
+    return DomainError("documents.too_large", name=name, size=-(-size // 1024**2))
 
 
 def is_left_over(filename: str) -> bool:

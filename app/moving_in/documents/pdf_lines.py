@@ -65,7 +65,9 @@ def paragraphs_of(lines: Sequence[Letters], page: int, edge: float) -> Iterator[
         close = bool(following) and is_close(line, following)
         if not (close and is_cut(text)):
             wrapped = close and _had_no_room(line, following, edge)
-            yield Paragraph(kept(text), bold=is_bold(line), page=page, wrapped=wrapped)
+            starts = tuple(one.left for one in line if one is line[0] or one.sign[0] == "\t")
+            bold = is_bold(line)
+            yield Paragraph(kept(text), bold=bold, page=page, wrapped=wrapped, starts=starts)
             text = ""
 
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from app.moving_in.domain import day_lists, icalendar_file
 from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken, texts
 from app.moving_in.domain.source import Source
 
 MEETING = Group(
@@ -30,6 +30,7 @@ OTHER = Group(
     title=("day", "what"),
     saved=False,
     note="De här dagarna är inte styrelsens sammanträden och sparas inte.",
+    rather="Det är ett styrelsesammanträde",
 )
 GROUPS = (MEETING, OTHER)
 
@@ -107,7 +108,8 @@ def _row(entry: Entry, usual: Entry, *, named: bool, timed: bool) -> Row:
         if not named and entry.starts_at:
             return _meeting(entry, usual, unsure=True)
     values = {"day": entry.day, "what": entry.what.partition("\t")[0] or entry.under}
-    return Row(OTHER.name, values, entry.read, entry.where)
+    meeting = {"group": MEETING.name, "values": texts(MEETING, _meeting(entry, usual))}
+    return Row(OTHER.name, values, entry.read, entry.where, extra={"rather": meeting})
 
 
 def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:

@@ -31,7 +31,7 @@ _CASE = re.compile(
     re.IGNORECASE,
 )
 _PARAGRAPH = re.compile(
-    r"(?:§|\bparagraf)[:\s]*(?:20\d\d[/:])?(\d+)(?:[/:]\d+)?"
+    r"(?:§|\b(?:paragraf|punkt|pkt\b\.?|p\.))[:\s]*(?:20\d\d[/:])?(\d+)(?:[/:]\d+)?"
     r"|(?<![-/.:\d])(\d{1,3})\s?§(?![:\s]*\d)",
     re.IGNORECASE,
 )

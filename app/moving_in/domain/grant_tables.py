@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterator
 from dataclasses import replace
-from datetime import date
 from itertools import pairwise
 
 from app.moving_in.domain import grant_facts, times
+from app.moving_in.domain.case_numbers import case_number_in
 from app.moving_in.domain.grant_facts import Amount, Facts
 from app.moving_in.domain.rows import day_of
 from app.moving_in.domain.source import (
@@ -47,7 +47,7 @@ COLUMNS = {
         "beslutsdatum, beslutsdag, datum för beslut, beslut, beslutad, beslutat, styrelsebeslut, "
         "beviljad den, sammanträde, protokoll, datum"
     ),
-    "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, beslut paragraf, par"),
+    "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, beslut paragraf, par, punkt"),
     "amount": _words(
         "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, "
         "finansiering, kronor, kr, tkr, summa, totalt"
@@ -195,11 +195,7 @@ class _Sheet:
         decided = re.sub(r", (\d{1,3})$", r" § \1", decided)
         number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
         grant_facts.take_day(facts, grant_facts.take_decision(facts, f"{decided} ; {number}"))
-        case = self.head.cell(line, "case")
-        # Excel makes the first of a month of a number such as 2025-02.
-        as_a_day = isinstance(case.value, date) and case.value.day == 1
-        written = re.sub(r"(?i)^dnr[.:\s]*|^-$", "", times.flat(case.text))
-        facts.case = f"{case.value:%Y-%m}" if as_a_day else written or facts.case
+        facts.case = case_number_in(self.head.cell(line, "case")) or facts.case
 
     def _amounts(self, line: Line, facts: Facts) -> Iterator[Amount]:
         for column, (year, unit) in self.years.items():
@@ -215,4 +211,7 @@ class _Sheet:
             yield from several
         else:
             sheet = self.head.table.name if key(self.head.table.name).isdecimal() else ""
-            yield times.year_in(self.text(line, "year"), sheet), amount
+            yield (
+                times.year_in(re.sub(r"^2 (?=\d{3}$)", "2", self.text(line, "year")), sheet),
+                amount,
+            )

@@ -14,6 +14,7 @@ from app.association.domain.charter import pattern_as_written
 from app.kernel import reading
 from app.kernel.texts import one_line
 from app.moving_in.domain import register_outline
+from app.moving_in.domain.case_numbers import case_number_in, is_a_lost_day
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
 from app.moving_in.domain.source import SECRECY, Cell, Head, Line, Source, heads, key
 from app.registry.domain import OthersNumber, case_number, read_others_number
@@ -77,7 +78,6 @@ _SAID = (
 _NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen"}
 _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
 _STILL_OPEN = {*_NO, "pågår", "pågående", "öppet", "öppen", "aktivt"}
-_AS_A_MONTH = re.compile(r"(?:0?1[ -])?([A-Za-z]{3}[ -](?:20)?\d\d)|01[./]\d\d[./]20\d\d")  # feb-25
 _OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
 _SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
 _DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
@@ -176,7 +176,7 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
             if not between and not (_SUM.match(line.text) and not _dated(head, line).text):
                 number = own or number
                 cases.setdefault(number, []).append((head, line))
-    rows = [_case(number, lines) for number, lines in cases.items()]
+    rows = _odd_ones_marked([_case(number, lines) for number, lines in cases.items()])
     if following := _next_number(rows):
         pattern = pattern_as_written(_pattern(rows))
         told = f"Efter filens sista nummer kommer {following}."
@@ -185,24 +185,36 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
     yield from sorted(rows, key=lambda row: (_read(row) or (0, 0))[:2])
 
 
+def _odd_ones_marked(rows: Sequence[Row]) -> list[Row]:
+    """Ask about a number that has no year and serial, where the others have."""
+    usual = next((one["number"] for one in rows if _read(one)), None)
+    doubt = {"number": f"Numret liknar inte de andra, som {usual}. Har Excel ändrat det?"}
+    return [
+        replace(one, doubts={**one.doubts, **doubt}) if usual and not _read(one) else one
+        for one in rows
+    ]
+
+
 def _number(head: Head, line: Line) -> str:
     """Return the case's number as the office wrote it, before Excel made a day of it."""
     cell = head.cell(line, "number" if "number" in head.columns else "serial")
-    if isinstance(cell.value, date):
-        return f"{cell.value:%Y-%m}"
-    text = re.sub(r"^(?i:dnr)[.:]?\s*", "", one_line(cell.text)).replace("–", "-")
+    text = case_number_in(cell)
     if text.isdecimal() and len(text) < len("2025"):
         title = " ".join([head.table.name, *(one.text for one in head.above)])
         day = _day(_dated(head, line))
-        years = re.findall(r"\b(?:19|20)\d\d\b", f"{head.text(line, 'year')} {title} {day}")
+        year = head.text(line, "year").replace(" ", "")  # "2 025"
+        years = re.findall(r"\b(?:19|20)\d\d\b", f"{year} {title} {day}")
         return case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
-    if month := re.fullmatch(r"(20\d\d-(?:0\d|1[0-2]))-01", text):
-        return month[1]
-    if month := _AS_A_MONTH.fullmatch(text):
-        with suppress(reading.UnreadableError):
-            return f"{reading.day(f'1 {month[1]}' if month[1] else text):%Y-%m}"
+    if cell.text.isdecimal() and _counts_on(head, int(cell.text)):
+        return cell.text
     of_a_record = _OF_A_RECORD.fullmatch(text)
     return of_a_record[1] if of_a_record else text
+
+
+def _counts_on(head: Head, number: int) -> bool:
+    """Say whether the next or the last number is there too: then it is no day of Excel's."""
+    near = {str(number - 1), str(number + 1)}
+    return is_a_lost_day(str(number)) and any(head.text(n, "number") in near for n in head.below)
 
 
 def _day(cell: Cell) -> date | str:

@@ -61,6 +61,7 @@ class Group:
         default_factory=dict
     )  # children that can be added: "en paragraf"
     counted: bool = True  # False for a setting that comes along
+    rather: str = ""  # the button that makes it the row which stands in ``extra["rather"]``
 
 
 @dataclass(frozen=True, slots=True)

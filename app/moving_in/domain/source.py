@@ -50,6 +50,7 @@ class Paragraph:
     heading: bool = False  # by its style
     page: int = 0  # of a PDF, from 1
     wrapped: bool = False
+    starts: tuple[float, ...] = ()  # in a PDF: where it begins, and each part after a tab
 
     @property
     def whole(self) -> str:

@@ -51,6 +51,12 @@ def read(filename: str, content: bytes, context: Context, kind: Kind | None = No
     return Reading(name, kind, rows, content if kind.keeps_file else b"")
 
 
+def too_large(filename: str, size: int) -> Reading:
+    """Return the refusal of a file that was never sent."""
+    name = without_numbers(clean_filename(filename))
+    return Reading(name, refusal=sentence(documents.too_large(name, size)))
+
+
 def _recognised(source: Source) -> Kind | None:
     beginning = source.beginning()
     sure, _, kind = max((one.recognise(beginning), one.name, one) for one in KINDS.values())
@@ -146,6 +152,15 @@ def fill_in_the_rest(session: Session, *, move_id: int, place: str) -> None:
     for part, kind in in_order(draft(session, move_id)):
         if str(part.id) == part_id and number.isdecimal() and int(number) < len(part.rows):
             part.rows = moves.filled_in(kind.by_name, part.rows, part.rows[int(number)])
+
+
+def turn(session: Session, *, move_id: int, place: str) -> None:
+    """Make the row at a place the other thing that it may be."""
+    for part, _ in in_order(draft(session, move_id)):
+        part.rows = [
+            {**row, **row["extra"].get("rather", {})} if f"{part.id}-{n}" == place else row
+            for n, row in enumerate(part.rows)
+        ]
 
 
 def discard(session: Session, *, move_id: int) -> None:

@@ -10,12 +10,14 @@ from app.followup import queries as followup_queries
 from app.followup import services as followup
 from app.kernel import clock
 from app.kernel.actor import Actor
-from app.moving_in.domain import initiatives, source
+from app.moving_in.domain import case_numbers, initiatives, source
 from app.moving_in.domain.rows import Row
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as register
 from app.registry import services as registry
 from app.reports import services as reports
+
+MADE_UP = "Medfinansiering av "  # the heading of a case that no register has brought yet
 
 
 def _known(saving: Saving, row: Row) -> str:
@@ -44,6 +46,9 @@ def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
     One without a number of its own takes none from the series, which the old register may hold.
     """
     session = saving.session
+    if not register.find_case(session, number):
+        alike = register.find_cases(session, case_numbers.spellings(number))
+        number = next((one.number for one in alike if _is_about(one.heading, grant)), number)
     numbers = (
         f"{number or 'Insats'}-{n}" if n or not number else number
         for n in count(0 if number else 1)
@@ -56,10 +61,14 @@ def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
         session,
         actor=saving.actor,
         number=free,
-        heading=f"Medfinansiering av {grant.name}",
+        heading=f"{MADE_UP}{grant.name}",
         counterpart=grant.owner,
         opened_on=min(grant.decided_on or grant.starts_on, clock.today()),
     ).id
+
+
+def _is_about(heading: str, grant: EarlierGrant) -> bool:
+    return source.key(grant.name) in source.key(heading)
 
 
 def _take_back(session: Session, actor: Actor | None, made: Made) -> None:

@@ -15,8 +15,9 @@ from app.followup import queries as followup
 from app.kernel import clock, counters, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.moving_in.domain import register, source
+from app.moving_in.domain import case_numbers, register, source
 from app.moving_in.domain.rows import Row
+from app.moving_in.services.initiatives import MADE_UP
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as cases
 from app.registry import services as registry
@@ -48,6 +49,21 @@ def _missing(session: Session, case: Case, row: Row) -> list[Row]:
     return missing
 
 
+def _same_case(session: Session, row: Row) -> Case | None:
+    """Return the case with a row's number; 2025/2 is 2025-02 when it is about the same thing."""
+    alike = (
+        one
+        for one in cases.find_cases(session, case_numbers.spellings(row["number"]))
+        if source.key(one.heading) == source.key(row["heading"]) or _is_made_up(session, one)
+    )
+    return cases.find_case(session, row["number"]) or next(alike, None)
+
+
+def _is_made_up(session: Session, case: Case) -> bool:
+    """Say whether a case came with an initiative, and has the heading that it got then."""
+    return case.heading.startswith(MADE_UP) and bool(followup.moved_in_with(session, case.id))
+
+
 def _known(saving: Saving, row: Row) -> str:
     if row.group == "numbering":
         pattern = association.charter(saving.session).case_pattern
@@ -61,10 +77,14 @@ def _known(saving: Saving, row: Row) -> str:
         return (
             "Så numreras ärendena redan." if pattern_as_written(pattern) == row["pattern"] else ""
         )
-    found = cases.find_case(saving.session, row["number"])
-    if found is None or _missing(saving.session, found, row):
+    found = _same_case(saving.session, row)
+    if found is None or _missing(saving.session, found, row) or _renames(saving, found, row):
         return ""
     return f"Ärendet {found.number} finns redan i diariet."
+
+
+def _renames(saving: Saving, case: Case, row: Row) -> bool:
+    return case.heading != row["heading"] and _is_made_up(saving.session, case)
 
 
 def _save(saving: Saving, row: Row) -> None:
@@ -74,8 +94,20 @@ def _save(saving: Saving, row: Row) -> None:
         charter = replace(association.charter(session), case_pattern=pattern)
         associations.change_settings(session, actor=actor, charter=charter)
         return
-    found = cases.find_case(session, row["number"])
+    found = _same_case(session, row)
     case = found or _open(saving, row)
+    if number := read_others_number(row["number"], case.opened_on.year):
+        counters.continue_from(session, series(number.year), number.serial)
+    if _renames(saving, case, row):
+        registry.edit_case(
+            session,
+            actor=actor,
+            case_id=case.id,
+            version=case.version_id,
+            heading=row["heading"],
+            counterpart=row["counterpart"] or case.counterpart,
+            responsible_id=case.responsible_id,
+        )
     for one in _missing(session, found, row) if found else row.of("record"):
         direction = _DIRECTIONS[one["direction"]]
         unknown = "" if direction is Direction.INTERNAL else register.UNKNOWN_PARTY
@@ -99,8 +131,6 @@ def _open(saving: Saving, row: Row) -> Case:
     session, actor, day = saving.session, saving.actor, register.opened_on(row)
     if day is None:
         raise DomainError("moving_in.case_undated", field="opened_on")
-    if number := read_others_number(row["number"], day.year):
-        counters.continue_from(session, series(number.year), number.serial)
     case = registry.adopt_case(
         session,
         actor=actor,

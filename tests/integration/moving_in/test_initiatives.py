@@ -15,6 +15,7 @@ from app.applications.queries import deciding
 from app.economy import queries as economy
 from app.economy.domain.account import Key
 from app.followup import queries
+from app.kernel import counters
 from app.kernel.actor import Role
 from app.registry import queries as register
 from app.reminders.services import send_due
@@ -183,3 +184,19 @@ def test_a_contact_reports_requests_and_changes(db_session, clock, new_client, s
     assert "2019-06-30" in new_client().get(f"/beviljade-insatser/{story.initiative.id}").words
     take_back(office, story.done)
     assert story.frame == dict.fromkeys((2016, 2017, 2018), 150_000)
+
+
+@pytest.mark.parametrize("register_first", [True, False])
+def test_an_initiative_and_the_register_share_a_case_however_its_number_is_written(
+    db_session, office, register_first
+):
+    grant = "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2025;100 000;2025-02-14 § 3;2025/7"
+    cases = "Dnr;Ärende;Datum;I/U;Från\n2025-07;Ansökan om Vägen;2025-01-02;In;Af"
+
+    for pasted in (cases, grant) if register_first else (grant, cases):
+        press(office, bring(office, text=pasted))
+
+    (one,) = queries.every(db_session)
+    assert list(register.open_cases(db_session)) == [one.case]
+    assert one.case.heading == "Ansökan om Vägen"
+    assert counters.last(db_session, "case:2025") == 7

@@ -376,3 +376,11 @@ def test_the_kronor_are_seen_without_unfolding_anything(office):
     review = bring(office, text="Insats;Ägare;2025;2026\nVägval;Björkå kommun;720000;500000")
 
     assert "Beviljat per år 2025: 720 000 kr 2026: 500 000 kr" in " ".join(review.words.split())
+
+
+def test_a_file_that_was_too_large_to_send_is_named_among_those_that_were_not_read(office):
+    sent = {"too_large": f"{30 * 1024**2} Skannat.pdf"}
+
+    answer = office.post("/forbundet/flytta-in", data=sent, headers={"Accept": "application/json"})
+
+    assert "Skannat.pdf är 30 MB" in office.get(answer.json["done"]).words

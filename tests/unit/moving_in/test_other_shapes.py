@@ -173,3 +173,70 @@ def test_minutes_in_plain_text_may_only_count_their_items():
     (row,) = told("minutes", "Protokoll 2025-02-14\n1. Öppnande\nKlart.\n2. Avslutning\nSlut.")
 
     assert [one["heading"] for one in row.of("paragraph")] == ["Öppnande", "Avslutning"]
+
+
+def roles(row):
+    return {one["name"]: (one["capacity"], bool(one.doubts)) for one in row.of("attendee")}
+
+
+def test_lists_side_by_side_in_a_pdf_keep_each_name_in_its_column():
+    canvas = Canvas(BytesIO())
+    canvas.drawString(50, 760, "Protokoll, styrelsen 2025-02-14")
+    columns = {
+        50: ["Eva Ek, ordförande", "Bo Alm"],
+        220: ["Siv Lind", "Ola Ask", "Gun Rönn"],
+        390: ["Tuva Hägg"],
+    }
+    for left, label in zip(columns, ("Ledamöter", "Ersättare", "Övriga"), strict=True):
+        canvas.drawString(left, 720, label)
+    for left, names in columns.items():  # cell by cell, as Word writes a table
+        for n, name in enumerate(names):
+            canvas.drawString(left, 700 - 14 * n, name)
+    canvas.drawString(50, 600, "§ 1 Öppnande")
+
+    (row,) = KINDS["minutes"].rows(documents.read("x.pdf", canvas.getpdfdata()), Context())
+
+    assert roles(row) == {
+        "Eva Ek": ("chair", False),
+        "Bo Alm": ("regular", False),
+        "Siv Lind": ("substitute", False),
+        "Ola Ask": ("substitute", False),
+        "Gun Rönn": ("substitute", False),
+        "Tuva Hägg": ("official", False),
+    }
+
+
+def test_a_name_whose_column_cannot_be_told_is_in_doubt():
+    (row,) = told(
+        "minutes",
+        "Protokoll 2025-02-14\nLedamöter\tErsättare\tÖvriga\nEva Ek\tSiv Lind\tTuva Hägg\n"
+        "Ola Ask\nBo Alm, ledamot\n§ 1 Öppnande",
+    )
+
+    assert [name for name, (_, unsure) in roles(row).items() if unsure] == ["Ola Ask"]
+
+
+@pytest.mark.parametrize(
+    ("written", "read"),
+    [
+        (["45689", "2025-13"], [("2025-02", False), ("2025-13", False)]),
+        (["45689", "45690"], [("45689", False), ("45690", False)]),
+        (["45702", "2025-13"], [("45702", True), ("2025-13", False)]),
+    ],
+)
+def test_a_number_that_excel_has_changed_is_put_right_or_asked_about(written, read):
+    lines = [f"{number};Plan {number[-1]};2025-01-02;Uppr" for number in written]
+
+    rows = told("register", "\n".join(["Dnr;Ärende;Datum;I/U", *lines]))
+
+    assert [(one["number"], bool(one.doubts)) for one in rows if one.group == "case"] == read
+
+
+def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
+    (row,) = told(
+        "initiatives",
+        "Insats;Ägare;År;Belopp;Beslut;Dnr\nVägen;Af;2 025;100 000;2025-02-14 punkt 3;45689",
+    )
+
+    assert (row["paragraph"], row["case"]) == (3, "2025-02")
+    assert [one["year"] for one in row.children] == [2025]

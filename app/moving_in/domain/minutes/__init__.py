@@ -120,7 +120,9 @@ def read(source: Source, context: Context) -> Iterator[Row]:
     values |= {"attested_on": front.attested_on(around), "posted_on": front.posted_on(around)}
     found = [paragraphs.read(section) for section in sections]
     people = front.attendance(said, around, found)
-    attendees = (_attendee_row(one, above, mixed=front.run_together(said)) for one in people)
+    attendees = (
+        _attendee_row(one, above, mixed=front.is_unplaced(said, one.name)) for one in people
+    )
     children = [*attendees, *_paragraph_rows(sections, found)]
     if not found:
         why = "Inga paragrafer hittades" if source.blocks else "Filen är en bild utan text"
@@ -179,12 +181,12 @@ def _body(texts: Sequence[str], context: Context) -> str:
 
 def _attendee_row(one: Attendee, lines: Sequence[str], *, mixed: bool) -> Row:
     text = next((line for line in lines if one.name in line), one.name)
-    unsure = mixed and one.capacity is Capacity.REGULAR and f"{one.name}, led" not in text
+    unsure = mixed and not front.has_role(one.name, text)
     return Row(
         "attendee",
         asdict(one) | {"absent": not one.present},
         text,
-        doubts={"capacity": "Det syns inte om personen var beslutande eller övrig."}
+        doubts={"capacity": "Det syns inte i vilken spalt personen står. Stämmer uppdraget?"}
         if unsure
         else {},
         extra={"recused_from": one.recused_from},

@@ -1,6 +1,7 @@
 """What minutes say around their §§: when, where and who."""
 
 import re
+from bisect import bisect
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -74,6 +75,9 @@ _ATTESTED = re.compile(r"\bjuster(?:ing\w*|as|at|ades)\b(?!\s*senast)", re.IGNOR
 _POSTED = re.compile(
     r"\banslag\w*(?! tas)(?! ned)\b|\buppsättande|\banslogs|\btillkännag\w+", re.IGNORECASE
 )
+_ASIDE = 8  # points that a name may stand to the left of its label
+_NOBODY = "·"
+_UNPLACED = "unplaced"  # lines with fewer cells than there are labels above them
 _NEAR = 60  # letters from a word to its day
 
 _WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
@@ -114,9 +118,12 @@ _LISTS = {
 
 def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
     """Yield the lines; of a table row by row, or column by column when its labels are on top."""
+    lefts: Sequence[float] = ()  # of labels that stand side by side in a PDF
     for block in blocks:
         if isinstance(block, Paragraph):
-            yield block.text
+            if _LABEL.match(block.text):
+                lefts = block.starts if _side_by_side(block.text) else ()
+            yield _under(lefts, block)
         elif ticked := list(_ticked(block)):
             yield from ("Närvarande:", *ticked)
         elif _labels_on_top(block):
@@ -126,6 +133,24 @@ def lines_of(blocks: Iterable[Block]) -> Iterator[str]:
         else:
             for line in block.lines:
                 yield from "\t".join(line.filled).splitlines()
+
+
+def _side_by_side(line: str) -> list[str]:
+    """Return the lists of people that a line has the labels of, if it has nothing else."""
+    cells = re.split(r"\t+", line)
+    labels = [one.lastgroup or "" for one in map(_LABEL.fullmatch, cells) if one]
+    return labels if len(labels) == len(cells) > 1 and set(labels) <= set(_LISTS) else []
+
+
+def _under(lefts: Sequence[float], line: Paragraph) -> str:
+    """Return a line with a cell for each column: a list that has ended leaves no tab in a PDF."""
+    parts = line.text.split("\t")
+    if not lefts or len(parts) != len(line.starts):
+        return line.text
+    cells: list[list[str]] = [[] for _ in lefts]
+    for part, start in zip(parts, line.starts, strict=True):
+        cells[max(bisect(lefts, start + _ASIDE) - 1, 0)].append(part)
+    return "\t".join(", ".join(cell) or _NOBODY for cell in cells)
 
 
 def _ticked(table: Table) -> Iterator[str]:
@@ -161,13 +186,13 @@ def labelled(lines: Iterable[str]) -> Labelled:
     columns: list[str] = []  # labels side by side, made with tabs
     for line in lines:
         rest, cells = line, re.split(r"\t+", line)
-        labels = [one.lastgroup or "" for one in map(_LABEL.fullmatch, cells) if one]
-        if len(labels) == len(cells) > 1 and set(labels) <= set(_LISTS):
+        if labels := _side_by_side(line):
             columns = labels
             continue
         if columns and not _LABEL.match(line):
             for column, cell in zip(columns, cells, strict=False):
-                found[column].append(one_line(cell))
+                found[column] += [] if cell == _NOBODY else [one_line(cell)]
+            found[_UNPLACED] += [] if len(cells) == len(columns) else [one_line(line)]
             continue
         columns = []
         while rest := rest.strip():
@@ -261,10 +286,18 @@ def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]
     return sorted(people, key=lambda one: list(Capacity).index(one.capacity))
 
 
-def run_together(said: Labelled) -> bool:
-    """Say whether two lists stood side by side, and nothing tells which name was in which."""
+def is_unplaced(said: Labelled, name: str) -> bool:
+    """Say whether lists stood side by side, and nothing tells which of them a name was in."""
     labels = (_LABEL.fullmatch(one) for one in said.get("members", ())[:1])
-    return any(one and one.lastgroup == "others" for one in labels)
+    run_together = any(one and one.lastgroup in _LISTS for one in labels)
+    return run_together or any(name in line for line in said.get(_UNPLACED, ()))
+
+
+def has_role(name: str, line: str) -> bool:
+    """Say whether a line tells, after a name, what the person is."""
+    notes = dict(_people(line.split("\t"))).get(name, ())
+    roles = "|".join([r"\bled(?:amot|\.)", *(words for _, words in _ROLES)])
+    return re.search(roles, ", ".join(notes), re.IGNORECASE) is not None
 
 
 def _is_official(one: Attendee | None) -> bool:

@@ -181,7 +181,7 @@ def _joined(
         if isinstance(line, Table):
             found, run = [*found, *run, _by_lines(line) if by_lines else line], []
         elif run and goes_on(run[-2:], line):
-            run[-1] = replace(line, text=together(run[-1].text, line.text))
+            run[-1] = replace(line, text=together(run[-1].text, line.text), starts=run[-1].starts)
         else:
             run.append(line)
     return [*found, *run]
