@@ -4,14 +4,13 @@ import zipfile
 from io import BytesIO
 
 from app.documents.domain import MAX_UPLOAD, clean_filename, extension_of
+from app.kernel import tables
 from app.kernel.errors import DomainError
-from app.moving_in.documents import pdf, plain, word, workbook
+from app.moving_in.documents import pdf, plain, word
 from app.moving_in.domain.source import Form, Source, kept
 
 PASTED = "Inklistrad text"
 
-_OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted files of today
-_ENCRYPTED = "EncryptedPackage".encode("utf-16-le")
 _PICTURES = (b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"II*\x00", b"<svg")
 _MOST_UNPACKED = 50 * 1024 * 1024  # bytes of XML
 _AS_WORD, _AS_EXCEL = "Word-dokument (.docx)", "Excel-arbetsbok (.xlsx)"
@@ -66,13 +65,13 @@ def pasted(text: str) -> Source:
 
 
 def _by_content(name: str, content: bytes) -> Source | None:
-    if content.startswith(_OLE):
-        if _ENCRYPTED in content:
+    if content.startswith(tables.OLE):
+        if tables.ENCRYPTED in content:
             raise DomainError("documents.locked", name=name)
         return None
     if content.startswith(_PICTURES) or extension_of(name) == "svg":
         raise DomainError("moving_in.picture", name=name)
-    if content.startswith(b"PK\x03\x04"):
+    if content.startswith(tables.PACKED):
         return _packed(name, content)
     if b"%PDF-" in content[:1024]:
         return pdf.read(name, content)
@@ -85,5 +84,5 @@ def _packed(name: str, content: bytes) -> Source | None:
         if sum(size for part, size in parts.items() if "/media/" not in part) > _MOST_UNPACKED:
             raise DomainError("moving_in.too_long", name=name, most=50, unit="MB text")
         if "xl/workbook.xml" in parts:
-            return workbook.read(name, content)
+            return plain.read_workbook(name, content)
         return word.read(name, archive)
