@@ -2,6 +2,10 @@
 
 from flask import Flask
 
+from app.kernel import errors
+from app.surveys import domain, services  # noqa: F401
 
-def init_app(app: Flask) -> None:
+
+def init_app(app: Flask) -> None:  # noqa: ARG001
     """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)

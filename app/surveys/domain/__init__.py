@@ -1,0 +1,159 @@
+"""What a survey is made of, its life, and who may do what. Pure."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+
+from app.figures.domain import GENDERS, Gender
+from app.followup.domain import owner, owns
+from app.kernel.actor import auditor, board, office, permission
+from app.kernel.errors import DomainError
+from app.kernel.machine import Machine, Transition
+
+SEE_SURVEYS = permission("surveys.see", office, board, auditor)
+HANDLE_SURVEYS = permission("surveys.handle", office)
+HAND_OUT = permission("surveys.hand_out", office, (owner, owns))
+
+SENTENCES = {
+    "survey.twice": "Det finns redan en enkät som heter så det året. Välj ett annat namn.",
+    "survey.no_questions": "Varje grupp som har en länk behöver minst en fråga.",
+    "survey.no_links": "Enkäten behöver minst en länk.",
+    "survey.overdue": "Sista svarsdagen har passerat. Ändra den eller ta bort den.",
+    "survey.not_draft": "Enkäten har öppnats, så det här går inte längre att ändra.",
+    "survey.not_open": "Enkäten tar inte emot svar.",
+    "survey.not_opened": "Öppna enkäten först. Till dess kan frågorna ändras.",
+    "survey.published": "Enkäten är publicerad. Ta tillbaka publiceringen om något ska ändras.",
+    "survey.group_twice": "Det finns redan en grupp som heter så.",
+    "survey.question_twice": "Gruppen har redan den frågan.",
+    "survey.link_twice": "Gruppen har redan den länken.",
+    "survey.group_unasked": "Gruppen har inga frågor i den här enkäten.",
+    "survey.answers": "Skriv 2–10 olika svarsalternativ, ett på varje rad.",
+    "survey.positive": "Nyckeltalet kan inte räkna alla svarsalternativ. Skriv högst {most}.",
+    "survey.no_sheets": "Skriv hur många blanketter bunten har.",
+    "survey.counts": "En fråga har fler svar än det finns blanketter.",
+    "survey.single_sheet": (
+        "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."
+    ),
+    "survey.register": "Skriv vad som har räknats och båda talen. Delen kan inte vara störst.",
+}
+MOST_ANSWERS = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Those who get the same questions; its key is the same from year to year."""
+
+    key: str
+    name: str
+    asks_gender: bool = False
+
+    @property
+    def genders(self) -> tuple[Gender, ...]:
+        """Return what its answers are counted apart by."""
+        return tuple(GENDERS) if self.asks_gender else (Gender.ALL,)
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """One question to one group; its key is the same from year to year.
+
+    ``answers`` go from the lowest to the highest. The key figure is the share that gave one of the
+    ``positive`` highest; with none there is no key figure.
+    """
+
+    key: str
+    group: str
+    text: str
+    answers: tuple[str, ...]
+    positive: int
+    indicator: int | None = None
+    help: str = ""
+
+
+class SurveyState(StrEnum):
+    """Where a survey is."""
+
+    DRAFT = "draft"
+    OPEN = "open"
+    CLOSED = "closed"
+    PUBLISHED = "published"
+
+
+class SurveyEvent(StrEnum):
+    """What can happen to a survey."""
+
+    OPEN = "open"
+    CLOSE = "close"
+    PUBLISH = "publish"
+    WITHDRAW = "withdraw"
+
+
+COUNTED = (SurveyState.CLOSED, SurveyState.PUBLISHED)
+TAGS = {
+    SurveyState.DRAFT: ("draft", "Utkast"),
+    SurveyState.OPEN: ("current", "Öppen"),
+    SurveyState.CLOSED: ("locked", "Stängd"),
+    SurveyState.PUBLISHED: ("done", "Publicerad"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Readiness:
+    """What decides whether a survey can be opened."""
+
+    asked: frozenset[str]  # the groups that have questions
+    linked: frozenset[str]  # the groups that have links
+    overdue: bool
+
+
+def _has_links(facts: Readiness) -> str | None:
+    return None if facts.linked else "survey.no_links"
+
+
+def _has_questions(facts: Readiness) -> str | None:
+    return None if facts.asked and facts.linked <= facts.asked else "survey.no_questions"
+
+
+def _has_time(facts: Readiness) -> str | None:
+    return "survey.overdue" if facts.overdue else None
+
+
+# Rule ANON: nothing leads back to open, where two looks at the counts would tell one answer.
+SURVEY_MACHINE: Machine[SurveyState, SurveyEvent, Readiness] = Machine(
+    "survey",
+    SurveyState.DRAFT,
+    [
+        Transition(
+            SurveyState.DRAFT,
+            SurveyEvent.OPEN,
+            SurveyState.OPEN,
+            (_has_questions, _has_links, _has_time),
+        ),
+        Transition(SurveyState.OPEN, SurveyEvent.CLOSE, SurveyState.CLOSED),
+        Transition(SurveyState.CLOSED, SurveyEvent.PUBLISH, SurveyState.PUBLISHED),
+        Transition(SurveyState.PUBLISHED, SurveyEvent.WITHDRAW, SurveyState.CLOSED),
+    ],
+)
+
+
+def is_overdue(last_day: date | None, today: date) -> bool:
+    """Say whether the last day to answer has passed."""
+    return last_day is not None and last_day < today
+
+
+def questions_to(group: str, questions: Sequence[Question]) -> list[Question]:
+    """Return a group's questions, in their order."""
+    return [one for one in questions if one.group == group]
+
+
+def check_question(question: Question, others: Sequence[Question]) -> None:
+    """Refuse a question that cannot be answered or counted, or that its group has already."""
+    different = len({one.casefold() for one in question.answers})
+    if different != len(question.answers) or not 1 < different <= MOST_ANSWERS:
+        raise DomainError("survey.answers", field="answers")
+    if not 0 <= question.positive < different:
+        raise DomainError("survey.positive", field="positive", most=different - 1)
+    beside = [one for one in questions_to(question.group, others) if one.key != question.key]
+    if question.text.casefold() in {one.text.casefold() for one in beside}:
+        raise DomainError("survey.question_twice", field="text")

@@ -1,0 +1,98 @@
+"""Questions about surveys. Only :func:`counted` reads what has been answered (rule ANON)."""
+
+from collections.abc import Sequence
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, joinedload, selectinload
+
+from app.kernel import clock, db
+from app.surveys.domain import COUNTED, SurveyState
+from app.surveys.domain.counting import Answered, Counted, RegisterFigure, together
+from app.surveys.models import Survey, SurveyInvitation
+
+
+def every(session: Session) -> Sequence[Survey]:
+    """Return all surveys, the latest year first."""
+    return session.scalars(select(Survey).order_by(Survey.year.desc(), Survey.id.desc())).all()
+
+
+def survey(session: Session, survey_id: int) -> Survey:
+    """Return a survey; raises NotFound."""
+    return db.required(session.get(Survey, survey_id))
+
+
+def named(session: Session, year: int, title: str) -> Survey | None:
+    """Return the year's survey with a title."""
+    return session.scalar(select(Survey).where(Survey.year == year, Survey.title == title))
+
+
+def overdue(session: Session) -> Sequence[Survey]:
+    """Return the surveys that are open after their last day."""
+    late = select(Survey).where(Survey.state == SurveyState.OPEN, Survey.last_day < clock.today())
+    return session.scalars(late).all()
+
+
+def invitation(session: Session, code: str) -> SurveyInvitation | None:
+    """Return the link that has a code, with its survey."""
+    found = select(SurveyInvitation).where(SurveyInvitation.code == code)
+    return session.scalar(found.options(joinedload(SurveyInvitation.survey)))
+
+
+def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitation]:
+    """Return an initiative's links to surveys that are open."""
+    return session.scalars(
+        select(SurveyInvitation)
+        .join(Survey)
+        .where(SurveyInvitation.initiative_id == initiative_id, Survey.state == SurveyState.OPEN)
+        .order_by(SurveyInvitation.id)
+    ).all()
+
+
+def counted_years(session: Session) -> list[int]:
+    """Return the years that have a survey that has closed, the latest first."""
+    years = select(Survey.year).where(Survey.state.in_(COUNTED)).distinct()
+    return list(session.scalars(years.order_by(Survey.year.desc())))
+
+
+def counted(session: Session, *years: int) -> list[Counted]:
+    """Return the surveys of some years that have closed, with their counts (rule ANON)."""
+    links = selectinload(Survey.invitations)
+    found = session.scalars(
+        select(Survey)
+        .where(Survey.year.in_(years), Survey.state.in_(COUNTED))
+        .options(selectinload(Survey.question_rows), links.selectinload(SurveyInvitation.bundles))
+        .order_by(Survey.year, Survey.id)
+    ).all()
+    asked = select(SurveyInvitation.id, SurveyInvitation.counts).where(
+        SurveyInvitation.survey_id.in_([one.id for one in found])
+    )
+    by_link = dict(session.execute(asked).all()) if found else {}
+    return [
+        Counted(
+            one.id,
+            one.year,
+            one.title,
+            one.state,
+            tuple(one.groups.values()),
+            tuple(one.questions),
+            tuple(
+                Answered(
+                    link.group,
+                    link.initiative_id,
+                    link.name,
+                    link.asked,
+                    together(by_link[link.id], *(bundle.counts for bundle in link.bundles)),
+                )
+                for link in one.invitations
+            ),
+            register_figure(one),
+        )
+        for one in found
+    ]
+
+
+def register_figure(found: Survey) -> RegisterFigure | None:
+    """Return the eleventh indicator, when it has been typed."""
+    if found.register_part is None or found.register_whole is None:
+        return None
+    return RegisterFigure(found.register_text, found.register_part, found.register_whole)

@@ -1,0 +1,208 @@
+"""The life of a survey: made, described, given links, opened, closed and published."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict
+from datetime import date
+
+from sqlalchemy import update
+from sqlalchemy.orm import Session
+
+from app.followup import queries as followup
+from app.kernel import clock, editing, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.surveys import domain, queries
+from app.surveys.domain import SURVEY_MACHINE, Group, Question, SurveyEvent, SurveyState, counting
+from app.surveys.domain.counting import RegisterFigure
+from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
+
+note = history.Noting("survey")
+_LETTERS = "abcdefghjkmnpqrstuvwxyz23456789"  # none that is taken for another on paper
+_CODE = 10
+_DONE = {
+    SurveyEvent.OPEN: "öppnade",
+    SurveyEvent.CLOSE: "stängde",
+    SurveyEvent.PUBLISH: "publicerade",
+    SurveyEvent.WITHDRAW: "tog tillbaka publiceringen av",
+}
+
+
+def hold(session: Session, survey: Survey, *, draft: bool = False) -> None:
+    """Let others wait who change the survey; refuse a published one, or all but a ``draft``."""
+    session.refresh(survey, with_for_update=True)
+    if draft and survey.state is not SurveyState.DRAFT:
+        raise DomainError("survey.not_draft")
+    if survey.state is SurveyState.PUBLISHED:
+        raise DomainError("survey.published")
+
+
+def create(
+    session: Session,
+    *,
+    actor: Actor,
+    year: int,
+    title: str,
+    groups: Iterable[Group],
+    questions: Iterable[Question],
+) -> Survey:
+    """Make a draft that has no links yet; raises ``survey.twice``."""
+    if queries.named(session, year, title):
+        raise DomainError("survey.twice", field="title")
+    made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
+    made.question_rows.extend(SurveyQuestion(**asdict(one)) for one in questions)
+    made.question_rows.reorder()  # type: ignore[attr-defined]  # an OrderingList
+    session.add(made)
+    note(session, actor, made, "created", f"skapade enkäten {title} för {year}")
+    return made
+
+
+def copy(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
+    """Make a draft like an earlier survey, with new links but for initiatives that have ended."""
+    groups, questions = source.groups.values(), source.questions
+    made = create(session, actor=actor, year=year, title=title, groups=groups, questions=questions)
+    made.intro, made.translations = source.intro, source.translations
+    over = {one.id for one in followup.every(session) if one.ends_on.year < year}
+    for link in source.invitations:
+        if link.initiative_id not in over:
+            _link(made, link.group, link.initiative_id, link.name)
+    session.flush()
+    return made
+
+
+def describe(
+    session: Session,
+    *,
+    actor: Actor,
+    survey: Survey,
+    version: int,
+    year: int,
+    title: str,
+    intro: str,
+    last_day: date | None,
+) -> None:
+    """Change what is said about a survey; raises ``survey.twice``, ``.published``, a conflict."""
+    hold(session, survey)
+    if queries.named(session, year, title) not in {None, survey}:
+        raise DomainError("survey.twice", field="title")
+    values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
+    labels = {"title": "Namn", "intro": "Inledning"}
+    if earlier := editing.save(session, survey, values, version=version, labels=labels):
+        note(session, actor, survey, "described", f"ändrade uppgifterna om {title}", **earlier)
+
+
+def remove(session: Session, *, actor: Actor, survey: Survey) -> None:
+    """Remove a draft; raises ``survey.not_draft``."""
+    hold(session, survey, draft=True)
+    note(session, actor, survey, "removed", f"tog bort utkastet {survey.title}", gone=True)
+    session.delete(survey)
+
+
+def invite(
+    session: Session,
+    *,
+    actor: Actor,
+    survey: Survey,
+    group: str,
+    initiative_id: int | None = None,
+    name: str = "",
+    asked: int | None = None,
+) -> SurveyInvitation:
+    """Give a group a link: for an initiative, for some part that has a name, or for all of it.
+
+    Raises:
+        DomainError: ``survey.group_unasked``, ``.link_twice``, ``.published``.
+    """
+    hold(session, survey)
+    if not domain.questions_to(group, survey.questions):
+        raise DomainError("survey.group_unasked", field="group")
+    if initiative_id:
+        name = followup.initiative(session, initiative_id).name
+    if any((one.group, one.name) == (group, name) for one in survey.invitations):
+        raise DomainError("survey.link_twice")
+    link = _link(survey, group, initiative_id, name)
+    link.asked = asked
+    if survey.state is not SurveyState.DRAFT:
+        _lay_out(link)
+    note(session, actor, survey, "invited", f"lade till länken {link.label}")
+    return link
+
+
+def _link(survey: Survey, group: str, initiative_id: int | None, name: str) -> SurveyInvitation:
+    code = "".join(secrets.choice(_LETTERS) for _ in range(_CODE))
+    link = SurveyInvitation(group=group, initiative_id=initiative_id, name=name, code=code)
+    survey.invitations.append(link)
+    return link
+
+
+def _lay_out(link: SurveyInvitation) -> None:
+    """Put every count there before anybody answers (rule ANON)."""
+    questions = domain.questions_to(link.group, link.survey.questions)
+    link.counts = counting.nothing(link.survey.groups[link.group], questions)
+
+
+def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:
+    """Remove a link of a draft; later it may have answers, and a refusal would tell."""
+    survey = link.survey
+    hold(session, survey, draft=True)
+    note(session, actor, survey, "uninvited", f"tog bort länken {link.label}")
+    survey.invitations = [one for one in survey.invitations if one is not link]
+
+
+def set_asked(
+    session: Session, *, actor: Actor, survey: Survey, asked: Mapping[int, int | None]
+) -> None:
+    """Say how many were asked by some links, known by their ids; raises ``survey.published``."""
+    hold(session, survey)
+    for link in survey.invitations:
+        if (number := asked.get(link.id, link.asked)) != link.asked:
+            before, link.asked = link.asked, number
+            told = f"angav {'inget antal' if number is None else number} tillfrågade: {link.label}"
+            note(session, actor, survey, "asked", told, before=before)
+
+
+def set_register(
+    session: Session, *, actor: Actor, survey: Survey, figure: RegisterFigure | None
+) -> None:
+    """Type the eleventh indicator, or take it away; raises ``survey.register``, ``.published``."""
+    hold(session, survey)
+    if figure and not (figure.text and 0 <= figure.part <= figure.whole > 0):
+        raise DomainError("survey.register")
+    if figure == (before := queries.register_figure(survey)):
+        return
+    typed = (figure.text, figure.part, figure.whole) if figure else ("", None, None)
+    survey.register_text, survey.register_part, survey.register_whole = typed
+    told = f"angav {figure.part} av {figure.whole} för" if figure else "tog bort"
+    earlier = asdict(before) if before else {}
+    note(session, actor, survey, "register", f"{told} indikator 11", before=earlier)
+
+
+def readiness(survey: Survey) -> domain.Readiness:
+    """Return what decides whether the survey can be opened."""
+    return domain.Readiness(
+        asked=frozenset(one.group for one in survey.question_rows),
+        linked=frozenset(one.group for one in survey.invitations),
+        overdue=domain.is_overdue(survey.last_day, clock.today()),
+    )
+
+
+def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
+    """Open, close or publish a survey, or take its publishing back (rule ANON)."""
+    session.refresh(survey, with_for_update=True)
+    history.advance(
+        session,
+        actor=actor,
+        subject=survey,
+        machine=SURVEY_MACHINE,
+        event=event,
+        facts=readiness(survey),
+        sentence=f"{_DONE[event]} enkäten {survey.title}",
+    )
+    if event is SurveyEvent.OPEN:
+        for link in survey.invitations:
+            _lay_out(link)
+    # This also waits for the answers that are being counted: none arrives after the closing.
+    links = update(SurveyInvitation).where(SurveyInvitation.survey_id == survey.id)
+    session.execute(links.values(marks=""))

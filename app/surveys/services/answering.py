@@ -1,0 +1,116 @@
+"""Counting answers: one person's at a time, or a bundle of paper forms (rule ANON)."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Mapping
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+from app.figures.domain import Gender
+from app.kernel import clock, editing
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.surveys import domain
+from app.surveys.domain import SurveyState, counting
+from app.surveys.domain.counting import Counts
+from app.surveys.models import Survey, SurveyBundle, SurveyInvitation
+from app.surveys.services import hold, note
+
+
+def answer(
+    session: Session,
+    *,
+    link: SurveyInvitation,
+    gender: Gender,
+    chosen: Mapping[str, int],
+    ticket: str,
+) -> bool:
+    """Add one person's answers to the counts; False when this very form has been counted before.
+
+    Unlike every other act it writes no log row, and asks nobody's name (rule ANON).
+
+    Raises:
+        DomainError: ``survey.not_open``.
+    """
+    is_new = _add(session, link, counting.one_sheet(gender, chosen), ticket)
+    # Asked now that the link is ours: a closing has then either happened, or waits for us.
+    state = session.scalar(select(Survey.state).where(Survey.id == link.survey_id))
+    if state is not SurveyState.OPEN or domain.is_overdue(link.survey.last_day, clock.today()):
+        raise DomainError("survey.not_open")
+    return is_new
+
+
+def _add(session: Session, link: SurveyInvitation, counts: Counts, ticket: str) -> bool:
+    this = SurveyInvitation.id == link.id
+    kept = select(SurveyInvitation.counts, SurveyInvitation.marks).where(this).with_for_update()
+    so_far, earlier = session.execute(kept).one()
+    if marks := counting.marked(earlier, ticket):
+        added = counting.together(so_far, counts)
+        session.execute(update(SurveyInvitation).where(this).values(counts=added, marks=marks))
+    return marks is not None
+
+
+def _check(session: Session, link: SurveyInvitation, counts: Counts) -> int:
+    """Return how many forms some typed counts are of, when they can be right."""
+    hold(session, link.survey)
+    if link.survey.state is SurveyState.DRAFT:
+        raise DomainError("survey.not_opened")
+    if counting.faults(counts, domain.questions_to(link.group, link.survey.questions)):
+        raise DomainError("survey.counts")
+    if not (sheets := counting.sheets_in(counts)):
+        raise DomainError("survey.no_sheets")
+    return sheets
+
+
+def add_bundle(
+    session: Session, *, actor: Actor, link: SurveyInvitation, counts: Counts, ticket: str = ""
+) -> SurveyBundle | None:
+    """Save the counts of some paper forms; with a ``ticket`` only the first time that it is sent.
+
+    A single form would be an answer sheet: it is added to the link's counts, and no bundle is
+    returned (rule ANON).
+
+    Raises:
+        DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``.
+    """
+    sheets = _check(session, link, counts)
+    ticket = ticket or secrets.token_hex()
+    if not _add(session, link, counts if sheets == 1 else {}, ticket):
+        return None
+    if sheets == 1:
+        note(session, actor, link.survey, "typed", f"skrev in en blankett: {link.label}")
+        return None
+    number = 1 + max((one.number for one in link.bundles), default=0)
+    link.bundles.append(bundle := SurveyBundle(number=number, counts=counts))
+    told = f"skrev in bunt {number} med {sheets} blanketter: {link.label}"
+    note(session, actor, link.survey, "typed", told)
+    return bundle
+
+
+def correct_bundle(
+    session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int
+) -> None:
+    """Put other counts in the place of a bundle's; the log keeps neither (rule ANON).
+
+    Raises:
+        DomainError: as :func:`add_bundle`; ``survey.single_sheet``; a conflict.
+    """
+    link = bundle.invitation
+    if (sheets := _check(session, link, counts)) == 1:
+        raise DomainError("survey.single_sheet")
+    if counts != bundle.counts:
+        both = ("counts", "Blanketter", str(sheets), str(counting.sheets_in(bundle.counts)))
+        editing.ensure_current(session, bundle, version=version, fields=[both])
+        bundle.counts = counts
+        told = f"rättade bunt {bundle.number}, nu {sheets} blanketter: {link.label}"
+        note(session, actor, link.survey, "corrected", told)
+
+
+def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> None:
+    """Take a bundle's counts away; raises ``survey.published``."""
+    link = bundle.invitation
+    hold(session, link.survey)
+    note(session, actor, link.survey, "untyped", f"tog bort bunt {bundle.number}: {link.label}")
+    link.bundles = [one for one in link.bundles if one is not bundle]
