@@ -129,6 +129,13 @@ APPLICATIONS: tuple[Rule, ...] = (
         "figures.domain",
     ),
     Rule(
+        "ANON",
+        "Enkäter sparar bara antal, aldrig ett svar, och visar inget innan de har stängts.",
+        "dataskyddsförordningen",
+        (E,),
+        "surveys.domain",
+    ),
+    Rule(
         "PAY",
         "En utbetalning granskas och attesteras av två olika personer, överstiger aldrig beviljat "
         "minus utbetalt plus återbetalt, och väntar medan en förfallen rapport saknas.",

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.kernel import errors
-from app.surveys import domain, services  # noqa: F401
+from app.surveys import domain, services  # noqa: F401 -- the tables
 
 
 def init_app(app: Flask) -> None:  # noqa: ARG001
