@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.kernel import errors
-from app.surveys import domain, services  # noqa: F401 -- the tables
+from app.surveys import domain, services
 
 
 def init_app(app: Flask) -> None:  # noqa: ARG001
