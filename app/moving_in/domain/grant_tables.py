@@ -98,9 +98,14 @@ def _head(table: Table) -> Head | None:
     head = find_head(table, COLUMNS) or find_head(table, COLUMNS, at_least=1)
     return (
         head
-        if head and (len(head.columns) > 1 or any(map(times.year_in, head.line.filled[1:])))
+        if head and (len(head.columns) > 1 or any(map(_year_of, head.line.filled[1:])))
         else None
     )
+
+
+def _year_of(name: str) -> int | None:
+    """Return the year in a column's name, also as "Beviljat -25"."""
+    return times.year_in(re.sub(r"(?<=[a-zåäö.]) ?[-'](?=[12]\d$)", " 20", times.flat(name)))
 
 
 class _Sheet:
@@ -134,7 +139,7 @@ class _Sheet:
                 else f"{cell.text} {over}"
             )
             nth = _NTH_YEAR.search(cell.text)
-            year = int(nth[1]) if nth else times.year_in(times.flat(cell.text))
+            year = int(nth[1]) if nth else _year_of(cell.text)
             if not year and _OURS.match(cell.text) and len(upper.filled) > 1:
                 year = times.year_in(over)  # "Beviljat" and "Utfall" under each year
             if year and year not in seen and not _OTHER_MONEY.search(named):

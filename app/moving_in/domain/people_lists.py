@@ -58,7 +58,7 @@ _COLUMNS = {
         *("uppdrag", "roll", "funktion", "post", "ord/ers", "o/e", "ordinarie/ersättare"),
         *("ledamot/ersättare", "uppdragstyp"),
     ),
-    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel", "job title"),
+    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel", "title*"),
     "note": ("anm", "anmärkning", "kommentar", "notering", "anteckningar", "övrigt"),
     "order": (
         "ordning",
@@ -79,20 +79,9 @@ _COLUMNS = {
     ),
     "number": ("nr", "#", "plats", "löpnr"),
     "member": (
-        *("medlem", "huvudman", "part", "medlemsorganisation", "organisation", "representerar"),
-        *(
-            "företräder",
-            "utsedd av",
-            "vald av",
-            "myndighet",
-            "kommun",
-            "företag",
-            "company",
-            "nominerad av",
-            "uppdragsgivare",
-            "arbetsgivare",
-            "förbundsmedlem",
-        ),
+        *("medlem", "huvudman", "part", "medlemsorganisation", "förbundsmedlem", "representerar"),
+        *("företräder", "utsedd av", "vald av", "organisation", "myndighet", "kommun", "företag"),
+        *("company", "organization name", "nominerad av", "uppdragsgivare", "arbetsgivare"),
     ),
     "body": ("organ", "grupp", "nämnd"),
     "from": (
@@ -195,6 +184,8 @@ class _Reader:
         self.above |= {about: found[about] for about in _SHARED & found.keys()}
         if len({one.value for one in mentions(text, self.context) if one.about is About.ROLE}) > 1:
             del self.above[About.ROLE]  # "Ledamöter och ersättare"
+        if About.ORDER in found and re.fullmatch(r"(?i)ers\w+ \d\d?:?", text):  # of the next one
+            self.above[About.ORDER] = found[About.ORDER]
         if _FORMER.search(text):
             self.above["former"] = text
 
@@ -402,6 +393,7 @@ class _Reader:
         """Part a line among those who are named in it; return the last of them."""
         gaps = told.gaps(text, found)
         ahead, made = dict(self.above), list[Entry]()
+        self.above.pop(About.ORDER, None)
         starts: list[int] = []
         for at, one in enumerate(found):
             new_address = one.about is About.EMAIL and (not made or one.about in made[-1].own)

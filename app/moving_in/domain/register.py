@@ -13,7 +13,7 @@ from typing import Any
 from app.association.domain.charter import pattern_as_written
 from app.kernel import reading
 from app.kernel.texts import one_line
-from app.moving_in.domain import register_outline
+from app.moving_in.domain import register_outline, times
 from app.moving_in.domain.case_numbers import case_number_in, is_a_lost_day
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
 from app.moving_in.domain.source import SECRECY, Cell, Head, Line, Source, heads, key
@@ -42,13 +42,14 @@ _NAMES = {
         "Handlingar, Beskrivning, Avser, Gäller, Händelse, Titel, Rubrik"
     ),
     "direction": (
-        "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp, Kategori"
+        "I/U, In/Ut, Riktning, Ink/Utg, I/U/Uppr, In/Ut/Uppr, Typ, Slag, Handlingstyp, Kategori, "
+        "Dokumentkategori"
     ),
     "closed_on": (
         "Avslutat, Avslutad, Avslutsdatum, Avslut, Avslutat datum, Datum avslutat, Ad acta, "
         "Stängt, Avsl, Avslutningsdatum, Ärendet avslutat, Ärende avslutat, A/a, Klart, Avslut*"
     ),
-    "state": "Status, Läge",
+    "state": "Status, Ärendestatus, Läge",
     "opened_on": "Öppnat, Öppnad, Startdatum, Påbörjat",
     "in": "Inkom, Inkommen, Inkommet, Inkommande, Ankomstdatum, Ink, In",
     "out": "Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, Expedierat, Utg, Ut",
@@ -65,7 +66,8 @@ _NAMES = {
     "receiver": "Mottagare, Till, Mott",
     "counterpart": "Motpart, Part, Sökande",
     "secrecy": (
-        "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig, Konfidentiell, Skydd, Sekretess*"
+        "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig, Konfidentiell, Skydd, "
+        "Skyddskod, Sekretess*"
     ),
 }
 _COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
@@ -77,10 +79,12 @@ _SAID = (
 )
 _NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen"}
 _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
-_STILL_OPEN = {*_NO, "pågår", "pågående", "öppet", "öppen", "aktivt"}
+_STILL_OPEN = re.compile(r"(?:ej|inte|under|pågå|öpp|aktiv|vänt|vilande|inkom|ny|bered|handlägg)")
+_CLOSED = re.compile(r"\d|(?:x|ja?|a|aa|sant|true|ok)$|avsl|stäng|klar|färdig|adacta|arkiv|makul")
 _OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
 _SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
 _DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
+_WORDS = re.compile(r" |[^\W\d]{5}")  # more than a signature
 _PLAIN_PATTERN = "{year}-{serial:02d}"  # of a year and a serial in two columns
 UNKNOWN_PARTY = "Framgår inte"
 UNKNOWN_PROVISION = "Bestämmelsen framgår inte av det tidigare diariet"
@@ -124,7 +128,7 @@ GROUPS = (
 
 def _heads(source: Source) -> list[Head]:
     found = [
-        _without_dittos(head)
+        _directed(_without_dittos(head))
         for head in map(_numbered, heads(source, _COLUMNS, at_least=3))
         if {"number", "serial"} & {*head.columns}
         and {"both", "heading", "content"} & {*head.columns}
@@ -143,6 +147,16 @@ def _numbered(head: Head) -> Head:
         if unnamed and texts and all(read_others_number(text, date.max.year) for text in texts):
             others = {name: n for name, n in head.columns.items() if n != column}
             return replace(head, columns=others | {"number": column})
+    return head
+
+
+def _directed(head: Head) -> Head:
+    """Find the directions by their looks, where no column has a usual name for them."""
+    for column in range(len(head.line.cells)):
+        words = {key(line.at(column).text) for line in head.below} - {""}
+        free = "direction" not in head.columns and column not in head.columns.values()
+        if free and words and all(any(w.fullmatch(one) for _, w in _SAID) for one in words):
+            return replace(head, columns={**head.columns, "direction": column})
     return head
 
 
@@ -249,7 +263,7 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
     others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", said("heading")}
     if others and not shared:
         doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
-    closed = said("closed_on") or said("state")
+    closed, closed_on = _closing(said("closed_on") or said("state"), doubts)
     secrecy = next((t for h, line in lines if key(t := h.text(line, "secrecy")) not in _NO), "")
     secrecy = secrecy or marked
     if not secrecy and (noted := _speaks_of_secrecy(lines)):
@@ -262,12 +276,23 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
         "heading": heading,
         "counterpart": counterpart,
         "opened_on": said("opened_on"),
-        "closed": key(closed) not in _STILL_OPEN,
-        "closed_on": closed if re.search(r"\d{2}", closed) else "",
+        "closed": closed,
+        "closed_on": closed_on,
         "confidential": bool(secrecy),
         "provision": "" if key(secrecy) in _YES else secrecy,
     }
     return Row("case", values, first.text, head.table.where(first), doubts, tuple(records))
+
+
+def _closing(state: str, doubts: dict[str, str]) -> tuple[bool, str]:
+    """Return whether a case is closed, and when; a word that says neither is asked about."""
+    if key(state) in _NO or _STILL_OPEN.match(key(state)):
+        return False, ""
+    day = times.DAY.search(times.flat(state))
+    if _CLOSED.match(key(state)) or day:
+        return True, day[0] if day else state if re.search(r"\d{2}", state) else ""
+    doubts["closed"] = f"Det står ”{state[:40]}”. Kryssa i om ärendet är avslutat."
+    return False, ""
 
 
 def _speaks_of_secrecy(lines: Sequence[tuple[Head, Line]]) -> str:
@@ -315,8 +340,8 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
         )
     values = {"dated": _day(day), "direction": direction, "counterpart": party}
     values["content"] = content or heading
-    unread = (one for n, one in enumerate(line.cells) if n not in head.columns.values())
-    if content == heading and (other := next((c.text for c in unread if " " in c.text), "")):
+    unread = (one.text for n, one in enumerate(line.cells) if n not in head.columns.values())
+    if content == heading and (other := next(filter(_WORDS.search, unread), "")):
         doubts["content"] = f"Ärendemeningen har fått bli innehåll. Eller är det ”{other[:60]}”?"
     return Row("record", values, line.text, head.table.where(line), doubts)
 

@@ -162,6 +162,7 @@ class Source:
 
 _A_NUMBER_S_NAME = re.compile(r"\b(?:pers(?:on)?\.?\s?-?n(?:umme)?r|p\.?\s?-?nr|födelsedat\w+)\b")
 _AS_A_TELEPHONE = re.compile(r"0\d{9}")
+_AT = re.compile(r"(?<=\w) ?[(\[](?:at|snabel-?a)[)\]] ?(?=[\w-]+\.\w)")  # as on the web
 _NEAR = 20  # characters in which a word names the number after it
 _SLASHED = re.compile(r"^(\d\d?)/(\d\d?)/(\d{4})\b")
 _MONTHS = 12
@@ -175,7 +176,7 @@ def kept(text: str) -> str:
     One mobile number in ten passes for a personnummer when it is written in one piece. Those stay
     until it is known which field they belong to.
     """
-    text = clean(text)
+    text = _AT.sub("@", clean(text))
     for start, end in reversed(personal_number_spans(text)):
         named = _A_NUMBER_S_NAME.search(text[max(0, start - _NEAR) : start].lower())
         if named or not _AS_A_TELEPHONE.fullmatch(text, start, end):
@@ -250,7 +251,8 @@ Synonyms = Mapping[str, Sequence[str]]
 
 _TITLES = 30  # rows that may stand above a head
 _WIDE = 3  # columns that make a row further down a head of its own
-_NO_NAME = re.compile(r"(?i)[ _-]id$|@")
+_NO_NAME = re.compile(r"(?i)[ _-]id$| - (?:label|type)$|@")
+_SHORTENED = re.compile(r"(?i)^dok(?!ument)\.?")
 _DOTLESS = str.maketrans("åäö", "aao")
 _LONGEST_NAME = 50  # characters of a column's name
 
@@ -309,7 +311,7 @@ def _columns(line: Line, synonyms: Synonyms) -> dict[str, int]:
 @lru_cache(maxsize=4096)
 def _bare(name: str) -> str:
     """Return a column's name as a database would have it too: "fornamn"."""
-    return key(name).translate(_DOTLESS)
+    return key(_SHORTENED.sub("dokument", name)).translate(_DOTLESS)
 
 
 def upright(table: Table, synonyms: Synonyms, *, at_least: int = _WIDE) -> Table:

@@ -240,3 +240,42 @@ def test_a_year_may_have_excel_s_space_and_a_paragraph_be_called_punkt():
 
     assert (row["paragraph"], row["case"]) == (3, "2025-02")
     assert [one["year"] for one in row.children] == [2025]
+
+
+@pytest.mark.parametrize(
+    ("state", "closed", "day", "unsure"),
+    [
+        ("Avslutat 2025-05-20", True, "2025-05-20", False),
+        ("Arkiverat", True, "None", False),
+        ("Ej avslutat", False, "None", False),
+        ("Väntar på svar", False, "None", False),
+        ("Hos Tuva", False, "None", True),
+    ],
+)
+def test_a_case_is_closed_only_when_the_file_says_so(state, closed, day, unsure):
+    _, case = told("register", f"Dnr;Ärende;Datum;Väg;Status\n2025-1;Plan;2025-01-02;Uppr;{state}")
+
+    assert (case["closed"], str(case["closed_on"]), bool(case.doubts)) == (closed, day, unsure)
+    assert case.children[0]["direction"] == "made"
+
+
+def test_an_address_is_read_beside_its_label_and_as_the_web_hides_it():
+    text = "First Name,Last Name,E-mail 1 - Label,E-mail 1 - Value\nEva,Ek,* Work,eva(at)ek.example"
+
+    assert [one["email"] for one in told("people", text)] == ["eva@ek.example"]
+
+
+def test_the_day_under_the_title_goes_before_one_in_a_sentence_and_a_page_s_head_names_nobody():
+    (row,) = told(
+        "minutes",
+        "Planen ska vara klar 28 april 2025.\nPROTOKOLL\n2025-02-14\nNärvarande\nEva Ek\n"
+        "Förbundet PROTOKOLL 2\n§ 1 Öppnande",
+    )
+
+    assert (str(row["held_on"]), row.of("attendee")[0]["takes_minutes"]) == ("2025-02-14", False)
+
+
+def test_an_order_above_a_name_is_that_person_s_alone():
+    rows = told("people", "Ersättare 2\nEva Ek\neva@ek.example\nBo Alm\nbo@alm.example")
+
+    assert [one["order_of_call"] for one in rows] == [2, None]

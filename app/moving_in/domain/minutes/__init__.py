@@ -150,7 +150,7 @@ def _meeting(
 ) -> tuple[dict[str, Any], dict[str, str]]:
     doubts = {}
     when = [*said.get("when", ()), *said.get("where", ())]
-    day = front.first_day([*when, *title])
+    day = front.first_day([*when, *filter(front.is_a_title, title), *title])
     if day is None and (day := front.first_day([filename])):
         doubts["held_on"] = "Dagen är tagen ur filens namn."
     body = _body([*said.get("body", ()), *title, filename], context)
@@ -181,7 +181,7 @@ def _body(texts: Sequence[str], context: Context) -> str:
 
 def _attendee_row(one: Attendee, lines: Sequence[str], *, mixed: bool) -> Row:
     text = next((line for line in lines if one.name in line), one.name)
-    unsure = mixed and not front.has_role(one.name, text)
+    unsure = mixed and not any(front.has_role(one.name, line) for line in lines)
     return Row(
         "attendee",
         asdict(one) | {"absent": not one.present},

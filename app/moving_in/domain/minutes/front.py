@@ -215,6 +215,11 @@ def first_day(texts: Iterable[str]) -> date | None:
     return None
 
 
+def is_a_title(text: str) -> bool:
+    """Say whether a line names the minutes, or is a day and nothing else."""
+    return "protokoll" in text.lower().split() or _DAY.fullmatch(text.strip()) is not None
+
+
 def attested_on(text: str) -> date | None:
     """Return the day that the minutes say they were attested."""
     return _day_after(_ATTESTED, text, until="anslag|tillkännag|sammanträdes")

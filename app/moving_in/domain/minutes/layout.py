@@ -33,6 +33,7 @@ COUNTED = re.compile(r"(?:\d{1,2}|[a-h])[.)]\s+")
 ATT = re.compile(r"att(?:\s+|:\s*)", re.IGNORECASE)
 _MARGIN = re.compile(
     r"(?:sida?n?\.?\s*)?\d+\s*(?:\(\d+\)|av \d+)$|sida?n?\.? ?\d+$|.*utdragsbestyrkande"
+    r"|.* (?-i:PROTOKOLL) \d\d?(?: ?\(\d+ ?\))?$"
     r"|juster\w+ \(?sign|(?:forts\w*\.? § ?\d+|§ ?\d+,? \(?forts)\b",
     re.IGNORECASE,
 )
