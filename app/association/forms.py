@@ -481,6 +481,12 @@ class SettingsForm(Form):
         [InputRequired("Skriv ett antal svar.")],
         description="Resultat som bygger på färre svar döljs utanför kansliet.",
     )
+    interim_report = BooleanField(CALLED["interim_report"])
+    equity_percent = Whole(
+        CALLED["equity_percent"],
+        [InputRequired("Skriv ett antal procent.")],
+        description="Av årets medlemsbidrag. Ett större eget kapital påpekas i bokslutet.",
+    )
     move_percent = Whole(
         CALLED["move_percent"],
         [InputRequired("Skriv ett antal procent.")],

@@ -208,6 +208,8 @@ class Charter:
     smallest_group: int = 5  # rule SMALL
     smallest_answers: int = 10  # rule SMALL, in the results of surveys
     move_percent: int = 10  # rule MOVE: of a year's grant, what the office may move between costs
+    interim_report: bool = True  # whether the year has a delårsrapport
+    equity_percent: int = 20  # rule EQ: of the year's contributions
     case_pattern: str = "{year}/{serial:04d}"  # rule O9
     appeal_text: str = APPEAL_TEXT  # rule F28
     appeal_court: str = ""  # name and address, in lines; which one depends on where the seat is
@@ -304,6 +306,10 @@ SETTINGS: Mapping[str, Mapping[str, tuple[str, str]]] = {
         "smallest_group": ("Förbundets val", "personer"),
         "smallest_answers": ("Förbundets val", "svar"),
     },
+    "Året": {
+        "interim_report": ("Förbundsordningen", ""),
+        "equity_percent": ("Förbundets val", "procent"),
+    },
     "Diarium": {
         "case_pattern": ("Diarieplanen", ""),
     },
@@ -342,6 +348,7 @@ _RANGES = {
     "application_days": (0, 180),
     "group_days": (0, 180),
     "move_percent": (0, 100),
+    "equity_percent": (0, 100),
     "board_seats": (0, 99),
     "term_years": (1, 10),
     "attestation_days": (1, 60),

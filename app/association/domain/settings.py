@@ -29,6 +29,8 @@ CALLED = {
     "report_days_after": "Påminnelse om en sen rapport",
     "smallest_group": "Minsta grupp deltagare som visas",
     "smallest_answers": "Minsta antal enkätsvar som visas",
+    "interim_report": "Förbundet gör en delårsrapport",
+    "equity_percent": "Gräns för eget kapital",
     "move_percent": "Kansliet får omfördela",
     "board_shown_tolerance_hours": "Längsta avbrott på anslagstavlan",
     "login_second_factor": "Tvåstegsinloggning",
