@@ -1,20 +1,32 @@
 """Saving a batch of figures, changing the breakdowns, and making files of exhibits."""
 
+from __future__ import annotations
+
 from collections.abc import Iterable
 from dataclasses import asdict, replace
+from datetime import UTC, datetime, time
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.association import queries as association
+from app.documents import services as documents
+from app.documents.engine import Properties
+from app.documents.kinds import RAPPORT
 from app.figures import queries
+from app.figures.documents import word
 from app.figures.documents.workbook import workbook
 from app.figures.domain import UNKNOWN, Choice, Count
-from app.figures.domain.exhibits import Table
+from app.figures.domain.exhibits import Paper, Table
 from app.figures.domain.goals import Outcome
 from app.figures.models import Breakdown, Figure, FigureBatch, Goal
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
 
 
 def save_batch(
@@ -81,3 +93,28 @@ def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
 def as_workbook(title: str, tables: Iterable[Table]) -> bytes:
     """Return the tables as an Excel file, a sheet for each."""
     return workbook(title, tables, clock.today())
+
+
+def as_word(session: Session, paper: Paper) -> bytes:
+    """Return a paper in the association's look; the same paper and look give the same bytes."""
+    return documents.fill(session, RAPPORT, *_for_word(session, paper)).content
+
+
+def keep_as_word(
+    session: Session,
+    paper: Paper,
+    *,
+    actor: Actor | None,
+    filename: str,
+    after: FileVersion | None = None,
+) -> FileVersion:
+    """Keep a paper as a Word file: a new document, or a new version ``after`` another."""
+    data, properties = _for_word(session, paper)
+    return documents.make(
+        session, RAPPORT, data, properties, actor=actor, filename=filename, after=after
+    )
+
+
+def _for_word(session: Session, paper: Paper) -> tuple[word.Block, Properties]:
+    data = word.context(paper, association.get_association(session), "Styrelsen")
+    return data, RAPPORT.properties(data, datetime.combine(paper.day, time(12), UTC))

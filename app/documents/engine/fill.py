@@ -9,11 +9,12 @@ from docx.oxml import parse_xml
 from lxml import etree
 
 from app.documents.engine import package, program
+from app.documents.engine.charts import with_charts
 from app.documents.engine.markup import Layout
 from app.documents.engine.package import Parts, Properties
 from app.documents.engine.package import name as full_name
 from app.documents.engine.program import Numbering, Step
-from app.documents.engine.vocabulary import Run, Shape, Value, Vocabulary, shape_of
+from app.documents.engine.vocabulary import Look, Run, Shape, Value, Vocabulary, shape_of
 
 _HEAD = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
 
@@ -32,6 +33,7 @@ class _Prepared:
     parts: Parts
     numbering: Numbering
     styles: frozenset[str]
+    look: Look
     programs: Mapping[str, list[Step]]
 
 
@@ -58,6 +60,7 @@ def render(
         shape,
         prepared.numbering.first_free,
         styles=prepared.styles,
+        look=prepared.look,
         has_lists=bool(prepared.parts.named("numbering+xml")),
     )
     changed: dict[str, bytes] = {}
@@ -73,7 +76,8 @@ def render(
     if run.new_lists:
         numbering = prepared.numbering.part(run.new_lists)
         changed |= dict.fromkeys(prepared.parts.named("numbering+xml"), numbering)
-    content = package.written(prepared.parts, changed, properties)
+    filled = with_charts(prepared.parts, changed, run.charts)
+    content = package.written(filled, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(run.gaps))
 
 
@@ -89,7 +93,7 @@ def _prepare(template: bytes, shape: Shape) -> _Prepared:
     numbering = _numbering(parts)
     stories = _marked(parts, numbering, shape)
     programs = {name: program.read(_HEAD + xml, shape) for name, xml in stories.items()}
-    return _Prepared(parts, numbering, _styles(parts), programs)
+    return _Prepared(parts, numbering, _styles(parts), program.look_of(parts), programs)
 
 
 def _styles(parts: Parts) -> frozenset[str]:

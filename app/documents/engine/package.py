@@ -255,12 +255,11 @@ def with_links(relations: bytes, links: Mapping[str, str]) -> bytes:
     return head + added.encode() + end + tail
 
 
-def written(parts: Parts, changed: Mapping[str, bytes], properties: Properties) -> bytes:
+def written(parts: Parts, properties: Properties) -> bytes:
     """Write the file: the same parts and properties give the same bytes."""
     made = {
         **dict.fromkeys(parts.named("core-properties+xml"), _core(properties)),
         **dict.fromkeys(parts.named("extended-properties+xml"), _APP),
-        **changed,
     }
     when = max(properties.created.astimezone(UTC), _EARLIEST).timetuple()[:6]
     stream = BytesIO()

@@ -12,10 +12,10 @@ from functools import partial
 from docx.oxml import parse_xml
 from lxml import etree
 
-from app.documents.engine import vocabulary
+from app.documents.engine import exhibits, vocabulary
 from app.documents.engine.package import Element, Parts, find, name
 from app.documents.engine.prose import inside_run, pieces, table_xml
-from app.documents.engine.vocabulary import NewList, Place, Run, Shape, Value
+from app.documents.engine.vocabulary import Look, NewList, Place, Run, Shape, Value
 
 _CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
@@ -39,7 +39,9 @@ def _literal(xml: str, run: Run) -> None:
 
 def _field(place: Place, run: Run) -> None:
     """Write the present line of a long text, else the value or a visible gap."""
-    run.out.append(run.text(place) if run.line is None else run.line)
+    xml = run.text(place) if run.line is None else run.line
+    bookmark = run.block(place).get("bokmarke") if run.line else None
+    run.out.append(exhibits.bookmarked(bookmark, xml) if bookmark else xml)
 
 
 def _words(place: Place, look: str, run: Run) -> None:
@@ -128,16 +130,22 @@ def _point(places: Places, steps: list[Step], run: Run) -> None:
 def _lines(places: Places, steps: list[Step], run: Run) -> None:
     """A paragraph of one field only: each line that is not blank becomes such a paragraph.
 
-    A table among running text takes the paragraph's place.
+    A table among running text takes the paragraph's place, and so do the contents; an exhibit
+    follows the paragraph that names it.
     """
     if "tabell" in (block := run.block(places[0])):
         run.out.append(table_xml(block, run))
         return
-    text = vocabulary.as_text(run.get(places[0]))
+    if "poster" in block:
+        run.out.append(exhibits.contents_xml(block["poster"], run))
+        return
+    text, exhibit = vocabulary.as_text(run.get(places[0])), block.get("uppstallning", {})
     lines: list[str | None] = [vocabulary.escape(line) for line in text.split("\n") if line.strip()]
-    for run.line in lines or [None]:
+    for run.line in [] if exhibit.get("utan_rubrik") else lines or [None]:
         write(steps, run)
     run.line = None
+    if exhibit:
+        run.out.append(exhibits.exhibit_xml(exhibit, run))
 
 
 def _container(_places: Places, steps: list[Step], run: Run) -> None:
@@ -247,6 +255,25 @@ def keep_within(parts: Parts) -> Parts:
     for tab in beyond:
         tab.set(_POSITION, str(width))
     return replace(parts, blobs={**parts.blobs, names[0]: etree.tostring(styles)})
+
+
+def look_of(parts: Parts) -> Look:
+    """Return the styles of a template by name, its font, and how wide its text is."""
+    root = parse_xml(parts.first("styles+xml") or b"<none/>")
+    styles = {(_value(one, "./w:name") or "").lower(): one for one in find(root, "./w:style")}
+    colours = {key: _value(one, "./w:rPr/w:color") or "" for key, one in styles.items()}
+    fonts = [
+        *find(root, "./w:style[w:name/@w:val = 'Diagram']/w:rPr/w:rFonts[@w:ascii]"),
+        *find(root, "./w:style[@w:default]/w:rPr/w:rFonts[@w:ascii]"),
+        *find(root, "./w:docDefaults//w:rFonts[@w:ascii]"),
+    ]
+    usual = Look()
+    return Look(
+        {key: one.get(name("w:styleId"), "") for key, one in styles.items()},
+        {key: one for key, one in colours.items() if re.fullmatch("[0-9A-Fa-f]{6}", one)},
+        fonts[0].get(name("w:ascii"), "") if fonts else usual.font,
+        min(_widths(parts), default=usual.width),
+    )
 
 
 def _widths(parts: Parts) -> Iterator[int]:

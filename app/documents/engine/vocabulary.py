@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 from enum import Enum
 from functools import cached_property
 from typing import Any, NamedTuple, TypeAlias
+from xml.sax.saxutils import quoteattr
 
 POINTS, NUMBERS = -1, -2  # lists of the engine's own, for points that a template has no style for
 
@@ -27,7 +28,7 @@ class NewList(NamedTuple):
 Value: TypeAlias = "str | int | bool | Mapping[str, Value] | Sequence[Value] | None"
 
 BLOCKS = ("mellanrubrik", "stycke", "punkt")
-BESIDE = ("utseende", "nummer", "niva", "tabell")
+BESIDE = ("utseende", "nummer", "niva", "tabell", "bokmarke", "uppstallning", "poster")
 
 
 class Empty(Enum):
@@ -215,6 +216,26 @@ def items(value: Value | Missing) -> Sequence[Mapping[str, Value]]:
     ]
 
 
+@dataclass(frozen=True, slots=True)
+class Look:
+    """What the engine has to know of a template to lay out a table or a chart in it."""
+
+    identities: Mapping[str, str] = field(default_factory=dict)  # of styles, by name in lower case
+    colours: Mapping[str, str] = field(default_factory=dict)  # the same way; six digits
+    font: str = "Arial"
+    width: int = 9070  # of the text, in twips
+
+    def style(self, name: str, tag: str = "pStyle") -> str:
+        """Return the element that names a style; a small one that is lacking gives the usual."""
+        known = self.identities
+        identity = known.get(name.lower()) or known.get(name.lower().removesuffix(" liten"))
+        return f"<w:{tag} w:val={quoteattr(identity)}/>" if identity else ""
+
+    def colour(self, name: str) -> str:
+        """Return the colour of a style's letters."""
+        return self.colours.get(name.lower(), "1B1F23")
+
+
 @dataclass(slots=True)
 class Run:
     """The state of filling one document once."""
@@ -235,6 +256,8 @@ class Run:
     styles: frozenset[str] = frozenset()  # those of the template, by identity
     has_lists: bool = True  # whether the template has a part for lists
     links: dict[str, str] | None = None  # of the present part, if it can have any
+    look: Look = field(default_factory=Look)
+    charts: list[str] = field(default_factory=list)  # the XML of each
 
     def get(self, place: Place) -> Value | Missing:
         """The value at a place, or ``MISSING``."""

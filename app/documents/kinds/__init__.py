@@ -14,7 +14,7 @@ leaves a place to write in). The engine has to be told::
 
 from collections.abc import Mapping
 
-from app.documents.kinds import applications, decisions, economy, meetings, reports
+from app.documents.kinds import applications, decisions, economy, meetings, reports, year
 from app.documents.kinds.applications import (
     ANSOKAN,
     ANSOKNINGSBLANKETT,
@@ -37,6 +37,7 @@ from app.documents.kinds.decisions import (
 )
 from app.documents.kinds.meetings import ANSLAGSBEVIS, KALLELSE, PROTOKOLL, PROTOKOLLSUTDRAG
 from app.documents.kinds.parts import DocumentKind
+from app.documents.kinds.year import RAPPORT
 
 KINDS: Mapping[str, DocumentKind] = {
     kind.name: kind
@@ -46,5 +47,6 @@ KINDS: Mapping[str, DocumentKind] = {
         *decisions.KINDS,
         *reports.KINDS,
         *economy.KINDS,
+        *year.KINDS,
     )
 }

@@ -302,6 +302,7 @@ class _Source:
     created: str  # "2016-11-18T09:00:00Z"
     beginning: str  # the first words, without spaces
     headers: tuple[etree._Element, ...]
+    charts: tuple[str, ...]  # the words of each
 
 
 def to_archival_pdf(
@@ -362,6 +363,7 @@ def _read(content: bytes) -> _Source:
         created=created if _MOMENT.fullmatch(created) else "",
         beginning=_beginning(document),
         headers=tuple(map(_parsed, headers)),
+        charts=tagging.charts_in(document),
     )
 
 
@@ -407,6 +409,8 @@ def finish(made: bytes, content: bytes) -> bytes:
     with pikepdf.open(BytesIO(made)) as pdf:
         _set_metadata(pdf, source)
         tagging.name_logotype(pdf, source.headers)
+        tagging.name_charts(pdf, source.charts)
+        tagging.order_links(pdf)
         if source.created:
             _set_dates(pdf, source.created)
         if "/DocChecksum" in pdf.trailer:  # the program's own, of the bytes before these changes

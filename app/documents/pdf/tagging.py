@@ -1,11 +1,11 @@
-"""The logotype in a tagged PDF, for those who have the document read to them.
+"""What LibreOffice leaves out of a tagged PDF, for those who have the document read to them.
 
-LibreOffice marks all of a header as decoration, and drops the words of its pictures.
+It marks all of a header as decoration, and drops the words of its pictures and of charts.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
@@ -67,3 +67,41 @@ def name_logotype(pdf: pikepdf.Pdf, headers: Iterable[etree._Element]) -> None:
     document.K = pikepdf.Array([owners[number], *document.K])
     steps[at] = ([figure, pikepdf.Dictionary(MCID=number)], pikepdf.Operator("BDC"))
     page.obj.Contents = pdf.make_stream(pikepdf.unparse_content_stream(steps))
+
+
+def charts_in(body: etree._Element) -> tuple[str, ...]:
+    """Return the words of each chart of a Word file, in order."""
+    return tuple(
+        about.get("descr", "")
+        for about in body.iter(f"{_WP}docPr")
+        if any(next(one.iter("{*}chart"), None) is not None for one in about.itersiblings())
+    )
+
+
+def _elements(element: Any) -> Iterator[Any]:
+    """Yield everything inside an element of the structure, as it is read."""
+    import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
+
+    inside = element.get("/K", ())
+    for child in inside if isinstance(inside, pikepdf.Array) else [inside]:
+        if isinstance(child, pikepdf.Dictionary) and "/S" in child:
+            yield child
+            yield from _elements(child)
+
+
+def name_charts(pdf: pikepdf.Pdf, charts: Sequence[str]) -> None:
+    """Give the charts their words, if they are the figures that have none."""
+    every = _elements(pdf.Root.StructTreeRoot) if charts else ()
+    mute = [one for one in every if one.S == "/Figure" and not str(one.get("/Alt", ""))]
+    if len(mute) == len(charts):
+        for figure, words in zip(mute, charts, strict=True):
+            figure.Alt = words
+
+
+def order_links(pdf: pikepdf.Pdf) -> None:
+    """Let the tab key take the links as they are read; LibreOffice 7.4 misspells that."""
+    import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
+
+    for page in pdf.pages:
+        if "/Annots" in page.obj:
+            page.obj.Tabs = pikepdf.Name.S

@@ -128,6 +128,7 @@ class Signer:
 
     name: str
     function: str
+    signed: str = ""  # when and how; empty leaves room for a pen
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,6 +145,11 @@ class Paper:
     case_number: str = ""
     signers: tuple[Signer, ...] = ()
     signing: str = ""  # the sentence above their names
+
+    @property
+    def is_brief(self) -> bool:
+        """Say whether it is one chapter, which needs no front page, contents or heading."""
+        return len(self.chapters) == 1 and not (self.annexes or self.signers)
 
 
 def as_annex(heading: str, chapters: Iterable[Chapter]) -> tuple[Chapter, ...]:

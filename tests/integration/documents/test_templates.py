@@ -176,6 +176,7 @@ def test_every_text_of_the_data_is_in_the_document(kind: DocumentKind) -> None:
 
 def _texts(value: Any, kind: DocumentKind, path: str = "") -> Iterator[str]:
     unused = {"nr", "titel", "text", "organisation", "roll", "namn", "initialer", "utseende"}
+    unused |= {"diagram"}  # a part of its own
     if isinstance(value, dict):
         for key, inner in value.items():
             if key not in unused and path + key not in {"forbund", "organ", "datum"}:
@@ -231,7 +232,7 @@ def test_headings_come_in_order_without_gaps(kind: DocumentKind) -> None:
     styles = [e.get(qn("w:val")) for e in body.iter(qn("w:pStyle"))]
     levels = [int(s[-1]) for s in styles if s in {"Heading1", "Heading2", "Heading3"}]
     assert levels[0] == 1
-    assert levels.count(1) == 1
+    assert (styles.count("Title") or levels.count(1)) == 1  # a front page has the title
     assert all(after - before <= 1 for before, after in itertools.pairwise(levels))
 
 

@@ -1,0 +1,149 @@
+"""A paper as the data of the Word template ``rapport``."""
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from typing import Any
+
+from app.association.domain import Letterhead, letterhead
+from app.documents.engine import prose
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Table, Unit, Weight
+
+Block = dict[str, Any]
+_SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}
+_NOTE = re.compile(r"Not\s(\w+)")
+_FLAGS = {Weight.PLAIN: {}, Weight.HEADING: {"rubrikrad": True}, Weight.SUM: {"summa": True}}
+_LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
+
+
+def context(paper: Paper, association: Letterhead, body: str) -> Block:
+    """Return the data in the vocabulary of RAPPORT."""
+    outline = _Outline()
+    chapters = list(outline.blocks(paper.chapters, annexes=False))
+    signing = [outline.heading("Underskrifter", 1, annexes=False)] if paper.signers else []
+    annexes = list(outline.blocks(paper.annexes, annexes=True))
+    outline.link_notes([*chapters, *annexes])
+    return {
+        "forbund": letterhead(association),
+        "dokumenttyp": paper.kind,
+        "organ": body,
+        "datum": paper.day.isoformat(),
+        "dnr": paper.case_number,
+        "rubrik": paper.title,
+        "underrubrik": paper.subtitle,
+        "lage": paper.state,
+        "framsida": not paper.is_brief,
+        "innehall": [{"forteckning": "Innehåll", "poster": outline.entries}],
+        "kapitel": (chapters[1:] if paper.is_brief else chapters) + signing,
+        "underskrift": paper.signing if paper.signers else "",
+        "underskrifter": [
+            {"namn": one.name, "funktion": one.function, "undertecknat": one.signed}
+            for one in paper.signers
+        ],
+        "bilagor": annexes,
+    }
+
+
+@dataclass(slots=True)
+class _Outline:
+    """The headings so far: their numbers, as the delivered template counts, and their places."""
+
+    entries: list[Block] = field(default_factory=list)
+    notes: dict[str, int] = field(default_factory=dict)
+    numbers: dict[bool, list[int]] = field(default_factory=lambda: {False: [], True: []})
+    bookmarks: int = 0
+
+    def blocks(self, chapters: Iterable[Chapter], *, annexes: bool) -> Iterator[Block]:
+        for chapter in chapters:
+            yield self.heading(chapter.heading, chapter.level, annexes=annexes)
+            level = len(self.numbers[annexes])
+            for part in chapter.parts:
+                if isinstance(part, str):
+                    yield from self._text(part, level, annexes=annexes)
+                else:
+                    yield from self._exhibit(part, chapter.heading)
+
+    def heading(self, text: str, level: int, *, annexes: bool) -> Block:
+        """Return a heading, never more than one level below the one before."""
+        numbers = self.numbers[annexes]
+        level = min(level, len(numbers) + 1, _DEEPEST)
+        numbers[level - 1 :] = [[*numbers, 0][level - 1] + 1]
+        text = " ".join(text.split())
+        place = self._place(text)
+        if level <= _LISTED:
+            number = ".".join(map(str, numbers))
+            number = number if not annexes else f"Bilaga {number}." if level == 1 else ""
+            self.entries.append({"niva": level, "nummer": number, "rubrik": text, **place})
+        return {f"rubrik{level}": text, **place}
+
+    def _place(self, text: str) -> Block:
+        self.bookmarks += 1
+        if note := _NOTE.match(text):
+            self.notes.setdefault(note[1], self.bookmarks)
+        return {"bokmarke": self.bookmarks}
+
+    def _text(self, text: str, level: int, *, annexes: bool) -> Iterator[Block]:
+        blocks: list[Any] = prose(text, marked=True)
+        for block in blocks:
+            inner = block.get("mellanrubrik")
+            yield self.heading(inner, level + 1, annexes=annexes) if inner else block
+
+    def _exhibit(self, part: Table | Chart, heading: str) -> Iterator[Block]:
+        table = part.table if isinstance(part, Chart) else part
+        laid_out = _table(table) | (_chart(part) if isinstance(part, Chart) else {})
+        caption = " ".join(table.caption.split()) or heading
+        laid_out |= {"namn": caption, "utan_rubrik": caption == heading}
+        yield {"tabellrubrik": caption, "uppstallning": laid_out, **self._place(caption)}
+        if table.remark:
+            yield {"anmarkning": table.remark}
+
+    def link_notes(self, blocks: Iterable[Block]) -> None:
+        """Let the number of a note lead to what is called "Not" and that number."""
+        for table in filter(None, (block.get("uppstallning") for block in blocks)):
+            for row in table["rader"] if table["kolumner"][1:2] == [_NOTE_COLUMN] else ():
+                if row["celler"][1] in self.notes:
+                    row["not"] = self.notes[row["celler"][1]]
+
+
+_NOTE_COLUMN = {"rubrik": "Not", "tal": False}
+
+
+def _table(table: Table) -> Block:
+    noted = table.has_notes
+    heads = zip(table.columns, (False, *table.numeric), strict=True)
+    columns = [{"rubrik": head, "tal": numeric} for head, numeric in heads]
+
+    def cells(row: Row) -> list[str]:
+        said = [_SIGNS.get(cell.mark, "") + cell.text for cell in table.cells_of(row)]
+        return [row.label, *[row.note] * noted, *said]
+
+    return {
+        "kolumner": [columns[0], *[_NOTE_COLUMN] * noted, *columns[1:]],
+        "rader": [{"celler": cells(row), **_FLAGS[row.weight]} for row in table.rows],
+        "anmarkning_foljer": bool(table.remark.strip()),
+    }
+
+
+def _chart(chart: Chart) -> Block:
+    """Return the chart beside a table; none when there is nothing to draw."""
+    rows = [(row.label, drawn) for row in chart.table.rows if (drawn := chart.drawn(row))]
+    cells = [cell for _, drawn in rows for cell in drawn]
+    if not any(cell.value for cell in cells):
+        return {}
+    return {
+        "diagram": {
+            "beskrivning": chart.description or chart.table.caption,
+            "procent": any(cell.unit is Unit.PER_CENT for cell in cells),
+            "etiketter": [label for label, _ in rows],
+            "serier": [
+                {"rubrik": name, "varden": [_value(drawn[place]) for _, drawn in rows]}
+                for place, name in enumerate(chart.names)
+            ],
+        }
+    }
+
+
+def _value(cell: Cell) -> int | None:
+    if cell.value is None or cell.unit is not Unit.ORE:
+        return cell.value
+    return (abs(cell.value) + 50) // 100 * (1 if cell.value > 0 else -1)
