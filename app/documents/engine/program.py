@@ -40,8 +40,10 @@ def _literal(xml: str, run: Run) -> None:
 def _field(place: Place, run: Run) -> None:
     """Write the present line of a long text, else the value or a visible gap."""
     xml = run.text(place) if run.line is None else run.line
-    bookmark = run.block(place).get("bokmarke") if run.line else None
-    run.out.append(exhibits.bookmarked(bookmark, xml) if bookmark else xml)
+    if (bookmark := run.block(place).get("bokmarke")) and bookmark not in run.bookmarks:
+        run.bookmarks.add(bookmark)
+        xml = exhibits.bookmarked(bookmark, xml)
+    run.out.append(xml)
 
 
 def _words(place: Place, look: str, run: Run) -> None:

@@ -258,6 +258,7 @@ class Run:
     links: dict[str, str] | None = None  # of the present part, if it can have any
     look: Look = field(default_factory=Look)
     charts: list[str] = field(default_factory=list)  # the XML of each
+    bookmarks: set[int] = field(default_factory=set)  # those that are written
 
     def get(self, place: Place) -> Value | Missing:
         """The value at a place, or ``MISSING``."""

@@ -230,7 +230,7 @@ def test_the_document_says_what_it_is(kind: DocumentKind) -> None:
 def test_headings_come_in_order_without_gaps(kind: DocumentKind) -> None:
     body = opened(made(kind).content).element.body
     styles = [e.get(qn("w:val")) for e in body.iter(qn("w:pStyle"))]
-    levels = [int(s[-1]) for s in styles if s in {"Heading1", "Heading2", "Heading3"}]
+    levels = [int(s[-1]) for s in styles if re.fullmatch(r"(Heading|Bilagerubrik)\d", s)]
     assert levels[0] == 1
     assert (styles.count("Title") or levels.count(1)) == 1  # a front page has the title
     assert all(after - before <= 1 for before, after in itertools.pairwise(levels))
