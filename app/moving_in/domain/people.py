@@ -98,7 +98,7 @@ def _row(entry: Entry, once: Facts, context: Context) -> Row:
         "telephone": facts.get(About.TELEPHONE, ""),
         "body": body,
         "role": role,
-        "member_organisation": member if body else "",
+        "member_organisation": "" if role in OUTSIDE else member,
         "order_of_call": facts.get(About.ORDER) if role == Role.SUBSTITUTE else None,
         **_term(facts, entry.own, doubts),
     }

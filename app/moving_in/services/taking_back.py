@@ -58,9 +58,7 @@ def _built_on(session: Session, move: Move) -> Iterator[str]:
     own = queries.key_sets(move.made) | queries.taken_back(session)
     others = [one for one in queries.moves(session, MoveState.SAVED) if one.id != move.id]
     by_others = {key: one for one in others for key in queries.key_sets(one.made)}
-    for table in _tables(move):
-        if len(table.primary_key) > 1:
-            continue
+    for table in (one for one in _tables(move) if len(one.primary_key) == 1):
         there = {
             queries.key_of(row): row
             for row in queries.still_there(session, table, move.made[table.name])

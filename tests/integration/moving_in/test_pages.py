@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 from datetime import date
 from io import BytesIO
 
@@ -19,7 +20,7 @@ from app.kernel.errors import DomainError
 from app.kernel.settings import settings
 from app.moving_in.domain import moves
 from app.moving_in.models import Move
-from app.moving_in.services import drafting, saving, taking_back
+from app.moving_in.services import KINDS, drafting, saving, taking_back
 from tests.factories import people
 from tests.factories.moving import BOARD_LIST, START, bring, press
 
@@ -384,3 +385,63 @@ def test_a_file_that_was_too_large_to_send_is_named_among_those_that_were_not_re
     answer = office.post("/forbundet/flytta-in", data=sent, headers={"Accept": "application/json"})
 
     assert "Skannat.pdf är 30 MB" in office.get(answer.json["done"]).words
+
+
+def left_to_the_worker(session, office):
+    review = bring(office, text=HEAD + ASA)
+    move = session.scalars(select(Move)).one()
+    move.state = moves.MoveState.SAVING
+    session.commit()
+    return review.request.path, move.id
+
+
+def failing_once(error):
+    def fail(_session):
+        raise error
+
+    event.listen(Session, "before_commit", fail, once=True)
+
+
+def test_an_import_waits_out_a_full_disk_and_is_a_draft_again_after_a_fault(db_session, office):
+    path, _ = left_to_the_worker(db_session, office)
+
+    failing_once(OSError(errno.ENOSPC, "No space left on device"))
+    with pytest.raises(OSError, match="No space"):
+        saving.save_next()
+    assert "Sparar: 0 av 1" in office.get(path).words
+
+    db_session.commit()
+    failing_once(ZeroDivisionError())
+    saving.save_next()
+    assert office.get(path).heading == "Se över det som har lästs"
+    assert names(db_session) == []
+
+
+def test_a_second_worker_changes_nothing_in_an_import_that_is_saved(db_session, office):
+    path, move_id = left_to_the_worker(db_session, office)
+    saving.save_next()
+
+    saving.save_next()
+    saving._save_waiting(move_id)
+    saving.keep_refusals(db_session, move_id=move_id, error=DomainError("moving_in.failed"))
+
+    assert "1 ny." in office.get(path).words
+
+
+def test_corrections_touch_only_the_rows_that_were_sent(db_session, office):
+    cases = "Dnr;Ärende;Datum;I/U\n2025-1;Plan;2025-01-02;Uppr\n;;2025-01-03;Vem vet"
+    bring(office, ("diarium.csv", cases.encode()), text=HEAD + ASA)
+    move = db_session.scalars(select(Move)).one()
+    register, people = move.parts
+    before = people.rows
+
+    given = {
+        f"{register.id}-1": moves.Correction({"heading": "Planen"}, left_out=False),
+        f"{register.id}-1-1": moves.Correction({}, left_out=True),
+    }
+    drafting.correct(db_session, move_id=move.id, given=given)
+
+    case = moves.restored(KINDS["register"].by_name, register.rows[1])
+    assert (case["heading"], people.rows) == ("Planen", before)
+    assert [one.left_out for one in case.children] == [False, True]
+    assert not list(moves.faults(KINDS["register"].by_name, case))

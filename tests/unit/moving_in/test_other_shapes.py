@@ -279,3 +279,28 @@ def test_an_order_above_a_name_is_that_person_s_alone():
     rows = told("people", "Ersättare 2\nEva Ek\neva@ek.example\nBo Alm\nbo@alm.example")
 
     assert [one["order_of_call"] for one in rows] == [2, None]
+
+
+def test_a_heading_for_both_sorts_gives_nobody_a_role():
+    (row,) = told("people", "Ledamöter och ersättare\nEva Ek, Björkå kommun, eva@ek.example")
+
+    assert (row["role"], list(row.doubts)) == (None, ["role"])
+
+
+def test_a_list_of_substitutes_alone_is_read():
+    (row,) = told("people", "Medlem;Ersättare\nBjörkå kommun;Eva Ek")
+
+    assert (row["given_name"], row["role"]) == ("Eva", "substitute")
+
+
+def test_a_row_without_name_role_or_address_is_nobody():
+    rows = told("people", "Namn;Medlem;Telefon\nEva Ek;Björkå kommun;\n;Region Norr;070-174 06 11")
+
+    assert [one["given_name"] for one in rows] == ["Eva"]
+
+
+def test_rule_gdpr_what_passes_for_a_personnummer_stays_only_as_a_telephone_number():
+    (row,) = told("people", "Namn;Telefon;Övrigt\nEva Ek;0701010019;0702020017")
+
+    assert row["telephone"] == "070-101 00 19"
+    assert ("0701010019" in row.read, "0702020017" in row.read) == (True, False)
