@@ -30,7 +30,13 @@ _GENITIVE = re.compile(r"(?<=[^s])s$")
 _SHORTEST_ROOT, _SHORTEST_PART = 4, 4
 _LONGEST = 60  # letters; what is longer is no word
 _MONTHS = ("jan", "feb", "mar", "apr", "maj", "jun", "jul", "aug", "sep", "okt", "nov", "dec")
-_ALSO = {"ansökning": "ansökan"}  # which the dictionary takes for two words
+_ALSO = {  # two words to the dictionary, one thing to whoever searches
+    "ansökning": "ansökan",
+    "avslag": "avslå",
+    "bordläggning": "bordlägga",
+    "återremissa": "återremittera",
+    "överklagan": "överklaga",
+}
 _EMPTY = re.compile(  # what stands everywhere and tells nothing
     "att|av|de[nmt]?|denna|dessa|detta|där|då|efter|eller|en|ett|från|för|ha[rd]?e?|i|inom|inte|kan|"
     "man|med|mellan|men|mot|när|och|om|på|samt|sig|sina?|ska|skall|som|till|under|upp|ut|var|vara|"

@@ -87,6 +87,7 @@ def test_words_are_found_in_every_inflection(db_session, find):
         ),
         ("Beslut enligt § 63", ("§ 63", "§63", "63")),
         ("Ungdomsinsatser i Malå", ("insats", "insatserna", "ungdom", "ungdomsins", "malå")),
+        ("Återremiss och avslag", ("återremittera", "återremitteras", "avslå", "avslår")),
         (
             "Yttrande från Åsa Lindhé-Öberg",
             ("lindhé", "öberg", "ÅSA", "lind", "yttranden från Åsa"),
