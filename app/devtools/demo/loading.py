@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import seed_meetings
+from app.devtools.demo import earlier_years, seed_meetings
 from app.devtools.demo.afterwards import happen_afterwards
 from app.devtools.demo.answers import answer_the_summons
 from app.devtools.demo.applications import Desk
@@ -26,6 +26,7 @@ def load(session: Session) -> None:
     player = Player(session, cast, desk)
     seed_meetings.play_minutes(player)
     seed_meetings.play_summons(player)
+    earlier_years.play_initiatives(session, cast.director)
     for demo in MEETINGS:
         player.play(demo)
     happen_afterwards(player)

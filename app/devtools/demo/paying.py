@@ -26,6 +26,8 @@ def pay(session: Session, cast: Cast, today: date) -> None:
     clerk = Actor(user_id, person.id, person.name, frozenset({(Role.ADMINISTRATOR, None)}))
     ready = []
     for found in followup.initiatives(session, director, everything=True):
+        if found.moved_in:  # paid and settled with its own years
+            continue
         _earlier(session, clerk, found, today)
         due = queries.due_now(session, found, queries.account(session, found))
         signed = found.agreement_signed_on < today - timedelta(days=9)

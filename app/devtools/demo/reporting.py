@@ -58,6 +58,7 @@ def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
     due = [
         (own.initiative, [one for one in own.periods if one.due_on < today])
         for own in queries.every_schedule(session)
+        if not own.initiative.moved_in
     ]
     due = sorted((one for one in due if one[1]), key=lambda one: one[1][-1].due_on, reverse=True)
     for place, (initiative, periods) in enumerate(due):
