@@ -1,0 +1,80 @@
+"""What the budget's Word documents hold: the budget, the members' views, a request for money."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.association.domain import letterhead
+from app.budget import queries
+from app.budget.domain.sharing import Request, Standing
+from app.budget.models import Budget, BudgetYear, ContributionYear
+from app.documents.engine import prose
+from app.figures.domain.exhibits import Chapter, Paper
+from app.kernel import clock
+from app.kernel.money import kronor
+from app.kernel.words import capfirst, day_words
+
+
+def _case_number(year: BudgetYear | None) -> str:
+    return year.case.number if year and year.case else ""
+
+
+def budget_paper(session: Session, row: Budget) -> Paper:
+    """Return a version with the members' contributions."""
+    plan = queries.plan_of(session, row)
+    chapters = [Chapter("Budget och plan", (*filter(None, [row.comment]), plan.table))]
+    if shares := queries.contributions_table(session, row.year):
+        chapters.append(Chapter("Medlemmarnas bidrag", (shares,)))
+    return Paper(
+        kind="Budget",
+        title=f"Budget {row.year}",
+        subtitle=f"med plan för {row.year + 1}–{row.year + 2}",
+        state=capfirst(plan.words),
+        day=row.decided_on or clock.today(),
+        case_number=_case_number(queries.budget_year(session, row.year)),
+        chapters=tuple(chapters),
+    )
+
+
+def views_paper(session: Session, year: int) -> Paper:
+    """Return the members' views, for the board's item."""
+    return Paper(
+        kind="Medlemssamråd",
+        title=f"Medlemssamråd om budgeten för {year}",
+        day=clock.today(),
+        case_number=_case_number(queries.budget_year(session, year)),
+        chapters=tuple(queries.views_chapters(session, year)),
+    )
+
+
+def request_context(
+    session: Session, found: ContributionYear, member: Standing, request: Request, ore: int
+) -> dict[str, Any]:
+    """Return the data of one member's letter, in the vocabulary of MEDLEMSBIDRAG."""
+    every = queries.standings(found)
+    decided = queries.adopted_words(session, found.year)
+    return {
+        "forbund": letterhead(association.get_association(session)),
+        "dokumenttyp": "Begäran",
+        "organ": "Kansliet",
+        "datum": clock.today().isoformat(),
+        "dnr": found.case.number if found.case else "",
+        "rubrik": f"Begäran om medlemsbidrag för {found.year}",
+        "mottagare": member.name,
+        "belopp": kronor(ore),
+        "senast": day_words(request.due_on),
+        "konto": found.giro,
+        "referens": f"Medlemsbidrag {found.year}, {member.name}",
+        "beslutet": decided and f"Budget {found.year}, {decided}",
+        "meddelande": prose(request.message),
+        "bidrag": kronor(member.decided),
+        "tidigare": kronor(member.decided - member.to_request),
+        "kvar": kronor(member.to_request - ore),
+        "medlemmar": [
+            {"namn": one.name, "andel": one.share, "belopp": kronor(one.decided)} for one in every
+        ],
+        "summa": kronor(sum(one.decided for one in every)),
+    }

@@ -1,0 +1,75 @@
+"""What the parts of the budget have in common, and what they say no with. Pure."""
+
+from app.books.domain.outcome import whole_kronor
+from app.figures.domain.exhibits import Cell, Unit
+from app.figures.domain.showing import number
+
+FIRST_YEAR = 2004  # the law on coordination is from 2003
+YEARS_AHEAD = 3
+
+
+def amount(ore: int | None, href: str = "") -> Cell:
+    """Return öre as a table prints them: whole kronor, and a dash for what is not known."""
+    return Cell("–") if ore is None else Cell(number(whole_kronor(ore)), ore, Unit.ORE, href)
+
+
+SENTENCES = {
+    "budget.changed": "Något har ändrats sedan sidan visades. Ladda om sidan och se vad som gäller.",
+    "budget.open": "Det finns redan en version för {year} som inte är fastställd. Fortsätt med den.",
+    "budget.locked": "Versionen är inte längre ett utkast, så den kan inte ändras.",
+    "budget.empty": "Budgeten har inga belopp för {year}. Fyll i dem först.",
+    "budget.negative": "Skriv beloppet för {row} utan minustecken, också när det är en kostnad.",
+    "budget.ore": "Skriv beloppet för {row} i hela kronor.",
+    "budget.no_line": "Välj vilken rad i årsredovisningen som ”{row}” hör till.",
+    "budget.no_name": "Skriv vad den nya raden heter.",
+    "budget.twice": "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn.",
+    "budget.many": "En budget kan ha högst {most} rader.",
+    "budget.held": (
+        "Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."
+    ),
+    "budget.no_meeting": "Välj ett sammanträde vars dagordning är öppen.",
+    "budget.future": "Ange en dag som har varit.",
+    "budget.before": "Den förra versionen fastställdes {day}. Ange den dagen eller en senare.",
+    "budget.no_reference": "Skriv var budgeten beslutades, till exempel § 45.",
+    "budget.stands": (
+        "Bara den senaste versionen kan tas tillbaka, och bara när kansliet har fört in beslutet."
+    ),
+    "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället för att ta bort den.",
+    "budget.paste_nothing": (
+        "Inga belopp hittades. Kopiera raderna i Excel med namnet först och beloppen efter."
+    ),
+    "budget.paste_years": "Rubrikraden nämner inte {year}. Kontrollera att tabellen gäller rätt år.",
+    "budget.paste_columns": (
+        "Raden ”{row}” har fler än tre belopp. Ta med rubrikraden med årtalen när du kopierar."
+    ),
+    "budget.paste_amount": "Raden ”{row}”: {why}",
+    "contribution.total": "Skriv ett belopp över noll i hela kronor.",
+    "contribution.members": (
+        "Förbundet behöver ha staten, en region och en kommun som medlemmar. Lägg till dem under "
+        "Förbundet."
+    ),
+    "contribution.no_key": "Skriv nyckeltalet för {member}, eller 0 om den inte betalar det året.",
+    "contribution.not_whole": "Andelarna blir {total} tillsammans. De ska bli 100 %.",
+    "contribution.below": (
+        "{member} har redan fått en begäran om eller betalat {taken}, och bidraget kan inte vara "
+        "lägre. Stryk det som är fel på medlemmens sida först."
+    ),
+    "contribution.why": "Skriv var medlemmen beslutade om beloppet, eller varför det avviker.",
+    "contribution.nothing": "Skriv ett belopp för minst en medlem.",
+    "contribution.over_request": "Av {member} återstår {left} att begära. Skriv högst det.",
+    "contribution.over_receipt": (
+        "Från {member} återstår {left}. Skriv högst det, eller ändra det beslutade beloppet först."
+    ),
+    "contribution.due": "Sista dag att betala ska vara i dag eller senare.",
+    "consultation.exists": "Förslaget är redan utskickat på samråd.",
+    "consultation.no_draft": "Det finns inget budgetförslag för {year} att samråda om.",
+    "consultation.day": "Sista dag att svara ska vara i dag eller senare.",
+    "consultation.closed": "Samrådet är avslutat. Vänd dig till förbundets kansli.",
+    "consultation.no_text": "Skriv medlemmens synpunkter, eller välj ett annat svar.",
+    "consultation.changed": (
+        "Svaret har ändrats sedan sidan visades. Se vad som gäller nu, och skicka igen om du vill "
+        "ersätta det."
+    ),
+    "consultation.early": "Förslaget skickades ut {day}. Ange den dagen eller en senare.",
+    "consultation.answered": "En medlem har redan svarat, så samrådet kan inte tas tillbaka.",
+}

@@ -1,0 +1,267 @@
+"""Ekonomi: a year's money in one table, and the forecast. Pure, in öre.
+
+Every amount is the sum of posts, and every post stands in one row and one column: so a krona is
+counted once, and the page behind a cell lists exactly what it was made of.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date
+from enum import StrEnum
+
+from app.books.domain.lines import RESULTS, Line, Section
+from app.books.domain.outcome import whole_kronor
+from app.budget.domain import amount
+from app.budget.domain.plan import (
+    FRAME_LINES,
+    GROUP_WORDS,
+    Group,
+    Item,
+    group_of,
+    in_order,
+    is_contribution,
+    shown_sign,
+)
+from app.figures.domain.exhibits import Row, Table, Weight
+from app.figures.domain.showing import percent
+from app.kernel.money import HARD_SPACE, kronor
+from app.kernel.words import day_words
+
+
+class Column(StrEnum):
+    """A column of the table; an owner's own forecast has none, and counts in Prognos."""
+
+    BUDGET = "budget"
+    GRANTED = "beviljat"
+    PAID = "utbetalt"
+    BOOKED = "bokfort"
+    FORECAST = "prognos"
+    LEFT = "kvar"
+    SAID = "rapporterat"
+
+
+COLUMN_WORDS = {
+    Column.BUDGET: "Budget",
+    Column.GRANTED: "Beviljat",
+    Column.PAID: "Utbetalt",
+    Column.BOOKED: "Bokfört",
+    Column.FORECAST: "Prognos",
+    Column.LEFT: "Kvar",
+}
+COSTS, RESULT = "kostnader", "resultat"
+
+
+@dataclass(frozen=True, slots=True)
+class Post:
+    """Some öre in one cell: a row of the budget, a §, a payment, an account."""
+
+    item: Item
+    column: Column
+    text: str
+    ore: int
+    day: date | None = None
+    href: str = ""
+
+
+@dataclass(slots=True)
+class Entry:
+    """One row with its posts."""
+
+    item: Item
+    line: Line
+    label: str
+    posts: list[Post] = field(default_factory=list)
+
+    @property
+    def key(self) -> str:
+        """Return its name in an address."""
+        return self.item.field(0).removesuffix("-0")
+
+    def of(self, column: Column) -> list[Post]:
+        """Return the posts of one cell."""
+        return [one for one in self.posts if one.column is column]
+
+    def sum(self, column: Column) -> int | None:
+        """Return a cell; None when nothing is known."""
+        posts = self.of(column)
+        return sum(one.ore for one in posts) if posts else None
+
+
+def _entries(posts: Iterable[Post], lines: Mapping[str, Line]) -> list[Entry]:
+    """Sort posts into rows: one for each initiative, and one for each line or the rest of it."""
+    found: dict[Item, Entry] = {}
+    rows: dict[Item, Item] = {}
+    for post in sorted(posts, key=lambda one: not one.item.initiative_id):
+        item = post.item if post.item.line in FRAME_LINES else Item(post.item.line)
+        if item not in rows:
+            rows[item] = next((one for one in found if one.is_same(item)), item)
+        row = rows[item]
+        found.setdefault(row, Entry(row, lines[row.line], row.label(lines))).posts.append(post)
+    return [found[item] for item in in_order(found, lines)]
+
+
+def _expected(entry: Entry) -> tuple[int, str]:
+    """Return what a row will come to before the books are asked, and why."""
+    granted, said = entry.sum(Column.GRANTED), entry.of(Column.SAID)
+    if granted is not None and said and said[-1].ore < granted:
+        return said[-1].ore, f"Huvudmannens besked: {said[-1].text}"
+    if granted is not None:
+        why = "beslutade bidraget" if is_contribution(entry.line.key) else "beviljade"
+        return granted, f"Hela det {why}"
+    if entry.line.key in FRAME_LINES and not entry.item.name:
+        return 0, "Det som inte är fördelat räknas in först när det beviljas"
+    return entry.sum(Column.BUDGET) or 0, "Budgeten"
+
+
+def _forecast(entry: Entry, *, closed: bool) -> Post:
+    booked = entry.sum(Column.BOOKED)
+    ore, why = _expected(entry)
+    if closed:
+        ore, why = booked or 0, "Det bokförda: hela året är inläst"
+    elif booked is not None and (booked > ore or not ore):
+        ore, why = booked, "Det som redan är bokfört, eftersom det är mer än väntat"
+    return Post(entry.item, Column.FORECAST, why, ore)
+
+
+def _left(entry: Entry) -> Iterator[Post]:
+    """Yield the budget, less what is spoken for: granted, paid and booked are the same kronor."""
+    income = entry.line.section is Section.INCOME
+    words = {Column.PAID: "Inbetalt"} if income else {Column.GRANTED: "Beviljat"}
+    words[Column.BOOKED] = "Bokfört"
+    yield Post(entry.item, Column.LEFT, "Budget", entry.sum(Column.BUDGET) or 0)
+    known = {column: ore for column in words if (ore := entry.sum(column)) is not None}
+    if known:
+        most = max(known, key=known.__getitem__)
+        yield Post(entry.item, Column.LEFT, f"Minus {words[most].lower()}", -known[most])
+
+
+@dataclass(frozen=True, slots=True)
+class Sum:
+    """A row of the table as its page shows it: its entries, each with the sign it counts with."""
+
+    key: str
+    label: str
+    parts: Sequence[tuple[Entry, int]]
+    weight: Weight = Weight.SUM
+    columns: Sequence[Column] = tuple(COLUMN_WORDS)
+
+    def posts(self, column: Column) -> list[tuple[Entry, Post, int]]:
+        """Return the posts of one cell, each with the öre that it counts for."""
+        parts = self.parts if column in self.columns else ()
+        return [(one, post, sign * post.ore) for one, sign in parts for post in one.of(column)]
+
+    def sum(self, column: Column) -> int | None:
+        """Return a cell; None when nothing is known."""
+        posts = self.posts(column)
+        return sum(ore for *_, ore in posts) if posts else None
+
+
+@dataclass(frozen=True, slots=True)
+class Outlook:
+    """A year's rows. Amounts have the sign of the notes: incomes and costs are both positive."""
+
+    year: int
+    entries: Sequence[Entry]
+    booked_to: date | None
+    closed: bool  # the books of the whole year are in
+
+    def by_line(self, column: Column = Column.FORECAST) -> dict[str, int]:
+        """Return a column by the key of the line."""
+        found: dict[str, int] = {}
+        for one in self.entries:
+            found[one.line.key] = found.get(one.line.key, 0) + (one.sum(column) or 0)
+        return found
+
+    def by_initiative(self, column: Column = Column.FORECAST) -> dict[int, int]:
+        """Return a column by the initiative's id."""
+        own = ((one.item.initiative_id, one.sum(column) or 0) for one in self.entries)
+        return {initiative_id: ore for initiative_id, ore in own if initiative_id}
+
+    def total(self, section: Section, column: Column = Column.FORECAST) -> int:
+        """Return a column's sum for a row of the resultaträkning."""
+        return sum(one.sum(column) or 0 for one in self.entries if one.line.section is section)
+
+    def result(self, column: Column = Column.FORECAST) -> int:
+        """Return the year's result by a column: less than nothing for a loss."""
+        return -sum(section.sign * self.total(section, column) for section in RESULTS)
+
+    @property
+    def rows(self) -> list[Sum]:
+        """Return the rows of the table, headings and sums among them."""
+        found: list[Sum] = []
+        for group, heading in GROUP_WORDS.items():
+            own = [(e, shown_sign(e.line)) for e in self.entries if group_of(e.line) is group]
+            if own:
+                found.append(Sum(f"{group}-rubrik", heading, (), Weight.HEADING))
+                found += [Sum(one.key, one.label, [(one, sign)], Weight.PLAIN) for one, sign in own]
+                found.append(Sum(group, f"Summa {heading.lower()}", own))
+            if group is Group.OWN:
+                costs = [(one, 1) for one in self.entries if one.line.section is Section.COST]
+                found.append(Sum(COSTS, "Summa kostnader", costs))
+        every = [(one, -one.line.section.sign) for one in self.entries]
+        whole = (Column.BUDGET, Column.BOOKED, Column.FORECAST)
+        return [*found, Sum(RESULT, "Resultat", every, columns=whole)]
+
+    def table(self, href: Callable[[str, Column], str] = lambda _row, _column: "") -> Table:
+        """Return the table; ``href`` gives the address of the posts behind a cell."""
+        rows = tuple(
+            Row(
+                row.key,
+                row.label,
+                ()
+                if row.weight is Weight.HEADING
+                else tuple(amount(row.sum(one), href(row.key, one)) for one in COLUMN_WORDS),
+                row.weight,
+            )
+            for row in self.rows
+        )
+        remark = (
+            "Beviljat, utbetalt och bokfört är samma pengar i olika skeden och läggs inte ihop. "
+            "Kvar är budgeten minus det högsta av beviljat och bokfört. För medlemsbidrag står "
+            "det beslutade under Beviljat och det inbetalda under Utbetalt, och Kvar är det som "
+            "inte har kommit in."
+        )
+        columns = ("Post", *COLUMN_WORDS.values())
+        return Table("economy", f"Ekonomi {self.year}, kronor", columns, rows, remark)
+
+
+def outlook(
+    year: int, posts: Iterable[Post], lines: Mapping[str, Line], booked_to: date | None = None
+) -> Outlook:
+    """Return a year's rows with forecast and remainder; no remainder without a budget."""
+    entries = _entries(posts, lines)
+    closed = booked_to == date(year, 12, 31)
+    has_budget = any(one.of(Column.BUDGET) for one in entries)
+    for entry in entries:
+        entry.posts += [_forecast(entry, closed=closed), *(_left(entry) if has_budget else ())]
+    return Outlook(year, entries, booked_to, closed)
+
+
+def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, Line], day: date) -> str:
+    """Say how wrong a year's forecast of the costs was on a day, by what was known then.
+
+    Until the whole year is booked, only the initiatives are compared, with what they were paid.
+    """
+    then = outlook(now.year, [one for one in known if (one.day or day) <= day], lines)
+    key, what = (COSTS, "kostnaderna") if now.closed else (Group.INITIATIVES, "insatserna")
+    column, came = (Column.BOOKED, "Bokfört") if now.closed else (Column.PAID, "Utbetalt")
+    expected, outcome = _cell(then, key, Column.FORECAST), _cell(now, key, column)
+    if not (expected and outcome):
+        return ""
+    off = abs(expected - outcome)
+    way = f"{percent(off, abs(outcome))}{HARD_SPACE}% för {'hög' if expected > outcome else 'låg'}"
+    verdict = f"Prognosen var {_kronor(off)} eller {way}." if off else "Prognosen stämde."
+    return (
+        f"Med det som var känt den {day_words(day)} var prognosen för {what} {now.year} "
+        f"{_kronor(expected)}. {came} blev {_kronor(outcome)}. {verdict}"
+    )
+
+
+def _cell(found: Outlook, key: str, column: Column) -> int | None:
+    return next((one.sum(column) for one in found.rows if one.key == key), None)
+
+
+def _kronor(ore: int) -> str:
+    return kronor(whole_kronor(ore) * 100)

@@ -1,0 +1,289 @@
+"""A version of a year's budget with its two plan years, on the lines of the books. Pure, in öre."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date
+from enum import StrEnum
+from typing import NamedTuple
+
+from app.books.domain.lines import INDIVIDUAL, RESULTS, STATE, STRUCTURAL, Line, Section
+from app.budget.domain import amount
+from app.figures.domain.exhibits import Row, Table, Weight
+from app.kernel.errors import DomainError
+from app.kernel.money import kronor
+
+YEARS = range(3)  # the year of the budget, and its two plan years
+FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
+MOST_ROWS = 200
+NOTHING = (0, 0, 0)
+
+
+class BudgetState(StrEnum):
+    """How far a version has come; of the adopted ones the latest holds."""
+
+    DRAFT = "draft"
+    PROPOSED = "proposed"
+    ADOPTED = "adopted"
+
+
+STATE_TAGS = {
+    BudgetState.DRAFT: ("draft", "Utkast"),
+    BudgetState.PROPOSED: ("current", "Förslag till styrelsen"),
+    BudgetState.ADOPTED: ("done", "Fastställd"),
+}
+
+
+class Group(StrEnum):
+    """A part of the budget's table, and of the year's."""
+
+    INCOME = "intakter"
+    INITIATIVES = "insatser"
+    OWN = "egna-kostnader"
+    OTHER = "finansiellt"
+
+
+GROUP_WORDS = {
+    Group.INCOME: "Intäkter",
+    Group.INITIATIVES: "Insatser",
+    Group.OWN: "Förbundets egna kostnader",
+    Group.OTHER: "Finansiella och andra poster",
+}
+
+
+def group_of(line: Line) -> Group:
+    """Return where a line of the resultaträkning stands."""
+    if line.section is Section.COST:
+        return Group.INITIATIVES if line.key in FRAME_LINES else Group.OWN
+    return Group.INCOME if line.section is Section.INCOME else Group.OTHER
+
+
+def shown_sign(line: Line) -> int:
+    """Return −1 for a cost that stands among incomes."""
+    return -line.section.sign if group_of(line) is Group.OTHER else 1
+
+
+def is_contribution(line: str) -> bool:
+    """Say whether members' contributions stand on a line."""
+    return line in {STATE, "contributions"} or line.startswith("member-")
+
+
+def budgeted(lines: Mapping[str, Line]) -> dict[str, Line]:
+    """Return the lines that a budget has; nobody plans what is extraordinary."""
+    wanted = set(RESULTS) - {Section.EXTRAORDINARY}
+    return {key: one for key, one in lines.items() if one.section in wanted}
+
+
+def folded(name: str) -> str:
+    """Return a name as it is compared."""
+    return " ".join(name.casefold().split())
+
+
+class Item(NamedTuple):
+    """A row of a budget: a whole line, or a named part of it, such as an initiative."""
+
+    line: str
+    name: str = ""
+    initiative_id: int | None = None
+
+    def field(self, at: int) -> str:
+        """Return its name in a form, which no change of the other rows can shift."""
+        part = self.initiative_id or hashlib.sha256(self.name.encode()).hexdigest()[:10]
+        return f"{self.line}-{part}-{at}" if self.name else f"{self.line}-{at}"
+
+    def label(self, lines: Mapping[str, Line]) -> str:
+        """Return what it is called."""
+        whole = lines[self.line].name
+        return self.name or (f"{whole}, ej fördelat" if self.line in FRAME_LINES else whole)
+
+    def is_same(self, other: Item) -> bool:
+        """Say whether two are one initiative; it is known by its name until it has been signed."""
+        if self.initiative_id and other.initiative_id:
+            return self.initiative_id == other.initiative_id
+        both = {self.line, other.line} <= set(FRAME_LINES)
+        return both and bool(self.name) and folded(self.name) == folded(other.name)
+
+
+Amounts = Mapping[Item, tuple[int, ...]]
+
+
+def in_order(items: Iterable[Item], lines: Mapping[str, Line]) -> list[Item]:
+    """Return rows as they are printed: by line, named parts before the rest of it."""
+    order = list(lines)
+    return sorted(items, key=lambda one: (order.index(one.line), not one.name, folded(one.name)))
+
+
+def check(amounts: Amounts, lines: Mapping[str, Line]) -> None:
+    """Refuse amounts that no budget has."""
+    if len(amounts) > MOST_ROWS:
+        raise DomainError("budget.many", most=MOST_ROWS)
+    for item, years in amounts.items():
+        if item.line not in lines:
+            raise DomainError("budget.no_line", row=item.name or item.line)
+        for at, ore in enumerate(years):
+            if ore < 0 or ore % 100:
+                code = "budget.negative" if ore < 0 else "budget.ore"
+                raise DomainError(code, field=item.field(at), row=item.label(lines))
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """One version. Amounts have the sign of the notes: incomes and costs are both positive."""
+
+    id: int
+    year: int
+    number: int
+    state: BudgetState
+    reference: str  # "§ 45"
+    decided_on: date | None
+    amounts: Amounts
+    lines: Mapping[str, Line]
+
+    @property
+    def adopted(self) -> bool:
+        """Say whether the board has decided it."""
+        return self.state is BudgetState.ADOPTED
+
+    @property
+    def words(self) -> str:
+        """Return "version 1, fastställd 2026-11-20, § 45"."""
+        state = f"fastställd {self.decided_on}, {self.reference}" if self.adopted else "förslag"
+        return f"version {self.number}, {state}"
+
+    def _of(self, year: int | None) -> Iterator[tuple[Item, int]]:
+        at = (year or self.year) - self.year
+        return ((item, years[at]) for item, years in self.amounts.items() if at in YEARS)
+
+    def _summed[K](self, year: int | None, key: Callable[[Item], K | None]) -> dict[K, int]:
+        found: dict[K, int] = {}
+        for item, ore in self._of(year):
+            if ore and (name := key(item)):
+                found[name] = found.get(name, 0) + ore
+        return found
+
+    def by_line(self, year: int | None = None) -> dict[str, int]:
+        """Return öre by the key of the line, in its own year or in a plan year."""
+        return self._summed(year, lambda item: item.line)
+
+    def by_initiative(self, year: int | None = None) -> dict[int, int]:
+        """Return öre by the initiative's id."""
+        return self._summed(year, lambda item: item.initiative_id)
+
+    def by_name(self, year: int | None = None) -> dict[str, int]:
+        """Return öre of the initiatives that are only planned, or are not followed in Klubba."""
+        return self._summed(
+            year, lambda one: one.name if one.line in FRAME_LINES and not one.initiative_id else ""
+        )
+
+    def total(self, section: Section, year: int | None = None) -> int:
+        """Return the sum of a row of the resultaträkning."""
+        return self._summed(year, lambda item: self.lines[item.line].section).get(section, 0)
+
+    def result(self, year: int | None = None) -> int:
+        """Return the budgeted result: less than nothing for a loss."""
+        return -sum(section.sign * self.total(section, year) for section in RESULTS)
+
+    def frame(self, year: int | None = None) -> int:
+        """Return what it leaves for initiatives (rule FRAME)."""
+        return sum(ore for item, ore in self._of(year) if item.line in FRAME_LINES)
+
+    def contributions(self, year: int | None = None) -> int:
+        """Return what it expects of the members."""
+        return sum(ore for item, ore in self._of(year) if is_contribution(item.line))
+
+    @property
+    def years(self) -> list[int]:
+        """Return its three years."""
+        return [self.year + at for at in YEARS]
+
+    @property
+    def clause(self) -> str:
+        """Return the att-sats that adopts this version and no other."""
+        which = f" (version {self.number})" if self.number > 1 else ""
+        return (
+            f"fastställa budgeten för {self.year}{which} med intäkter på "
+            f"{kronor(self.total(Section.INCOME))} och kostnader på "
+            f"{kronor(self.total(Section.COST))}, varav {kronor(self.frame())} till insatser, och "
+            f"planen för {self.year + 1}–{self.year + 2}"
+        )
+
+    @property
+    def in_short(self) -> str:
+        """Return its sums as a table in running text."""
+        rows = [row for row in self.table.rows if row.weight is Weight.SUM]
+        cells = [self.table.columns, *((r.label, *(c.text for c in r.cells)) for r in rows)]
+        return "\n".join(" | ".join(one) for one in cells).replace("Post", "Kronor", 1)
+
+    @property
+    def table(self) -> Table:
+        """Return it as it is printed."""
+        rows: list[Row] = []
+        items = in_order(self.amounts, self.lines)
+        for group, heading in GROUP_WORDS.items():
+            own = {
+                item: [ore * shown_sign(self.lines[item.line]) for ore in self.amounts[item]]
+                for item in items
+                if group_of(self.lines[item.line]) is group
+            }
+            if own:
+                rows.append(Row(f"{group}-rubrik", heading, weight=Weight.HEADING))
+                rows += [_row(one.field(0), one.label(self.lines), own[one]) for one in own]
+                sums = [sum(years[at] for years in own.values()) for at in YEARS]
+                rows.append(_row(group, f"Summa {heading.lower()}", sums, Weight.SUM))
+            if group is Group.OWN:
+                costs = [self.total(Section.COST, year) for year in self.years]
+                rows.append(_row("kostnader", "Summa kostnader", costs, Weight.SUM))
+        rows.append(_row("resultat", "Resultat", map(self.result, self.years), Weight.SUM))
+        columns = ("Post", f"Budget {self.year}", *(f"Plan {one}" for one in self.years[1:]))
+        caption = f"Budget {self.year} med plan för två år, kronor"
+        return Table("budget", caption, columns, tuple(rows), f"Budgeten är {self.words}.")
+
+
+def _row(key: str, label: str, years: Iterable[int], weight: Weight = Weight.PLAIN) -> Row:
+    return Row(key, label, tuple(map(amount, years)), weight)
+
+
+def rolled(before: Plan, year: int) -> dict[Item, tuple[int, ...]]:
+    """Return an earlier budget moved on to a year; where its plan ends, its last year goes on.
+
+    An initiative ends with the plan, and leaves its money to the rest of its line.
+    """
+    last = max(at for at in YEARS if at == 0 or any(one[at] for one in before.amounts.values()))
+    found: dict[Item, list[int]] = {}
+    for item, years in before.amounts.items():
+        for at in YEARS:
+            source = year + at - before.year
+            ended = source > last and item.line in FRAME_LINES
+            row = found.setdefault(Item(item.line) if ended else item, [*NOTHING])
+            row[at] += years[min(source, last)]
+    return {item: tuple(years) for item, years in found.items()}
+
+
+def with_granted(amounts: Amounts, granted: Amounts) -> dict[Item, tuple[int, ...]]:
+    """Give each initiative what it is granted, out of what its line has not shared out."""
+    found = dict(amounts)
+    for item, years in granted.items():
+        had = found.pop(next((one for one in found if one.is_same(item)), item), NOTHING)
+        found[item] = tuple(-(-max(years[at], 0) // 100) * 100 or had[at] for at in YEARS)
+        for at in YEARS:
+            more = found[item][at] - had[at]
+            for line in sorted(FRAME_LINES, key=lambda one: one != item.line):
+                rest = [*found.get(Item(line), NOTHING)]
+                taken = min(more, rest[at])
+                rest[at], more = rest[at] - taken, more - taken
+                found[Item(line)] = tuple(rest)
+    return found
+
+
+def with_contributions(amounts: Amounts, paid: Mapping[str, int]) -> dict[Item, tuple[int, ...]]:
+    """Put the members' contributions on their lines; plan years follow unless they differ."""
+    found = dict(amounts)
+    theirs = {*(one for one in amounts if is_contribution(one.line)), *map(Item, paid)}
+    had = [[amounts.get(one, NOTHING)[at] for one in theirs] for at in YEARS]
+    follows = [one == had[0] or not any(one) for one in had]
+    for item in theirs if paid else ():
+        ore = 0 if item.name else paid.get(item.line, 0)
+        found[item] = tuple(ore if follows[at] else amounts.get(item, NOTHING)[at] for at in YEARS)
+    return found

@@ -1,0 +1,72 @@
+"""Letters to the members: a request for their contribution, and the proposal for samråd."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from app.budget.models import ContributionEntry, ContributionYear, MemberView
+from app.kernel.money import kronor
+from app.kernel.settings import full_address
+from app.kernel.words import day_words
+from app.reminders.services import Letter, queue_letter
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
+
+
+def _to_member(name: str, email: str, heading: str, *paragraphs: str) -> Letter:
+    text = "\n\n".join(filter(None, paragraphs))
+    return Letter([(name, email)], heading, text, f"{name} är medlem i förbundet")
+
+
+def _attached(file: FileVersion) -> list[dict[str, str]]:
+    return [{"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}]
+
+
+def mail_request(
+    session: Session, found: ContributionYear, entry: ContributionEntry, file: FileVersion
+) -> None:
+    """Mail a request in the words of its document, which is attached."""
+    said = file.data or {}
+    text = (
+        f"Förbundet begär {said['belopp']} av ert bidrag för {found.year}. Betala till "
+        f"{found.giro.lower()} senast den {said['senast']} och märk betalningen "
+        f"”{said['referens']}”."
+    )
+    more = "Begäran är bifogad som Word-dokument."
+    letter = _to_member(said["mottagare"], entry.sent_to, said["rubrik"], text, more)
+    queue_letter(session, letter, found, _attached(file))
+
+
+def mail_withdrawn(
+    session: Session, found: ContributionYear, entry: ContributionEntry, member: str
+) -> None:
+    """Tell a member not to pay by a request that is struck."""
+    heading = f"Begäran om medlemsbidrag för {found.year} är återkallad"
+    text = f"Vår begäran den {day_words(entry.dated)} om {kronor(entry.ore)} gäller inte längre."
+    queue_letter(session, _to_member(member, entry.sent_to, heading, text), found)
+
+
+def mail_proposal(session: Session, view: MemberView, token: str) -> None:
+    """Mail a member the proposal, and the link by which it answers."""
+    found = view.consultation
+    letter = _to_member(
+        view.member.name,
+        view.email,
+        f"Samråd om budgeten för {found.year}",
+        f"Inför styrelsens beslut vill förbundet veta vad ni anser om förslaget till budget för "
+        f"{found.year}. Förslaget är bifogat. Svara senast den {day_words(found.due_on)}.",
+        found.message,
+        f"Läs förslaget och svara här, utan att logga in: {full_address(f'/samrad/svar/{token}')}",
+        f"Länken gäller bara {view.member.name}. Skicka den vidare till den som ska svara för er.",
+    )
+    queue_letter(session, letter, found, _attached(found.proposal))
+
+
+def mail_receipt(session: Session, view: MemberView, words: str) -> None:
+    """Mail a member what has been answered in its name: the link may have been passed on."""
+    heading = f"Ert svar i samrådet om budgeten för {view.consultation.year}"
+    letter = _to_member(view.member.name, view.email, heading, "Vi har tagit emot svaret.", words)
+    queue_letter(session, letter, view.consultation)

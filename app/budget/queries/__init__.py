@@ -1,0 +1,223 @@
+"""Questions about budgets, contributions and samråd; the table of the year is in ``outlook``."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import date
+
+from sqlalchemy import func, select, union
+from sqlalchemy.orm import Session, lazyload
+
+from app.accounts.domain import hash_token
+from app.applications.models import GrantLine
+from app.association import queries as association
+from app.books import queries as books
+from app.books.domain.lines import Line
+from app.books.models import Book
+from app.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing
+from app.budget.domain.plan import BudgetState, Item, Plan
+from app.budget.domain.sharing import EntryKind, Member, Standing
+from app.budget.models import (
+    Budget,
+    BudgetYear,
+    Consultation,
+    Contribution,
+    ContributionYear,
+    MemberView,
+)
+from app.figures.domain.exhibits import Chapter, Table
+from app.kernel import clock, db
+from app.kernel.errors import NotFound
+from app.registry.domain import MeetingAhead
+from app.registry.services import meetings_ahead
+
+
+def known_year(year: int) -> int:
+    """Return a year that can have a budget; raises NotFound."""
+    if not FIRST_YEAR <= year <= clock.today().year + YEARS_AHEAD:
+        raise NotFound("Det året kan inte ha någon budget.")
+    return year
+
+
+def years(session: Session, *also: int) -> list[int]:
+    """Return the years that have something to show, and those around this one; latest first."""
+    this = clock.today().year
+    asked = union(select(Budget.year), select(ContributionYear.year), select(GrantLine.year))
+    booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
+    found = {*session.scalars(asked), *booked, this - 1, this, this + 1, *also}
+    return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
+
+
+def budget_year(session: Session, year: int) -> BudgetYear | None:
+    """Return the row of a year, once a budget has been begun."""
+    return session.scalar(select(BudgetYear).filter_by(year=year))
+
+
+def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
+    """Return the year whose budget a case is about."""
+    return session.scalar(select(BudgetYear).filter_by(case_id=case_id))
+
+
+def versions(session: Session, year: int) -> Sequence[Budget]:
+    """Return a year's versions, the latest first; only the latest can be open."""
+    return session.scalars(select(Budget).filter_by(year=year).order_by(Budget.number.desc())).all()
+
+
+def version(session: Session, year: int, number: int) -> Budget:
+    """Return one version; raises NotFound."""
+    return db.required(session.scalar(select(Budget).filter_by(year=year, number=number)))
+
+
+def open_version(session: Session, year: int) -> Budget | None:
+    """Return the version that is not yet adopted."""
+    asked = select(Budget).where(Budget.year == year, Budget.state != BudgetState.ADOPTED)
+    return session.scalar(asked)
+
+
+def adopted(session: Session, year: int, *, by: date = date.max) -> Budget | None:
+    """Return the version that holds, or that held on a day."""
+    asked = select(Budget).where(Budget.year == year, Budget.decided_on <= by)
+    return session.scalar(asked.order_by(Budget.number.desc()).limit(1))
+
+
+def latest_until(session: Session, year: int, *, adopted_only: bool = True) -> Budget | None:
+    """Return the latest version of a year, or else of the nearest year before it."""
+    asked = select(Budget).where(Budget.year <= year)
+    asked = asked.filter_by(state=BudgetState.ADOPTED) if adopted_only else asked
+    return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
+
+
+def as_plan(row: Budget, lines: Mapping[str, Line]) -> Plan:
+    """Return a version as the rules read it."""
+    amounts = {one.item: (one.ore, one.next_ore, one.last_ore) for one in row.lines}
+    return Plan(
+        row.id, row.year, row.number, row.state, row.reference, row.decided_on, amounts, lines
+    )
+
+
+def plan_of(session: Session, row: Budget) -> Plan:
+    """Return a version with the lines of the books."""
+    return as_plan(row, books.lines(session))
+
+
+def plan(session: Session, year: int, *, newest: bool = False) -> Plan | None:
+    """Return the budget that holds, else the draft; ``newest`` puts a draft before it."""
+    every = versions(session, year)
+    held = [one for one in every if newest or one.state is BudgetState.ADOPTED]
+    return plan_of(session, (held or every)[0]) if every else None
+
+
+def adopted_words(session: Session, year: int) -> str:
+    """Return which adopted budget gives a year its frame, or nothing (rule FRAME)."""
+    row = adopted(session, year)
+    return f"{row.reference}, {row.decided_on}" if row else ""
+
+
+def meetings(session: Session) -> list[MeetingAhead]:
+    """Return the board's meetings whose agenda can still be written."""
+    board = association.board(session).name
+    ahead = meetings_ahead(session, clock.today())
+    return [one for answer in ahead for one in answer if one.body_name == board]
+
+
+def undecided(session: Session) -> Sequence[Budget]:
+    """Return the open versions whose attested § the office has not stated the meaning of."""
+    asked = select(Budget).where(Budget.state != BudgetState.ADOPTED).order_by(Budget.year)
+    return [one for one in session.scalars(asked.options(lazyload(Budget.lines))) if one.heard]
+
+
+def members(session: Session, year: int) -> list[Member]:
+    """Return those who were members when a year began."""
+    found = association.members(session, date(year, 1, 1))
+    return [Member(one.id, one.name, one.party_type) for one in found]
+
+
+def contribution_year(session: Session, year: int) -> ContributionYear | None:
+    """Return a year's contributions, once they have been shared out."""
+    return session.scalar(select(ContributionYear).filter_by(year=year))
+
+
+def nearest_contributions(session: Session, year: int) -> ContributionYear | None:
+    """Return a year's contributions, or else those of the nearest year: a key seldom changes."""
+    order = (func.abs(ContributionYear.year - year), ContributionYear.year)
+    return session.scalar(select(ContributionYear).order_by(*order).limit(1))
+
+
+def contribution(found: ContributionYear, member_id: int) -> Contribution:
+    """Return one member's; raises NotFound."""
+    return db.required(next((c for c in found.contributions if c.member_id == member_id), None))
+
+
+def standing(found: ContributionYear, row: Contribution) -> Standing:
+    """Return how far one member's contribution has come."""
+    member = Member(row.member_id, row.member.name, row.member.party_type)
+    asked = row.standing(EntryKind.REQUESTED)
+    return Standing(
+        member_id=member.id,
+        name=member.name,
+        share=sharing.share_words(member, row.key, found.basis),
+        by_key=row.by_key_ore,
+        decided=row.ore,
+        received=sum(one.ore for one in row.standing(EntryKind.RECEIVED)),
+        line=member.line,
+        requests=tuple((one.due_on or one.dated, one.ore) for one in asked),
+    )
+
+
+def standings(found: ContributionYear | None) -> list[Standing]:
+    """Return the same of every member who pays."""
+    if found is None:
+        return []
+    paying = [one for one in found.contributions if one.by_key_ore or one.ore]
+    return [standing(found, one) for one in paying]
+
+
+def contributions(session: Session, year: int) -> list[Standing]:
+    """Return a year's contributions: decided, requested and received, by member."""
+    return standings(contribution_year(session, year))
+
+
+def contributions_table(session: Session, year: int) -> Table | None:
+    """Return what each member is to pay, for a document."""
+    found = contributions(session, year)
+    return sharing.table(year, found, money=False) if found else None
+
+
+def addresses(session: Session) -> dict[int, str]:
+    """Return where each member was last written to about samråd, by its id."""
+    asked = select(MemberView.member_id, MemberView.email).where(MemberView.email != "")
+    return {member_id: email for member_id, email in session.execute(asked.order_by(MemberView.id))}
+
+
+def consultation(session: Session, year: int) -> Consultation | None:
+    """Return the samråd about a year's budget."""
+    return session.scalar(select(Consultation).filter_by(year=year))
+
+
+def consulted_plan(session: Session, found: Consultation) -> Plan:
+    """Return the proposal as the members got it."""
+    amounts = {Item(line, name, key): tuple(years) for line, name, key, *years in found.amounts}
+    row, lines = session.get_one(Budget, found.budget_id), books.lines(session)
+    return Plan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)
+
+
+def view(found: Consultation, member_id: int) -> MemberView:
+    """Return one member's place in a samråd; raises NotFound."""
+    return db.required(next((one for one in found.views if one.member_id == member_id), None))
+
+
+def view_by_link(session: Session, token: str) -> MemberView:
+    """Return the place that a link opens; raises NotFound."""
+    found = session.scalar(select(MemberView).filter_by(token_hash=hash_token(token)))
+    if found is None:
+        raise NotFound("Länken gäller inte. Använd den i det senaste mejlet, eller fråga kansliet.")
+    return found
+
+
+def views_chapters(session: Session, year: int) -> list[Chapter]:
+    """Return the members' views on a year's budget as an annex; nothing without a samråd."""
+    found = consultation(session, year)
+    if found is None:
+        return []
+    said = [(one.member.name, one.answer) for one in found.views]
+    return consulting.chapters(year, found.sent_on, said)

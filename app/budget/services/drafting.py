@@ -1,0 +1,176 @@
+"""A version of the budget while it is a draft: begun, written, or thrown away."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from sqlalchemy.orm import Session
+
+from app.applications.queries import deciding
+from app.books import queries as books
+from app.books.domain.lines import INDIVIDUAL
+from app.books.domain.outcome import whole_kronor
+from app.budget import queries
+from app.budget.domain import plan as rules
+from app.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetState, Item
+from app.budget.models import Budget, BudgetLine, BudgetYear
+from app.budget.queries import outlook
+from app.kernel import counters, editing, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.money import kronor
+from app.registry import services as registry
+
+_note = history.Noting("budget")
+
+
+def wait_for(session: Session, year: int) -> None:
+    """Wait for whoever else is at a year's budget or contributions, and forget what was read."""
+    counters.locked(session, f"budget:{queries.known_year(year)}")
+    session.expire_all()
+
+
+def locked(session: Session, year: int, version: int | None = None) -> BudgetYear:
+    """Return a year's row; raises DomainError unless it is as the person saw it."""
+    wait_for(session, year)
+    found = queries.budget_year(session, year) or BudgetYear(year=year, version_id=0)
+    if version not in {None, found.version_id}:
+        raise DomainError("budget.changed")
+    session.add(found)
+    session.flush()
+    return found
+
+
+def log(session: Session, actor: Actor | None, year: BudgetYear, action: str, did: str) -> None:
+    """Note an act on one of a year's versions; pages from before it no longer hold."""
+    year.version_id += 1
+    _note(session, actor, year, action, did)
+
+
+def case_of(session: Session, actor: Actor | None, year: BudgetYear) -> int:
+    """Return the id of the year's case, which is opened when it is first needed."""
+    year.case = year.case or registry.open_case(session, actor=actor, heading=f"Budget {year.year}")
+    session.flush()
+    return year.case.id
+
+
+def _put(row: Budget, amounts: Amounts) -> None:
+    row.lines = [
+        BudgetLine(**item._asdict(), ore=ore, next_ore=next_ore, last_ore=last_ore)
+        for item, (ore, next_ore, last_ore) in amounts.items()
+        if ore or next_ore or last_ore
+    ]
+
+
+def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
+    """Begin a year's next version: as the one that holds, or else from what is known of the year.
+
+    Raises:
+        DomainError: ``budget.open``.
+    """
+    found = locked(session, year)
+    if queries.open_version(session, year):
+        raise DomainError("budget.open", year=year)
+    before = queries.latest_until(session, year)
+    if before and before.year == year:
+        number, amounts = before.number + 1, queries.plan_of(session, before).amounts
+    else:
+        start = rules.rolled(queries.plan_of(session, before), year) if before else {}
+        start = rules.with_granted(start or _first(session, year), outlook.granted(session, year))
+        number, amounts = 1, rules.with_contributions(start, _contributions(session, year))
+    made = Budget(year=year, number=number, state=BudgetState.DRAFT)
+    _put(made, amounts)
+    session.add(made)
+    log(session, actor, found, "begun", f"påbörjade version {number} av budgeten för {year}")
+    return made
+
+
+def _first(session: Session, year: int) -> Amounts:
+    """Return what a first budget begins with: last year's books, and the frames that were typed."""
+    booked = books.outcome(session, year - 1)
+    lines = booked.lines if booked and booked.whole_year else {}
+    found = {
+        Item(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
+        for key in rules.budgeted(books.lines(session))
+    }
+    frames = {one.year: whole_kronor(one.ore) * 100 for one in deciding.frames(session)}
+    if year in frames:
+        found |= {Item(key): NOTHING for key in rules.FRAME_LINES}
+        found[Item(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)
+    return found
+
+
+def _contributions(session: Session, year: int) -> Counter[str]:
+    found: Counter[str] = Counter()
+    for one in queries.contributions(session, year):
+        found[one.line] += one.decided
+    return found
+
+
+def follow_contributions(session: Session, actor: Actor | None, year: int) -> None:
+    """Let a draft have the members' contributions as they are now shared out."""
+    row = queries.open_version(session, year)
+    if row is None or row.state is not BudgetState.DRAFT:
+        return
+    _put(
+        row,
+        rules.with_contributions(
+            queries.plan_of(session, row).amounts, _contributions(session, year)
+        ),
+    )
+    did = f"förde in medlemmarnas bidrag i version {row.number}"
+    log(session, actor, locked(session, year), "written", did)
+
+
+def _draft(row: Budget) -> None:
+    if row.state is not BudgetState.DRAFT:
+        raise DomainError("budget.locked")
+
+
+def write(
+    session: Session,
+    *,
+    actor: Actor | None,
+    row: Budget,
+    version: int,
+    amounts: Amounts,
+    comment: str = "",
+) -> None:
+    """Put amounts in the place of a draft's.
+
+    Raises:
+        DomainError: ``budget.locked``, or on an amount.
+        EditConflict: when somebody else has written other amounts since ``version``.
+    """
+    year = locked(session, row.year)
+    _draft(row)
+    before = queries.plan_of(session, row)
+    rules.check(amounts, rules.budgeted(before.lines))
+    changes = [
+        (item.field(at), f"{item.label(before.lines)} {row.year + at}", kronor(new), kronor(old))
+        for item in rules.in_order({*amounts, *before.amounts}, before.lines)
+        for at in YEARS
+        if (new := amounts.get(item, NOTHING)[at]) != (old := before.amounts.get(item, NOTHING)[at])
+    ]
+    if comment != row.comment:
+        changes.append(("comment", "Kommentar", comment, row.comment))
+    if not changes:
+        return
+    editing.ensure_current(session, year, version=version, fields=changes)
+    _put(row, amounts)
+    row.comment = comment
+    year.version_id += 1
+    were = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
+    did = f"ändrade version {row.number} av budgeten för {row.year}"
+    _note(session, actor, year, "written", did, replaced=[("Före ändringen", were)])
+
+
+def discard(session: Session, *, actor: Actor | None, row: Budget, version: int) -> None:
+    """Throw a draft away; raises DomainError when the members have got it."""
+    year = locked(session, row.year, version)
+    _draft(row)
+    consulted = queries.consultation(session, row.year)
+    if consulted and consulted.budget_id == row.id:
+        raise DomainError("budget.consulted")
+    session.delete(row)
+    log(session, actor, year, "discarded", f"tog bort utkastet till version {row.number}")
