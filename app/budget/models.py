@@ -42,7 +42,8 @@ class Budget(Base):
         in_enum("state", BudgetState),
         UniqueConstraint("year", "number"),
         CheckConstraint(
-            "state <> 'adopted' OR (decided_on IS NOT NULL AND reference <> '')", name="has_decision"
+            "state <> 'adopted' OR (decided_on IS NOT NULL AND reference <> '')",
+            name="has_decision",
         ),
         CheckConstraint("adopted_by_id IS NULL OR state = 'adopted'", name="adopted_by"),
         Index("uq_budget_open", "year", unique=True, sqlite_where=_OPEN, postgresql_where=_OPEN),

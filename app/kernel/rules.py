@@ -66,6 +66,14 @@ APPLICATIONS: tuple[Rule, ...] = (
         "applications.domain",
     ),
     Rule(
+        "SPLIT",
+        "Staten betalar hälften av medlemsbidragen, regionen en fjärdedel och kommunerna en "
+        "fjärdedel efter en nyckel som är 100 procent. Delarna är hela kronor och blir summan.",
+        CHARTER,
+        (E,),
+        "budget.domain",
+    ),
+    Rule(
         "PART",
         "Det som beviljas till en del är mindre än det sökta, och ingen rad något år är större.",
         "följer av ansökan",

@@ -90,6 +90,10 @@ YEARS_SHOWN = 4  # this one and the next three
 
 SENTENCES = {
     "frame.year": "Skriv ett år mellan 2004 och 2100.",
+    "frame.budgeted": (
+        "Ramen för {year} följer den fastställda budgeten ({decision}). Ändra den med en ny "
+        "version under Budget."
+    ),
     "frame.negative": "Ramen kan inte vara mindre än noll.",
     "frame.no_amount": "Skriv hur stor ramen är.",
 }

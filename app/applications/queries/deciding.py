@@ -56,6 +56,9 @@ IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.mov
 never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
 """Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
 
+budgeted: Hook[[Session, int], str] = Hook("applications.budgeted")
+"""Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
+
 back_already: Hook[[Session, int, Mapping[Line, int]], Mapping[int, int]] = Hook(
     "applications.back_already"
 )

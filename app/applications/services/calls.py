@@ -274,6 +274,15 @@ def set_frame(
     source: str = "",
     version: int = 0,
 ) -> FundFrame:
+    """Type the frame of a year that has no adopted budget here; raises as :func:`write_frame`."""
+    for decision in filter(None, queries.budgeted(session, year)):
+        raise DomainError("frame.budgeted", field="year", year=year, decision=decision)
+    return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
+
+
+def write_frame(
+    session: Session, *, actor: Actor | None, year: int, ore: int | None, source: str, version: int
+) -> FundFrame:
     """Write what the year's budget leaves for initiatives, in öre, and where that was decided.
 
     Raises:

@@ -132,7 +132,11 @@ def request(
 
 
 def _ask(
-    session: Session, actor: Actor | None, found: ContributionYear, row: Contribution, asking: Request
+    session: Session,
+    actor: Actor | None,
+    found: ContributionYear,
+    row: Contribution,
+    asking: Request,
 ) -> None:
     member, (ore, row.email) = queries.standing(found, row), asking.asked[row.member_id]
     context = documents.request_context(session, found, member, asking, ore)
@@ -187,7 +191,9 @@ def strike(
     """Strike a request or a payment; it stays to be read, and a member who was mailed is told."""
     found = db.required(_locked(session, year, version))
     row = queries.contribution(found, member_id)
-    entry = db.required(next((e for e in row.entries if e.id == entry_id and not e.struck_on), None))
+    entry = db.required(
+        next((e for e in row.entries if e.id == entry_id and not e.struck_on), None)
+    )
     entry.struck_on = clock.today()
     what = f"{entry.name.lower()} {entry.dated} på {kronor(entry.ore)}, {row.member.name}"
     _log(session, actor, found, "struck", f"strök {what}")

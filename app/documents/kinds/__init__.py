@@ -14,7 +14,7 @@ leaves a place to write in). The engine has to be told::
 
 from collections.abc import Mapping
 
-from app.documents.kinds import applications, decisions, economy, meetings, reports, year
+from app.documents.kinds import applications, budget, decisions, economy, meetings, reports, year
 from app.documents.kinds.applications import (
     ANSOKAN,
     ANSOKNINGSBLANKETT,
@@ -47,6 +47,7 @@ KINDS: Mapping[str, DocumentKind] = {
         *decisions.KINDS,
         *reports.KINDS,
         *economy.KINDS,
+        *budget.KINDS,
         *year.KINDS,
     )
 }

@@ -154,7 +154,9 @@ Du får det här brevet för att {why}.
 """
 
 
-def queue_letter(session: Session, letter: Letter, filed: HasIdentity) -> list[str]:
+def queue_letter(
+    session: Session, letter: Letter, filed: HasIdentity, attachments: Sequence[dict[str, str]] = ()
+) -> list[str]:
     """Queue a letter once to each address, and return the names of those who get it."""
     people = {email.lower(): name for name, email in letter.people if email}
     found = association.find_association(session)
@@ -171,6 +173,7 @@ def queue_letter(session: Session, letter: Letter, filed: HasIdentity) -> list[s
             ),
             subject_type=filed.__tablename__,
             subject_id=filed.id,
+            attachments=attachments,
         )
     return list(people.values())
 
