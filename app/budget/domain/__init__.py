@@ -14,8 +14,8 @@ def amount(ore: int | None, href: str = "") -> Cell:
 
 
 SENTENCES = {
-    "budget.changed": "Något har ändrats sedan sidan visades. Ladda om sidan och se vad som gäller.",
-    "budget.open": "Det finns redan en version för {year} som inte är fastställd. Fortsätt med den.",
+    "budget.changed": "Något har ändrats sedan sidan visades. Se vad som gäller och försök igen.",
+    "budget.open": "Det finns redan ett utkast eller förslag för {year}. Fortsätt med den.",
     "budget.locked": "Versionen är inte längre ett utkast, så den kan inte ändras.",
     "budget.empty": "Budgeten har inga belopp för {year}. Fyll i dem först.",
     "budget.negative": "Skriv beloppet för {row} utan minustecken, också när det är en kostnad.",
@@ -34,11 +34,11 @@ SENTENCES = {
     "budget.stands": (
         "Bara den senaste versionen kan tas tillbaka, och bara när kansliet har fört in beslutet."
     ),
-    "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället för att ta bort den.",
+    "budget.consulted": "Versionen är utskickad på samråd. Ändra den i stället.",
     "budget.paste_nothing": (
         "Inga belopp hittades. Kopiera raderna i Excel med namnet först och beloppen efter."
     ),
-    "budget.paste_years": "Rubrikraden nämner inte {year}. Kontrollera att tabellen gäller rätt år.",
+    "budget.paste_years": "Rubrikraden nämner inte {year}. Kontrollera vilket år tabellen gäller.",
     "budget.paste_columns": (
         "Raden ”{row}” har fler än tre belopp. Ta med rubrikraden med årtalen när du kopierar."
     ),

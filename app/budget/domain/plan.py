@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from app.books.domain.lines import INDIVIDUAL, RESULTS, STATE, STRUCTURAL, Line, Section
 from app.budget.domain import amount
@@ -15,6 +15,7 @@ from app.figures.domain.exhibits import Row, Table, Weight
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
+K = TypeVar("K")
 YEARS = range(3)  # the year of the budget, and its two plan years
 FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
 MOST_ROWS = 200
@@ -156,7 +157,7 @@ class Plan:
         at = (year or self.year) - self.year
         return ((item, years[at]) for item, years in self.amounts.items() if at in YEARS)
 
-    def _summed[K](self, year: int | None, key: Callable[[Item], K | None]) -> dict[K, int]:
+    def _summed(self, year: int | None, key: Callable[[Item], K | None]) -> dict[K, int]:
         found: dict[K, int] = {}
         for item, ore in self._of(year):
             if ore and (name := key(item)):

@@ -57,7 +57,7 @@ class Member:
 
 
 def payers(members: Sequence[Member]) -> list[tuple[int, list[Member]]]:
-    """Return who share each part, with its fourths; Försäkringskassan pays for the state (SPLIT)."""
+    """Return each part in fourths, with its payers; Försäkringskassan pays for the state."""
 
     def of(kind: PartyType) -> list[Member]:
         return [one for one in members if one.party_type is kind]

@@ -186,7 +186,7 @@ def contributions_table(session: Session, year: int) -> Table | None:
 def addresses(session: Session) -> dict[int, str]:
     """Return where each member was last written to about samråd, by its id."""
     asked = select(MemberView.member_id, MemberView.email).where(MemberView.email != "")
-    return {member_id: email for member_id, email in session.execute(asked.order_by(MemberView.id))}
+    return {row.member_id: row.email for row in session.execute(asked.order_by(MemberView.id))}
 
 
 def consultation(session: Session, year: int) -> Consultation | None:

@@ -89,7 +89,7 @@ def withdraw(session: Session, *, actor: Actor, row: Budget, version: int) -> No
 
 
 def follow_decision(session: Session, _actor: Actor | None, came: DecisionRecorded) -> None:
-    """Adopt a proposal whose att-sats an attested § holds; other words wait for the office (DEC)."""
+    """Adopt a proposal whose att-sats an attested § holds; other words wait (rule DEC)."""
     found = queries.year_of_case(session, came.case_id)
     if found is None:
         return
@@ -209,7 +209,7 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
 
 
 def hold(session: Session, *, actor: Actor | None, year: int) -> int | None:
-    """Lock the open version for a verksamhetsplan that prints it; return its id, if there is one."""
+    """Lock the open version for a verksamhetsplan that prints it; return its id, if any."""
     found, row = locked(session, year), queries.open_version(session, year)
     if row is None:
         return None

@@ -59,7 +59,7 @@ PAGES = {
 # Lists whose own page shows the same rows; reports, published minutes and decisions per capsulam
 # have tests of their pages elsewhere.
 LISTS = {INSATSRAPPORT, LAGET, PER_CAPSULAM, PUBLICERAT_PROTOKOLL, SAMMANTRADESPLAN, UPPDRAGSLISTA}
-ONLY_IN_WORD = {KINDS["rekvisition"], KOMPLETTERING, TJANSTESKRIVELSE}
+ONLY_IN_WORD = {KINDS["rekvisition"], KINDS["medlemsbidrag"], KOMPLETTERING, TJANSTESKRIVELSE}
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
 every_page = pytest.mark.parametrize(
     "name", [n for n, kind in KINDS.items() if kind not in LISTS | ONLY_IN_WORD]
