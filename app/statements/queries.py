@@ -1,16 +1,232 @@
-"""Gathers what the tables of a year are made of."""
+"""Gathers what the tables of a year are made of, in as many statements whatever the years."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import date
 
-from sqlalchemy.orm import Session
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, selectinload
 
+from app.association import queries as association
+from app.books import queries as books
+from app.books.domain.outcome import Outcome
+from app.budget import queries as budget
+from app.budget.domain.outlook import Column
+from app.budget.domain.plan import Plan
+from app.budget.queries.outlook import outlook
+from app.economy.models import Payment, PaymentPart
 from app.figures.domain.exhibits import Table
-from app.statements.domain import Kind, Statements
+from app.followup.models import Initiative
+from app.kernel import clock
+from app.kernel.hooks import Hook
+from app.kernel.words import day_words
+from app.reports import queries as reports
+from app.reports.queries.results import situation
+from app.statements.domain import (
+    EXHIBITS,
+    Fault,
+    Field,
+    Kind,
+    Lack,
+    Part,
+    Statements,
+    accounts,
+    checks,
+    fields,
+    operations,
+)
+from app.statements.domain.accounts import Books
+from app.statements.domain.initiatives import Participation, Reported, annex
+from app.statements.domain.operations import OVERVIEW_YEARS, Expected
+
+# The tables of a year's signed årsredovisning (rule LAST).
+signed_tables: Hook[[Session, int], Sequence[Table]] = Hook("signed_tables")
 
 
 def statements(
     session: Session, kind: Kind, year: int, *, signed: Sequence[Table] = ()
 ) -> Statements:
     """Return tables, fields and failed checks; ``signed`` are the tables signed for last year."""
-    del session, signed
-    return Statements(kind, year)
+    if kind is Kind.PLAN:
+        return _plan(session, year)
+    made = of_money(session, kind, year, signed=signed)
+    found = _participation(session, year)
+    parts = annex(found)
+    return replace(
+        made,
+        exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
+        fields={**made.fields, **_by_name(*fields.of_reports(found))},
+    )
+
+
+def closing(session: Session, year: int) -> Statements:
+    """Return the tables of money as far as a year is booked: all of it, or else its first part."""
+    booked = books.outcome(session, year)
+    kind = Kind.INTERIM if booked and not booked.whole_year else Kind.ANNUAL
+    signed = [table for tables in signed_tables(session, year - 1) for table in tables]
+    return of_money(session, kind, year, signed=signed)
+
+
+def of_money(session: Session, kind: Kind, year: int, *, signed: Sequence[Table]) -> Statements:
+    """Return what the books and the budget give an årsredovisning or a delårsrapport."""
+    whole = kind is Kind.ANNUAL
+    found, plan = _books(session, year, whole=whole), budget.plan(session, year)
+    planned = _expected(plan, year) if plan and plan.adopted else None
+    forecast = None if whole else _forecast(session, year)
+    names = _names(session)
+    exhibits = _exhibits(session, found, planned, forecast, names) if found else {}
+    made = Statements(kind, year, {key: exhibits[key] for key in EXHIBITS[kind] if key in exhibits})
+    lines = books.lines(session)
+    own = [*fields.of_books(made.tables)]
+    own += fields.expected("Budget", planned.operations(lines) if planned else {})
+    if whole:
+        own += fields.of_whole_year(made.tables)
+    else:
+        period = f"1 januari–{day_words(found.now.ends_on)}" if found else None
+        own.append(Field("period", "Tiden som rapporten gäller", period))
+        own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
+    faults = _faults(session, found.now, made.tables, signed, names) if found else ()
+    return replace(
+        made,
+        fields=_by_name(*fields.of_year(year), *own),
+        faults=tuple(sorted(faults, key=lambda one: not one.stops)),
+        lacks=tuple(_lacks(year, found, planned, whole=whole)),
+    )
+
+
+def _by_name(*every: Field) -> dict[str, Field]:
+    return {one.name: one for one in every}
+
+
+def _names(session: Session) -> dict[int, str]:
+    named = select(Initiative.id, Initiative.name).order_by(Initiative.name, Initiative.id)
+    return dict(session.execute(named).all())
+
+
+def _books(session: Session, year: int, *, whole: bool) -> Books | None:
+    every = books.periods(session, [year - 1, year])
+    own = [one for one in every.values() if one.year == year and one.whole_year is whole]
+    return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session)) if own else None
+
+
+def _expected(plan: Plan, year: int) -> Expected:
+    ore = {item: years[year - plan.year] for item, years in plan.amounts.items()}
+    word = "Budget" if year == plan.year else "Plan"
+    return Expected(f"{word} {year}", ore, f"/budget/{plan.year}/{plan.number}")
+
+
+def _forecast(session: Session, year: int) -> Expected:
+    ore = {one.item: one.sum(Column.FORECAST) or 0 for one in outlook(session, year).entries}
+    return Expected(f"Prognos {year}", ore, f"/ekonomi/{year}")
+
+
+def _exhibits(
+    session: Session,
+    found: Books,
+    planned: Expected | None,
+    forecast: Expected | None,
+    names: Mapping[int, str],
+) -> dict[str, tuple[Part, ...]]:
+    years = range(found.now.year, found.now.year - OVERVIEW_YEARS, -1)
+    return {
+        "overview": (operations.overview([*books.key_figures(session, years).values()]),),
+        "operating": (operations.operating(found, planned, forecast),),
+        "investments": (accounts.investments(found),),
+        "income_statement": (accounts.income_statement(found),),
+        "balance_sheet": (accounts.balance_sheet(found),),
+        "cash_flow": (accounts.cash_flow(found),),
+        "notes": accounts.notes(found),
+        "costs": (operations.costs(found, planned, forecast, names),),
+    }
+
+
+def _faults(
+    session: Session,
+    booked: Outcome,
+    tables: Sequence[Table],
+    signed: Sequence[Table],
+    names: Mapping[int, str],
+) -> Iterator[Fault]:
+    year = booked.year
+    yield from checks.added(tables)
+    yield from checks.changed(tables, signed, year)
+    if not booked.compared:  # the comparison figures of a file seldom have projects
+        yield from checks.unbooked(booked, _paid(session, booked), names)
+    if booked.whole_year:
+        yield from checks.large_equity(tables, association.charter(session).equity_percent)
+
+
+def _paid(session: Session, booked: Outcome) -> dict[int, int]:
+    """Return öre paid of the year's grants, by each initiative whose payments are known.
+
+    What is paid after the turn of the year belongs to the year's books all the same.
+    """
+    until = date.max if booked.whole_year else booked.ends_on
+    paid = (
+        select(func.sum(PaymentPart.ore))
+        .join(Payment)
+        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == booked.year)
+        .where(Payment.paid_on <= until, Payment.struck_on.is_(None))
+    )
+    known = select(Initiative.id, paid.scalar_subquery()).where(
+        Initiative.payments_missing.is_not(True)
+    )
+    return {key: int(ore or 0) for key, ore in session.execute(known)}
+
+
+def _lacks(
+    year: int, found: Books | None, planned: Expected | None, *, whole: bool
+) -> Iterator[Lack]:
+    if found is None:
+        part = "hela" if whole else "en del av"
+        yield Lack(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
+    if planned is None:
+        text = f"Det finns ingen fastställd budget för {year} att jämföra med."
+        yield Lack(text, f"/budget/{year}", stops=False)
+    if found and found.before is None:
+        text = f"Bokföringen för {year - 1} saknas, så jämförelsetalen är tomma."
+        yield Lack(text, "/bokforing", stops=False)
+
+
+def _participation(session: Session, year: int) -> Participation:
+    """Return what the reports say; a document is passed on, so small groups hide (rule SMALL)."""
+    near = (
+        select(Initiative)
+        .where(Initiative.starts_on <= date(year, 12, 31))
+        .where(Initiative.ends_on >= date(year - 1, 1, 1))
+        .options(selectinload(Initiative.extensions))
+    )
+    found = sorted(session.scalars(near), key=lambda one: (one.name.casefold(), one.id))
+    least = association.charter(session).smallest_group
+    said = situation(
+        session, reports.schedules(session, found), year=year, today=clock.today(), least=least
+    )
+    initiatives = [
+        Reported(one.initiative.id, one.initiative.name, one.reporting, one.goals, bool(one.latest))
+        for one in said.standings
+    ]
+    return Participation(year, initiatives, said.results, said.summary, said.outside)
+
+
+def _plan(session: Session, year: int) -> Statements:
+    """Return the newest version of a budget, which is the one that a plan would adopt."""
+    plan = budget.plan(session, year, newest=True)
+    exhibits: dict[str, tuple[Part, ...]] = {}
+    lacks, ore = [], {}
+    if plan:
+        years = [_expected(plan, one) for one in plan.years]
+        exhibits = {
+            "budget": (plan.table,),
+            "planned": (operations.planned(years, _names(session)),),
+        }
+        ore = years[0].operations(plan.lines)
+    else:
+        lacks.append(Lack(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
+    if contributions := budget.contributions_table(session, year):
+        exhibits["contributions"] = (contributions,)
+    else:
+        text = f"Medlemmarnas bidrag för {year} är inte fördelade."
+        lacks.append(Lack(text, f"/bidrag/{year}", stops=False))
+    named = _by_name(*fields.of_year(year), *fields.expected("Budget", ore))
+    made = Statements(Kind.PLAN, year, exhibits, named, lacks=tuple(lacks))
+    return replace(made, faults=tuple(checks.added(made.tables)))

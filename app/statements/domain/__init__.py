@@ -70,6 +70,7 @@ class Lack:
 
     text: str
     href: str
+    stops: bool = True  # otherwise the tables can be printed without it
 
 
 @dataclass(frozen=True, slots=True)

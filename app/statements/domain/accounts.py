@@ -1,0 +1,244 @@
+"""Resultaträkning, balansräkning, kassaflödesanalys and notes, as LKBR sets them out. Pure."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from datetime import date
+
+from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, Line, Section
+from app.books.domain.outcome import Outcome
+from app.figures.domain.exhibits import Table
+from app.kernel.words import day_words
+from app.statements.domain import HEADINGS, Part
+from app.statements.domain.sheet import Column, Item, heading, table, total
+
+
+@dataclass(frozen=True, slots=True)
+class Books:
+    """A year, or its first part, and the whole year before if it is known."""
+
+    now: Outcome
+    before: Outcome | None
+    lines: Mapping[str, Line]
+
+    def columns(
+        self, amounts: Callable[[Outcome], Mapping[str, int]], *, on_day: bool = False
+    ) -> list[Column]:
+        """Return this year and last, headed by their periods or by their last days."""
+        last = self.now.year - 1
+        if on_day:
+            words = self.now.ends_on.isoformat(), date(last, 12, 31).isoformat()
+        else:
+            words = period(self.now), str(last) if self.now.whole_year else f"Helår {last}"
+        return [
+            Column(name, amounts(one), links(one)) if one else Column(name)
+            for name, one in zip(words, (self.now, self.before), strict=True)
+        ]
+
+
+def period(booked: Outcome) -> str:
+    """Write "2024", or "januari–augusti 2025" as short as a column wants it."""
+    if booked.whole_year:
+        return str(booked.year)
+    month = day_words(booked.ends_on, "MMMM")[:3]
+    return f"{'jan' if booked.ends_on.month == 1 else f'jan–{month}'} {booked.year}"
+
+
+def links(booked: Outcome) -> dict[str, str]:
+    """Return where the accounts behind each line, section and initiative are."""
+    keys = (*booked.lines, *Section)
+    return {key: f"/bokforing/{booked.year}/rader/{key}" for key in keys} | {
+        initiative_key(one): f"/bokforing/{booked.year}/insatser/{one}"
+        for one in booked.initiatives
+    }
+
+
+def initiative_key(initiative_id: int) -> str:
+    """Return the key of an initiative's row."""
+    return f"initiative-{initiative_id}"
+
+
+def _section(section: Section, *, rare: bool = False) -> Item:
+    return Item(section, SECTION_WORDS[section], note=str(NOTES.get(section, "")), rare=rare)
+
+
+def results(sums: Mapping[Section, int]) -> dict[str, int]:
+    """Return the rows of a resultaträkning from its sections; what is spent has a minus."""
+    ore: dict[str, int] = {one: -one.sign * sums.get(one, 0) for one in RESULTS}
+    operating = ore[Section.INCOME] + ore[Section.COST] + ore[Section.DEPRECIATION]
+    after_fin = operating + ore[Section.FIN_INCOME] + ore[Section.FIN_COST]
+    result = after_fin + ore[Section.EXTRAORDINARY]
+    return ore | {"operating_result": operating, "after_fin": after_fin, "result": result}
+
+
+def _result_word(booked: Outcome) -> str:
+    return "Årets resultat" if booked.whole_year else "Periodens resultat"
+
+
+def income_statement(books: Books) -> Table:
+    """Return the resultaträkning."""
+    items = (
+        *map(_section, (Section.INCOME, Section.COST, Section.DEPRECIATION)),
+        total("operating_result", "Verksamhetens resultat"),
+        *map(_section, (Section.FIN_INCOME, Section.FIN_COST)),
+        total("after_fin", "Resultat efter finansiella poster"),
+        _section(Section.EXTRAORDINARY),
+        total("result", _result_word(books.now)),
+    )
+    columns = books.columns(lambda one: results({part: one.total(part) for part in RESULTS}))
+    return table("income_statement", HEADINGS["income_statement"], items, columns)
+
+
+def _balances(booked: Outcome) -> dict[str, int]:
+    ore: dict[str, int] = {one: booked.total(one) for one in Section if one.is_balance}
+    debts = ore[Section.LONG_DEBT] + ore[Section.LIABILITIES]
+    return ore | {
+        "current_assets": ore[Section.RECEIVABLES] + ore[Section.CASH],
+        "assets": booked.assets,
+        "equity_brought": booked.equity - booked.result,
+        "result": booked.result,
+        "equity_and_liabilities": booked.equity + ore[Section.PROVISIONS] + debts,
+    }
+
+
+def balance_sheet(books: Books) -> Table:
+    """Return the balansräkning."""
+    items = (
+        heading("assets_heading", "Tillgångar"),
+        _section(Section.FIXED_ASSETS, rare=True),
+        *map(_section, (Section.RECEIVABLES, Section.CASH)),
+        total("current_assets", "Summa omsättningstillgångar"),
+        total("assets", "Summa tillgångar"),
+        heading("debts_heading", "Eget kapital, avsättningar och skulder"),
+        Item("equity_brought", "Balanserat resultat"),
+        Item("result", _result_word(books.now)),
+        total(Section.EQUITY, "Summa eget kapital", str(NOTES[Section.EQUITY])),
+        _section(Section.PROVISIONS, rare=True),
+        _section(Section.LONG_DEBT, rare=True),
+        _section(Section.LIABILITIES),
+        total("equity_and_liabilities", "Summa eget kapital, avsättningar och skulder"),
+    )
+    columns = books.columns(_balances, on_day=True)
+    return table("balance_sheet", HEADINGS["balance_sheet"], items, columns)
+
+
+def _opening(books: Books, booked: Outcome) -> Outcome | None:
+    """Return the balances that a year began with: its own, or those of last year's end."""
+    return booked.opening or (books.before if booked is books.now else None)
+
+
+def _flows(booked: Outcome, opening: Outcome | None) -> dict[str, int]:
+    ore = {"result": booked.result, "closing": booked.total(Section.CASH)}
+    if opening is None:
+        return ore
+    grew = {one: booked.total(one) - opening.total(one) for one in Section if one.is_balance}
+    written_off = booked.total(Section.DEPRECIATION)
+    non_cash = written_off + grew[Section.PROVISIONS]
+    working = grew[Section.LIABILITIES] - grew[Section.RECEIVABLES]
+    return ore | {
+        "non_cash": non_cash,
+        "before_working_capital": booked.result + non_cash,
+        "receivables_change": -grew[Section.RECEIVABLES],
+        "liabilities_change": grew[Section.LIABILITIES],
+        "operating": booked.result + non_cash + working,
+        "investing": -grew[Section.FIXED_ASSETS] - written_off,
+        "financing": grew[Section.LONG_DEBT],
+        "direct": grew[Section.EQUITY] - booked.result,
+        "change": grew[Section.CASH],
+        "opening": opening.total(Section.CASH),
+    }
+
+
+def _flow_columns(books: Books) -> list[Column]:
+    return books.columns(lambda one: _flows(one, _opening(books, one)))
+
+
+_DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
+
+
+def cash_flow(books: Books) -> Table:
+    """Return the kassaflödesanalys, by the indirect method."""
+    items = (
+        Item("result", _result_word(books.now)),
+        Item("non_cash", "Justering för ej likviditetspåverkande poster"),
+        total(
+            "before_working_capital", "Medel från verksamheten före förändring av rörelsekapital"
+        ),
+        Item("receivables_change", "Ökning (−) eller minskning av kortfristiga fordringar"),
+        Item("liabilities_change", "Ökning eller minskning (−) av kortfristiga skulder"),
+        total("operating", "Kassaflöde från den löpande verksamheten"),
+        Item("investing", "Kassaflöde från investeringsverksamheten"),
+        Item("financing", "Kassaflöde från finansieringsverksamheten"),
+        _DIRECT,
+        total("change", "Årets kassaflöde"),
+        Item("opening", "Likvida medel vid årets början"),
+        total("closing", "Likvida medel vid årets slut"),
+    )
+    columns = _flow_columns(books)
+    remark = " ".join(
+        f"Kassaflödet för {one.heading} kan inte räknas ut, eftersom ingående balanser saknas."
+        for one in columns
+        if one.ore and "opening" not in one.ore
+    )
+    return table("cash_flow", HEADINGS["cash_flow"], items, columns, remark)
+
+
+def investments(books: Books) -> Part:
+    """Return the investeringsredovisning: one sentence when nothing is owned or bought."""
+
+    def amounts(booked: Outcome) -> dict[str, int]:
+        ore = {
+            "depreciation": -booked.total(Section.DEPRECIATION),
+            "closing": booked.total(Section.FIXED_ASSETS),
+        }
+        if opening := _opening(books, booked):
+            ore["opening"] = opening.total(Section.FIXED_ASSETS)
+            ore["invested"] = ore["closing"] - ore["opening"] - ore["depreciation"]
+        return ore
+
+    columns = books.columns(amounts)
+    if not any(columns[0].ore.values()):
+        return f"Förbundet har inte gjort några investeringar under {books.now.year}."
+    items = (
+        Item("opening", "Anläggningstillgångar vid årets början"),
+        Item("invested", "Årets investeringar, netto"),
+        Item("depreciation", "Avskrivningar"),
+        total("closing", "Anläggningstillgångar vid årets slut"),
+    )
+    return table("investments", HEADINGS["investments"], items, columns)
+
+
+def notes(books: Books) -> tuple[Table, ...]:
+    """Return the notes: the lines of four sections, and how equity has changed."""
+    listed = [_note(books, section) for section in NOTES if section is not Section.EQUITY]
+    return (*listed, _equity_note(books))
+
+
+def _named(section: Section) -> tuple[str, str]:
+    return f"note_{NOTES[section]}", f"Not {NOTES[section]}. {SECTION_WORDS[section]}"
+
+
+def _note(books: Books, section: Section) -> Table:
+    own = [line for line in books.lines.values() if line.section is section]
+
+    def amounts(booked: Outcome) -> dict[str, int]:
+        ore = booked.lines
+        return {line.key: ore.get(line.key, 0) for line in own} | {"total": booked.total(section)}
+
+    items = (*(Item(line.key, line.name, rare=True) for line in own), total("total", "Summa"))
+    return table(*_named(section), items, books.columns(amounts, on_day=section.is_balance))
+
+
+def _equity_note(books: Books) -> Table:
+    def amounts(booked: Outcome) -> dict[str, int]:
+        brought, opening = booked.equity - booked.result, _opening(books, booked)
+        began = opening.equity if opening else brought
+        ore = {"opening": began, "direct": brought - began}
+        return ore | {"result": booked.result, "total": booked.equity}
+
+    items = (
+        Item("opening", "Eget kapital vid årets början"),
+        _DIRECT,
+        Item("result", _result_word(books.now)),
+        total("total", "Summa eget kapital"),
+    )
+    return table(*_named(Section.EQUITY), items, books.columns(amounts, on_day=True))

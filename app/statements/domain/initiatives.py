@@ -1,0 +1,102 @@
+"""The annex on initiatives, from figures that have been through rule SMALL. Pure."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
+from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
+from app.figures.domain.showing import number
+from app.reports.domain.results import COLUMNS, Line, Results
+from app.statements.domain import Part
+
+_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected", Verdict.OPEN: "coming"}
+_RARE = {"others", "volume"}
+_NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
+
+
+@dataclass(frozen=True, slots=True)
+class Reported:
+    """One initiative in a year; ``reporting`` says how far its figures go."""
+
+    id: int
+    name: str
+    reporting: str
+    goals: Sequence[Outcome]
+    has_reported: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Participation:
+    """What the reports say of a year; ``summary`` is the table in words."""
+
+    year: int
+    initiatives: Sequence[Reported]
+    results: Results
+    summary: str
+    outside: Sequence[str]  # the initiatives that reported the year outside Klubba
+
+
+def _count(value: int | None) -> Cell:
+    return Cell(number(value), value)
+
+
+def _participants(found: Participation) -> Table:
+    results = found.results
+    lines = [*results.lines.values(), results.whole]
+    shown = [key for key in COLUMNS if key not in _RARE or any(one[key] != 0 for one in lines)]
+
+    def cells(line: Line) -> tuple[Cell, ...]:
+        return tuple(_count(line[key]) for key in shown)
+
+    rows = [
+        Row(f"initiative-{one.id}", one.name, cells(results.lines[one.id]))
+        for one in found.initiatives
+        if one.id in results.lines
+    ]
+    remark = f"{_NOT_PERSONS if rows[1:] else ''} {results.hidden_note}".strip()
+    rows.append(Row("total", "Summa", cells(results.whole), Weight.SUM))
+    columns = ("Insats", *(COLUMNS[key] for key in shown))
+    return Table("participants", f"Deltagare {found.year}", columns, tuple(rows), remark)
+
+
+def _charts(results: Results) -> Iterator[Chart]:
+    for caption, bars in results.charts.items():
+        key, word = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
+        rows = tuple(Row(one.label, one.label, (_count(one.value),)) for one in bars)
+        table = Table(key, caption, (word, "Deltagare"), rows)
+        yield Chart(table, (0,), f"Staplar för antalet deltagare per {word.lower()}.")
+
+
+def _goals(one: Reported) -> Table:
+    rows = tuple(
+        Row(
+            f"goal-{place}",
+            goal.text,
+            (
+                Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
+                Cell(goal.result),
+                Cell(VERDICT_WORDS[goal.verdict], mark=_MARKS[goal.verdict])
+                if goal.verdict
+                else Cell(""),
+            ),
+        )
+        for place, goal in enumerate(one.goals, 1)
+    )
+    columns = ("Mål", "Målvärde", "Resultat", "Bedömning")
+    remark = f"{summary(one.goals)}. {one.reporting}"
+    return Table(f"goals-{one.id}", f"Mål för {one.name}", columns, rows, remark)
+
+
+def annex(found: Participation) -> tuple[Part, ...]:
+    """Return participants, reasons and goals, and which initiatives the figures lack."""
+    silent: Mapping[str, Sequence[str]] = {
+        "Utan rapport för året": [one.name for one in found.initiatives if not one.has_reported],
+        "Rapporterat utanför Klubba": found.outside,
+    }
+    words = [found.summary, *(f"{why}: {', '.join(who)}." for why, who in silent.items() if who)]
+    counted: tuple[Part, ...] = (
+        (_participants(found), *_charts(found.results)) if found.results.lines else ()
+    )
+    goals = (_goals(one) for one in found.initiatives if one.goals)
+    text = " ".join(filter(None, words))
+    return (*filter(None, [text]), *counted, *goals)

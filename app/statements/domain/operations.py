@@ -1,0 +1,231 @@
+"""The tables that set the books beside budget, forecast and earlier years. Pure."""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from app.books.domain.lines import RESULTS, Line, Section
+from app.books.domain.outcome import KeyFigures, Outcome, Post
+from app.budget.domain import plan
+from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
+from app.figures.domain.showing import number
+from app.kernel.money import HARD_SPACE
+from app.statements.domain import HEADINGS
+from app.statements.domain.accounts import Books, initiative_key, period
+from app.statements.domain.sheet import UNKNOWN, Column, Item, table, total
+
+OVERVIEW_YEARS = 5
+DEVIATION = "Avvikelse"
+_UNNAMED = "unnamed"
+_REST = (
+    Item(_UNNAMED, "Inte fördelat på någon insats", rare=True),
+    total("total", "Summa insatser"),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Expected:
+    """A whole year's budget or forecast; ``heading`` is "Budget 2026"."""
+
+    heading: str
+    ore: Mapping[plan.Item, int]
+    href: str = ""
+
+    @property
+    def initiatives(self) -> list[tuple[plan.Item, int]]:
+        """Return what goes to initiatives, named or not."""
+        return [(item, ore) for item, ore in self.ore.items() if item.line in plan.FRAME_LINES]
+
+    def operations(self, lines: Mapping[str, Line]) -> dict[str, int]:
+        """Return it on the rows of the driftredovisning."""
+        by_line = [(item.line, ore) for item, ore in self.ore.items()]
+        return _operations(lines, by_line, sum(ore for _, ore in self.initiatives))
+
+
+def _key_column(year: KeyFigures) -> Column:
+    cost = None if year.cost is None else -year.cost
+    known = {"income": year.income, "cost": cost, "result": year.result, "equity": year.equity}
+    ore = {key: value for key, value in known.items() if value is not None}
+    if ore.keys() >= {"income", "cost", "result"}:
+        ore["financial"] = ore["result"] - ore["income"] - ore["cost"]
+    behind = {key: f"/bokforing/{year.year}/rader/{key}" for key in ("income", "cost", "equity")}
+    return Column(str(year.year), ore, behind if year.booked else {})
+
+
+def overview(years: Sequence[KeyFigures]) -> Table:
+    """Return five years, the newest first; the oldest are left out when nothing is known."""
+    shown = list(years)
+    while len(shown) > 1 and shown[-1] == KeyFigures(shown[-1].year):
+        shown.pop()
+    items = (
+        Item("income", "Verksamhetens intäkter"),
+        Item("cost", "Verksamhetens kostnader"),
+        Item("financial", "Finansnetto och övriga poster", rare=True),
+        total("result", "Årets resultat"),
+        Item("equity", "Eget kapital"),
+    )
+    remark = "Soliditet är eget kapital i procent av summa tillgångar."
+    money = table("overview", HEADINGS["overview"], items, [*map(_key_column, shown)], remark)
+    staff = (UNKNOWN if one.staff is None else Cell(number(one.staff), one.staff) for one in shown)
+    others = (
+        Row("solidity", "Soliditet", tuple(per_cent(one.solidity) for one in shown)),
+        Row("staff", "Antal anställda", tuple(staff)),
+    )
+    return replace(money, rows=money.rows + others)
+
+
+def per_cent(value: int | None) -> Cell:
+    """Return whole per cent."""
+    return UNKNOWN if value is None else Cell(f"{number(value)}{HARD_SPACE}%", value, Unit.PER_CENT)
+
+
+def _is_for_initiative(post: Post) -> bool:
+    """Say whether a cost is an initiative's; so is that of a project with a line of its own."""
+    named = post.initiative_id is not None or post.object_name == post.line.name
+    return named or post.line.key in plan.FRAME_LINES
+
+
+def _spent(booked: Outcome) -> list[tuple[plan.Item, int]]:
+    """Return the costs of initiatives, as a budget would have them."""
+    return [
+        (plan.Item(post.line.key, post.object_name, post.initiative_id), post.ore)
+        for post in filter(_is_for_initiative, booked.costs)
+    ]
+
+
+def _operations(
+    lines: Mapping[str, Line], ore: Collection[tuple[str, int]], initiatives: int
+) -> dict[str, int]:
+    """Return the rows of the driftredovisning; what is spent has a minus."""
+    sums: Counter[Section] = Counter()
+    for key, value in ore:
+        sums[lines[key].section] += value
+    fees = sum(value for key, value in ore if plan.is_contribution(key))
+    spent = sums[Section.COST] + sums[Section.DEPRECIATION]
+    net_cost = sums[Section.INCOME] - fees - spent
+    result = -sum(section.sign * sums[section] for section in RESULTS)
+    return {
+        "income": sums[Section.INCOME],
+        "cost": -sums[Section.COST],
+        "initiatives": -initiatives,
+        "administration": initiatives - spent,
+        "other_income": sums[Section.INCOME] - fees,
+        "net_cost": net_cost,
+        "fees": fees,
+        "financial": result - net_cost - fees,
+        "result": result,
+    }
+
+
+def _beside(
+    books: Books, own: Sequence[Column], budget: Column | None, forecast: Column | None
+) -> list[Column]:
+    """Return outcome, budget, forecast and last year; a part of a year is no deviation."""
+    now, before = own
+    columns = [replace(now, heading=f"Utfall {period(books.now)}")]
+    columns += [one for one in (budget, forecast) if one]
+    whole = forecast or (now if books.now.whole_year else None)
+    if budget and whole:
+        columns.append(whole.less(budget, DEVIATION))
+    return [*columns, replace(before, heading=f"Utfall {books.now.year - 1}")]
+
+
+def _deviation_remark(columns: Iterable[Column], forecast: Expected | None) -> str:
+    if all(one.heading != DEVIATION for one in columns):
+        return ""
+    return f"Avvikelsen är {'prognosen' if forecast else 'utfallet'} minus budgeten."
+
+
+def operating(books: Books, budget: Expected | None, forecast: Expected | None) -> Table:
+    """Return the driftredovisning."""
+
+    def booked(one: Outcome) -> dict[str, int]:
+        ore = _operations(books.lines, one.lines.items(), sum(ore for _, ore in _spent(one)))
+        return ore | {"equity": one.equity, "cash": one.total(Section.CASH)}
+
+    def expected(one: Expected | None) -> Column | None:
+        if one is None:
+            return None
+        ore = one.operations(books.lines)
+        ore["equity"] = books.now.equity - books.now.result + ore["result"]
+        return Column(one.heading, ore, {"result": one.href})
+
+    items = (
+        Item("initiatives", "Insatser"),
+        Item("administration", "Administration och övriga kostnader"),
+        Item("other_income", "Andra intäkter än medlemmarnas bidrag", rare=True),
+        total("net_cost", "Nettokostnad"),
+        Item("fees", "Medlemmarnas bidrag"),
+        Item("financial", "Finansnetto och övriga poster", rare=True),
+        total("result", "Resultat"),
+        Item("equity", "Utgående eget kapital"),
+        Item("cash", "Likvida medel"),
+    )
+    # "Andra intäkter" is more than the line of the same key.
+    own = [
+        replace(one, links={key: one.links.get(key, "") for key in ("equity", "cash")})
+        for one in books.columns(booked)
+    ]
+    columns = _beside(books, own, expected(budget), expected(forecast))
+    remark = _deviation_remark(columns, forecast)
+    return table("operating", HEADINGS["operating"], items, columns, remark)
+
+
+class _Initiatives:
+    """The rows of a table of initiatives; one that Klubba does not follow is known by its name."""
+
+    def __init__(self, names: Mapping[int, str]) -> None:
+        self._labels = {initiative_key(key): name for key, name in names.items()}
+        self._keys = {plan.folded(name): key for key, name in self._labels.items()}
+
+    def _key(self, item: plan.Item) -> str:
+        if item.initiative_id:
+            return initiative_key(item.initiative_id)
+        if not item.name:
+            return _UNNAMED
+        key = self._keys.setdefault(plan.folded(item.name), f"named-{plan.folded(item.name)}")
+        self._labels.setdefault(key, item.name)
+        return key
+
+    def summed(self, amounts: Iterable[tuple[plan.Item, int]]) -> Mapping[str, int]:
+        """Return öre by row, and their sum."""
+        found: Counter[str] = Counter()
+        for item, ore in amounts:
+            found.update({self._key(item): ore, "total": ore})
+        return found
+
+    def filled(self, column: Column) -> Column:
+        """Return a column with nought for each initiative that only the others have."""
+        return replace(column, ore={one.key: column.ore.get(one.key, 0) for one in self.items})
+
+    @property
+    def items(self) -> list[Item]:
+        """Return the rows, by name."""
+        named = sorted(self._labels.items(), key=lambda one: plan.folded(one[1]))
+        return [*(Item(key, label, rare=True) for key, label in named), *_REST]
+
+
+def costs(
+    books: Books, budget: Expected | None, forecast: Expected | None, names: Mapping[int, str]
+) -> Chart:
+    """Return what each initiative has cost, against its budget."""
+    rows = _Initiatives(names)
+    now, before = books.columns(lambda one: rows.summed(_spent(one)))
+    expected = [
+        Column(one.heading, rows.summed(one.initiatives)) if one else None
+        for one in (budget, forecast)
+    ]
+    own = rows.filled(now), rows.filled(before) if books.before else before
+    columns = _beside(books, own, *(rows.filled(one) if one else None for one in expected))
+    remark = _deviation_remark(columns, forecast)
+    made = table("costs", HEADINGS["costs"], rows.items, columns, remark)
+    series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
+    return Chart(made, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")
+
+
+def planned(years: Sequence[Expected], names: Mapping[int, str]) -> Chart:
+    """Return what a budget and its plan years set aside for each initiative."""
+    rows = _Initiatives(names)
+    columns = [Column(one.heading, rows.summed(one.initiatives)) for one in years]
+    made = table("planned", HEADINGS["planned"], rows.items, [*map(rows.filled, columns)])
+    return Chart(made, (0,), "Staplar för vad budgeten avsätter till varje insats.")
