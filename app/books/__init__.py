@@ -2,6 +2,11 @@
 
 from flask import Flask
 
+from app.books import cli, domain
+from app.kernel import errors
+
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    app.cli.add_command(cli.commands)

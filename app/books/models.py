@@ -7,10 +7,10 @@ from typing import Any
 from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.books.domain import BookState, Chart
-from app.books.domain.ledger import Ledger
-from app.books.domain.lines import Section
-from app.books.domain.outcome import Place
+from app.books.domain import STATE_TAGS, BookState, Chart, charts
+from app.books.domain.ledger import Ledger, dimension_of
+from app.books.domain.lines import NOTES, Section
+from app.books.domain.outcome import Place, period_words
 from app.kernel.db import Base, in_enum
 
 _IN_USE = text("state = 'in_use'")
@@ -55,6 +55,47 @@ class Book(Base):
     def places(self) -> dict[str, Place]:
         """Return where its accounts and objects belong, by their keys."""
         return {one.key: Place(one.line, one.initiative_id) for one in self.placements}
+
+    @property
+    def to_place(self) -> list[str]:
+        """Return the keys of its accounts with a balance, and of their objects."""
+        return self.ledger.to_place(self.year_index, self.dimension)
+
+    @property
+    def new(self) -> list[str]:
+        """Return those of them that nobody has answered for."""
+        places = self.places
+        return [key for key in self.to_place if key not in places]
+
+    @property
+    def unplaced(self) -> list[str]:
+        """Return the accounts that have a balance and no line (rule PLACE)."""
+        return [key for key in self.new if not dimension_of(key)]
+
+    def shares(self, other: "Book", key: str) -> bool:
+        """Say whether it has placed what a key means in another; numbers of objects are reused."""
+        same = not dimension_of(key) or self.ledger.names.get(key) == other.ledger.names.get(key)
+        return same and self.chart is other.chart and key in self.places
+
+    def own_line_section(self, key: str) -> Section | None:
+        """Return where a line with the name of an account or object would stand, if anywhere."""
+        section = charts.section_of(self.ledger, self.chart, key)
+        return section if section in NOTES and self.ledger.names.get(key) else None
+
+    @property
+    def called(self) -> str:
+        """Return "bokföringen för 2024"."""
+        return f"bokföringen för {period_words(self.ends_on)}" if self.ends_on else self.filename
+
+    @property
+    def tag(self) -> tuple[str, str]:
+        """Return its state as a shape and a word."""
+        return STATE_TAGS[self.state]
+
+    @property
+    def place(self) -> str:
+        """Return the path of its page."""
+        return f"/bokforing/filer/{self.id}"
 
 
 class Placement(Base):

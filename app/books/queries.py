@@ -1,19 +1,22 @@
 """What the books say: the lines, a year's öre on them, and the key figures of many years."""
 
+from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from datetime import date
+from typing import Self
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.association.domain.charter import PartyType
 from app.association.models import MemberOrganisation
-from app.books.domain import BookState
+from app.books.domain import WAITING, BookState, charts, checks
 from app.books.domain.ledger import Balances
 from app.books.domain.lines import Line, Section, all_lines, member_line, own_key
-from app.books.domain.outcome import KeyFigures, Outcome, Placing
+from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing
 from app.books.models import Book, OwnLine, TypedYear
+from app.followup.models import Initiative
 from app.kernel import db
 
 
@@ -98,3 +101,152 @@ def key_figures(session: Session, years: Iterable[int]) -> dict[int, KeyFigures]
                 booked=True,
             )
     return found
+
+
+def typed_year(session: Session, year: int) -> TypedYear | None:
+    """Return what has been typed of a year."""
+    asked = select(TypedYear).filter_by(year=year).execution_options(populate_existing=True)
+    return session.scalar(asked)
+
+
+def first_year(session: Session) -> int | None:
+    """Return the earliest year that has books in use or typed figures."""
+    booked = session.scalar(select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE))
+    typed = session.scalar(select(func.min(TypedYear.year)))
+    return min(filter(None, (booked and booked.year, typed)), default=None)
+
+
+def book(session: Session, book_id: int) -> Book:
+    """Return one book; raises NotFound."""
+    return db.required(session.get(Book, book_id))
+
+
+def version(session: Session, book_id: int) -> int | None:
+    """Return the version that a book has right now; None when it is gone."""
+    return session.scalar(select(Book.version_id).filter_by(id=book_id))
+
+
+def books(session: Session) -> list[Book]:
+    """Return every file, the latest read first."""
+    return list(session.scalars(select(Book).order_by(Book.id.desc())))
+
+
+def in_use_to(session: Session, day: date | None) -> Book | None:
+    """Return the book in use that ends on a day."""
+    return session.scalar(select(Book).filter_by(state=BookState.IN_USE, ends_on=day))
+
+
+def waiting(session: Session, year: int) -> Book | None:
+    """Return the latest file of a year that has been read and is not used yet."""
+    within = Book.ends_on.between(date(year, 1, 1), date(year, 12, 31))
+    asked = select(Book).where(Book.state.in_(WAITING), within).order_by(Book.id.desc())
+    return session.scalars(asked.limit(1)).first()
+
+
+def earlier_places(session: Session, found: Book) -> dict[str, Place]:
+    """Return the places that other books give a book's keys: the nearest one in use counts."""
+    day = found.ends_on or date.max
+    others = [one for one in books(session) if one is not found]
+    others.sort(
+        key=lambda one: (one.state is not BookState.IN_USE, abs((one.ends_on or date.min) - day))
+    )
+    places: dict[str, Place] = {}
+    wanted = set(found.new)
+    for one in others:
+        for key, place in one.places.items():
+            if key in wanted and key not in places and one.shares(found, key):
+                places[key] = place
+    return places
+
+
+def suggestions(session: Session, found: Book) -> dict[str, Place]:
+    """Return where the accounts and objects that are new probably belong."""
+    known, ledger, year = lines(session), found.ledger, (found.ends_on or date.max).year
+    running = {
+        one.id: one.name
+        for one in _initiatives(session)
+        if one.starts_on.year <= year <= one.ends_on.year + 1  # the last bill comes afterwards
+    }
+    places = {}
+    for key in found.new:
+        is_cost = charts.section_of(ledger, found.chart, key) is Section.COST
+        name = ledger.names.get(key, "") if is_cost else ""
+        places[key] = Place(
+            charts.suggested_line(ledger, found.chart, key, known),
+            charts.suggested_initiative(name, running),
+        )
+    return places
+
+
+@dataclass(frozen=True, slots=True)
+class _InitiativeRow:
+    id: int
+    name: str
+    starts_on: date
+    ends_on: date
+
+
+def _initiatives(session: Session) -> list[_InitiativeRow]:
+    asked = select(Initiative.id, Initiative.name, Initiative.starts_on, Initiative.ends_on)
+    return db.read(session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on))
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceNames:
+    """What lines and initiatives are called; those of the same name are told apart by the start."""
+
+    lines: dict[str, Line]
+    initiatives: dict[int, str]
+
+    @classmethod
+    def of(cls, session: Session) -> Self:
+        """Return the names as they are now."""
+        rows = _initiatives(session)
+        times = Counter(one.name for one in rows)
+        names = {
+            one.id: f"{one.name} ({one.starts_on})" if times[one.name] > 1 else one.name
+            for one in rows
+        }
+        return cls(lines(session), names)
+
+    def __call__(self, place: Place) -> str:
+        """Return a place in words."""
+        line = self.lines[place.line].name if place.line else "Samma rad som kontot"
+        return ", ".join(filter(None, (line, self.initiatives.get(place.initiative_id or 0))))
+
+
+def own_lines(session: Session) -> Sequence[OwnLine]:
+    """Return the lines that the association has added."""
+    return session.scalars(select(OwnLine).order_by(OwnLine.id)).all()
+
+
+def own_line(session: Session, line_id: int) -> OwnLine:
+    """Return one of them; raises NotFound."""
+    return db.required(session.get(OwnLine, line_id))
+
+
+def breaks(session: Session, year: int) -> list[checks.Break]:
+    """Return where the year's latest book begins otherwise than the last year's ended."""
+    found = _in_use(session, year, year)
+    return breaks_of(session, found[-1]) if found else []
+
+
+def breaks_of(session: Session, found: Book) -> list[checks.Break]:
+    """Return the same of one book (rule BOOKS); nothing when either side is unknown."""
+    opened = found.ledger.years[found.year_index].opening
+    last = found.ends_on and in_use_to(session, date(found.ends_on.year - 1, 12, 31))
+    if not (last and opened):
+        return []
+    known = lines(session)
+    sections = {
+        key: known[place.line].section
+        for key, place in (last.places | found.places).items()
+        if place.line
+    }
+    closed = last.ledger.years[last.year_index].closing
+    if closed.keys() & opened.keys() and last.chart is found.chart:
+        equity = [key for key, section in sections.items() if section is Section.EQUITY]
+        return checks.breaks(closed, opened, last.ledger.names | found.ledger.names, equity)
+    # Somebody else keeps the books now, on other accounts: only the sums can be compared.
+    was, now = db.required(of_book(last, known)), db.required(of_book(found, known)).opening
+    return checks.breaks_by_section(was, db.required(now))

@@ -4,10 +4,17 @@ from dataclasses import asdict, dataclass, field
 from datetime import date
 from typing import Any, Self
 
+_RESERVED = {"1": "Kostnadsställe", "2": "Kostnadsbärare", "6": "Projekt"}
+
 
 def object_key(dimension: str, code: str) -> str:
     """Return "6:101"; the key of an account is its number, which has no colon."""
     return f"{dimension}:{code}"
+
+
+def is_balance(account: str) -> bool:
+    """Say whether the number is one of the balansräkning, in BAS and Kommun-Bas alike."""
+    return account.startswith(("1", "2"))
 
 
 def dimension_of(key: str) -> str:
@@ -27,6 +34,17 @@ class Balances:
     results: dict[str, int] = field(default_factory=dict)
     # By object, then by account: parts of ``results``, never to be added to them.
     parts: dict[str, dict[str, int]] = field(default_factory=dict)
+
+    @property
+    def sums(self) -> tuple[int, int, int]:
+        """Return the sums of opening balances, closing balances and results."""
+        return sum(self.opening.values()), sum(self.closing.values()), sum(self.results.values())
+
+    @property
+    def amounts(self) -> dict[str, int]:
+        """Return what every account ends with; also 0 for one whose objects cancel out."""
+        parted = {account: 0 for amounts in self.parts.values() for account in amounts}
+        return parted | {key: ore for key, ore in (self.closing | self.results).items() if ore}
 
     def stored(self) -> dict[str, Any]:
         """Return it as JSON holds it."""
@@ -59,6 +77,38 @@ class Ledger:
     years: dict[int, Balances] = field(default_factory=dict)
     skipped: dict[str, int] = field(default_factory=dict)  # kinds of records, and how many
     remarks: list[str] = field(default_factory=list)
+
+    def to_place(self, index: int = 0, dimension: str = "") -> list[str]:
+        """Return the accounts with a balance in a year or the one before, then their objects."""
+        years = [self.years[one] for one in (index, index - 1) if one in self.years]
+        accounts = {key for year in years for key in year.amounts}
+        accounts |= {key for year in years for key, ore in year.opening.items() if ore}
+        objects = {key for year in years for key in year.parts if dimension_of(key) == dimension}
+        return [*sorted(accounts), *sorted(objects)]
+
+    def used_dimensions(self) -> dict[str, str]:
+        """Return the names of the dimensions whose objects have amounts, the likeliest first."""
+        used = {dimension_of(key) for year in self.years.values() for key in year.parts}
+        order = sorted(used, key=lambda one: (one != "6", one == "1", one))
+        return {one: self.dimensions.get(one) or _RESERVED.get(one, one) for one in order}
+
+    def facts(self) -> list[tuple[str, object]]:
+        """Return what the file says of itself, as term and value; a value may be empty."""
+        return [
+            ("Företag", self.company),
+            ("Organisationsnummer", self.organisation_number),
+            ("Format", self.form),
+            ("Program", self.program),
+            ("Skriven", self.made_on),
+            ("Konton i kontoplanen", self.accounts),
+            ("Verifikationer", self.vouchers),
+            ("Kontrollsumma", "Stämmer" if self.checksum is not None else ""),
+            ("Överhoppat", ", ".join(f"{kind} ({n})" for kind, n in self.skipped.items())),
+        ]
+
+    def called(self, key: str) -> str:
+        """Return "4010 Insatser" of an account, and "101 Orangeriet" of an object."""
+        return f"{key.split(':', 1)[-1]} {self.names.get(key, '')}".strip()
 
     def stored(self) -> dict[str, Any]:
         """Return it as JSON holds it."""

@@ -115,6 +115,11 @@ def member_key(member_id: int) -> str:
     return f"member-{member_id}"
 
 
+def is_member(key: str) -> bool:
+    """Say whether a key is such a one."""
+    return key.startswith("member-")
+
+
 def member_line(member_id: int, name: str) -> Line:
     """Return that line; the state's two members share ``STATE``."""
     return Line(member_key(member_id), f"Driftbidrag från {name}", Section.INCOME)

@@ -12,6 +12,7 @@ from typing import TypeVar
 
 from app.books.domain.ledger import Balances, dimension_of
 from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, Line, Section
+from app.kernel.words import day_words
 
 K = TypeVar("K")
 
@@ -24,6 +25,12 @@ def whole_kronor(ore: int) -> int:
 def is_year_end(day: date) -> bool:
     """Say whether books that end on the day are a whole year's."""
     return (day.month, day.day) == (12, 31)
+
+
+def period_words(ends_on: date) -> str:
+    """Return "2024", or "2026 till och med 31 augusti"."""
+    part = "" if is_year_end(ends_on) else f" till och med {day_words(ends_on, 'd MMMM')}"
+    return f"{ends_on.year}{part}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,7 +141,7 @@ class Placing:
         }
         return tuple(
             post
-            for account, ore in sorted((balances.closing | balances.results).items())
+            for account, ore in sorted(balances.amounts.items())
             for post in self._parted(account, ore, objects)
             if post.ore
         )

@@ -7,6 +7,7 @@ from app.devtools.demo.afterwards import happen_afterwards
 from app.devtools.demo.answers import answer_the_summons
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.between import between_meetings
+from app.devtools.demo.bookkeeping import keep_books
 from app.devtools.demo.paying import pay
 from app.devtools.demo.people import FOUNDED, load_association
 from app.devtools.demo.plans import MEETINGS, plan_the_years
@@ -36,4 +37,5 @@ def load(session: Session) -> None:
     desk.pending()
     report(session, desk.applicant(), cast.director, clock.today())
     pay(session, cast, clock.today())
+    keep_books(session, cast.director, clock.today())
     player.mail_has_left()

@@ -1,0 +1,59 @@
+"""A file of the books, known by its content and not by its name."""
+
+import re
+from dataclasses import replace
+
+from app.books.domain import balance_list, checks, sie
+from app.books.domain.ledger import Ledger
+from app.documents.domain import MAX_UPLOAD
+from app.kernel import finding, tables, texts
+from app.kernel.errors import DomainError
+from app.kernel.reading import UnreadableError
+
+_WEB_PAGE = re.compile(rb"<!doctype html|<html", re.IGNORECASE)
+_SIE_5 = re.compile(rb"<Sie(?:Entry)?\b")
+_OTHER = (b"%PDF-", b"\x89PNG", b"\xff\xd8\xff")
+_UNSEEN = re.compile("[\x00-\x1f\x7f]")
+_LONGEST_NAME = 120
+
+
+def read(content: bytes) -> Ledger:
+    """Return what a SIE file or a balance list says.
+
+    Raises:
+        DomainError: it cannot be read, or does not balance; the sentence names the cause.
+    """
+    if len(content) > MAX_UPLOAD:
+        raise DomainError("books.too_large")
+    if not content.strip():
+        raise DomainError("books.empty")
+    ledger = checks.checked(sie.read(content) if sie.is_sie(content) else _list(content))
+    return replace(
+        ledger,
+        program=_name(ledger.program),
+        company=_name(ledger.company),
+        chart=_name(ledger.chart),
+        organisation_number=_name(ledger.organisation_number),
+        names={key: _name(name) for key, name in ledger.names.items()},
+        dimensions={key: _name(name) for key, name in ledger.dimensions.items()},
+    )
+
+
+def _list(content: bytes) -> Ledger:
+    start = content[:2048]
+    if _WEB_PAGE.search(start):
+        raise DomainError("books.web_page")
+    if _SIE_5.search(start):
+        raise DomainError("books.sie_5")
+    if start.startswith(_OTHER):
+        raise DomainError("books.other_kind")
+    try:
+        sheets = tables.sheets(content)
+    except UnreadableError as error:
+        raise DomainError("books.not_read", cause=error) from error
+    return balance_list.read([(sheet.name, sheet.rows) for sheet in sheets])
+
+
+def _name(text: str) -> str:
+    """Return a name as it is kept: on one line, and without a personnummer (rule GDPR)."""
+    return finding.without_numbers(texts.one_line(_UNSEEN.sub(" ", text[:_LONGEST_NAME])))

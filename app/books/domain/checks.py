@@ -1,0 +1,169 @@
+"""Whether books balance, and begin where the last ones ended (rule BOOKS). Pure."""
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+from datetime import date
+from enum import StrEnum
+
+from dateutil.relativedelta import relativedelta
+
+from app.books.domain.ledger import Balances, Ledger, is_balance
+from app.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
+from app.books.domain.outcome import Outcome, is_year_end
+from app.kernel.errors import DomainError
+from app.kernel.money import kronor
+
+MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
+
+
+class Standing(StrEnum):
+    """How a year adds up: programs move the result to equity at different times, or never."""
+
+    OPEN = "open"
+    UNMOVED = "unmoved"
+    CLOSED = "closed"
+    INTO_EQUITY = "closed_into_equity"
+    BROKEN = "broken"
+
+
+STANDING_WORDS = {
+    Standing.OPEN: "Går ihop. Årets resultat är inte fört till eget kapital.",
+    Standing.UNMOVED: "Går ihop. Ett tidigare års resultat är inte fört till eget kapital.",
+    Standing.CLOSED: "Går ihop. Året är avslutat.",
+    Standing.INTO_EQUITY: "Går ihop. Årets resultat ingår redan i eget kapital.",
+    Standing.BROKEN: "Går inte ihop.",
+}
+
+
+def standing(year: Balances) -> Standing:
+    """Return how the year adds up; that everything sums to nothing is only one of the ways."""
+    opening, closing, results = year.sums
+    if closing == results == 0:
+        return Standing.CLOSED
+    if closing + results == opening:
+        return Standing.UNMOVED if opening else Standing.OPEN
+    return Standing.BROKEN if closing else Standing.INTO_EQUITY
+
+
+def _fault(year: Balances) -> DomainError | None:
+    opening, closing, results = year.sums
+    difference = kronor(abs(closing + results - opening))
+    if not year.amounts:
+        return DomainError("books.no_balances")
+    if not any(year.closing.values()) and results != opening:
+        return DomainError("books.half", missing="balanskonton", difference=difference)
+    if standing(year) is not Standing.BROKEN:
+        return None
+    if all(map(is_balance, year.amounts)):
+        return DomainError("books.half", missing="resultatkonton", difference=difference)
+    sums = {"opening": kronor(opening), "closing": kronor(closing), "results": kronor(results)}
+    return DomainError("books.unbalanced", field=None, difference=difference, **sums)
+
+
+def is_comparable(year: Balances) -> bool:
+    """Say whether an earlier year of a file is whole and sound enough to stand beside its own."""
+    whole = year.ends_on is None or is_year_end(year.ends_on)
+    return whole and any(year.results.values()) and _fault(year) is None
+
+
+def checked(ledger: Ledger) -> Ledger:
+    """Return the file with remarks on what it lacks; raises DomainError if it cannot be used."""
+    own = ledger.years.get(0, Balances())
+    if ledger.vouchers and not (own.closing or own.results):
+        raise DomainError("books.only_vouchers")
+    if fault := _fault(own):
+        raise fault
+    if len(ledger.to_place()) > MOST_ACCOUNTS:
+        raise DomainError("books.too_many", most="1 000", what="konton")
+    if max(len(one.parts) for one in ledger.years.values()) > MOST_OBJECTS:
+        raise DomainError("books.too_many", most=MOST_OBJECTS, what="objekt")
+    return replace(ledger, remarks=[*ledger.remarks, *_remarks(own, ledger.years.get(-1))])
+
+
+def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
+    if standing(own) is Standing.UNMOVED:
+        yield (
+            f"Ett tidigare års resultat, {kronor(own.sums[0])}, är inte fört till eget kapital i "
+            "bokföringen. Klubba räknar in det i balanserat resultat."
+        )
+    if before and before.amounts and not is_comparable(before):
+        yield "Föregående år är ofullständigt eller går inte ihop i filen, och används inte."
+
+
+def to_keep(ledger: Ledger) -> Ledger:
+    """Return what a book holds of a file: its year, a sound year before, and their names.
+
+    Raises:
+        DomainError: its year is no calendar year.
+    """
+    own = ledger.years[0]
+    first, last = own.starts_on, own.ends_on
+    if first and last and first.year != last.year and not is_year_end(last):
+        raise DomainError("books.broken_year", starts_on=first, ends_on=last)
+    before = ledger.years.get(-1, Balances())
+    kept = replace(ledger, years={0: own, -1: before} if is_comparable(before) else {0: own})
+    used = {*kept.to_place(), *(key for year in kept.years.values() for key in year.parts)}
+    return replace(kept, names={key: name for key, name in ledger.names.items() if key in used})
+
+
+def likely_end(ledger: Ledger) -> date | None:
+    """Return the day that the books seem to reach; somebody is always asked."""
+    own, voucher = ledger.years[0], ledger.last_voucher_on
+    if own.ends_on is None:
+        return ledger.covers_to_on
+    days = [ledger.covers_to_on, ledger.made_on]
+    if voucher and (ledger.made_on or date.min) <= own.ends_on:
+        days.append(voucher + relativedelta(day=31))
+    first = own.starts_on or date(own.ends_on.year, 1, 1)
+    return min([own.ends_on, *(day for day in days if day and day >= first)])
+
+
+def check_end(year: Balances, day: date, today: date) -> None:
+    """Refuse a last day that the file cannot reach."""
+    if year.ends_on:
+        first = max(year.starts_on or date.min, date(year.ends_on.year, 1, 1))
+        if not first <= day <= year.ends_on:
+            raise DomainError(
+                "books.day_outside", field="ends_on", starts_on=first, ends_on=year.ends_on
+            )
+    if day > today:
+        raise DomainError("books.day_ahead", field="ends_on")
+
+
+@dataclass(frozen=True, slots=True)
+class Break:
+    """An account that opens a year with something else than it closed the last one with."""
+
+    account: str
+    name: str
+    closed: int
+    opened: int
+
+    @property
+    def words(self) -> str:
+        """Return both amounts and the difference in a sentence."""
+        return (
+            f"{f'{self.account} {self.name}'.strip()} slutade förra året på {kronor(self.closed)} "
+            f"men börjar året på {kronor(self.opened)}. Det skiljer "
+            f"{kronor(abs(self.opened - self.closed))}."
+        )
+
+
+def breaks(
+    closed: dict[str, int], opened: dict[str, int], names: dict[str, str], equity: Collection[str]
+) -> list[Break]:
+    """Compare account by account, but for ``equity``, where the result moves between the years."""
+    return [
+        Break(key, names.get(key, ""), closed.get(key, 0), opened.get(key, 0))
+        for key in sorted(closed.keys() | opened.keys())
+        if key not in equity and closed.get(key, 0) != opened.get(key, 0)
+    ]
+
+
+def breaks_by_section(closed: Outcome, opened: Outcome) -> list[Break]:
+    """Compare the rows of the balansräkning, where the accounts are not the same."""
+    return [
+        Break("", SECTION_WORDS[one], closed.total(one), opened.total(one))
+        for one in (*ASSETS, *DEBTS)
+        if closed.total(one) != opened.total(one)
+    ]

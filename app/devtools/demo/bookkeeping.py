@@ -1,0 +1,127 @@
+"""The demonstration's books: a SIE file for each year, which agrees with what Klubba has paid."""
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import date, timedelta
+from decimal import Decimal
+from itertools import pairwise
+from zlib import crc32
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.books import queries, services
+from app.books.domain import Chart
+from app.devtools.demo import earlier_years
+from app.devtools.demo.plans import at
+from app.devtools.seed_files import read
+from app.economy import queries as economy
+from app.kernel.actor import Actor
+from app.kernel.money import to_kronor, to_ore
+
+_WRITTEN = read("books")
+_BANK, _EQUITY, _INITIATIVES = "1930", "2067", "4010"
+_MONTHS = 12
+
+
+@dataclass(frozen=True, slots=True)
+class _Year:
+    ends_on: date
+    opening: dict[str, int]  # without equity, which is what is left
+    closing: dict[str, int]
+    results: Counter[tuple[str, str]]  # by account and project
+
+
+def keep_books(session: Session, actor: Actor, today: date) -> None:
+    """Read in every year from 2024, or else the last one, and this one as far as it has come."""
+    years: list[_Year] = []
+    if earlier_years.are_over():
+        years = [_written(session, year, n) for n, year in enumerate(earlier_years.YEARS)]
+        _type_key_figures(session, actor)
+    first = years[-1].ends_on.year + 1 if years else today.year - 1
+    so_far = max(today.replace(day=1) - timedelta(days=1), today.replace(month=1, day=1))
+    for ends_on in (*(date(year, 12, 31) for year in range(first, today.year)), so_far):
+        years.append(_later(session, ends_on, years[-1].closing if years else _balances(-1)))
+    for before, year in pairwise(years):
+        day = min(year.ends_on + timedelta(days=41), today)
+        with at(day):
+            _read_in(session, actor, year.ends_on, _file(session, year, before, day))
+
+
+def _balances(column: int) -> dict[str, int]:
+    return {number: to_ore(Decimal(ends[column])) for number, _, *ends in _WRITTEN["balances"]}
+
+
+def _results(session: Session, column: int, ends_on: date) -> Counter[tuple[str, str]]:
+    found: Counter[tuple[str, str]] = Counter()
+    for number, _, project, *amounts in _WRITTEN["results"]:
+        found[number, project] = to_ore(Decimal(amounts[column])) * ends_on.month // _MONTHS
+    for payment in economy.paid_in(session, ends_on.year):
+        if payment.paid_on and payment.paid_on <= ends_on and not payment.struck_on:
+            found[_INITIATIVES, payment.initiative.name] += payment.ore
+    return found
+
+
+def _written(session: Session, year: int, column: int) -> _Year:
+    ends_on = date(year, 12, 31)
+    results = _results(session, column, ends_on)
+    return _Year(ends_on, _balances(column), _balances(column + 1), results)
+
+
+def _later(session: Session, ends_on: date, opening: dict[str, int]) -> _Year:
+    results = _results(session, -1, ends_on)
+    number, project, kronor = _WRITTEN["later"]
+    results[number, project] = to_ore(Decimal(kronor)) * ends_on.month // _MONTHS
+    return _Year(ends_on, opening, opening | {_BANK: opening[_BANK] - results.total()}, results)
+
+
+def _file(session: Session, year: _Year, before: _Year, day: date) -> bytes:
+    projects = {project for one in (year, before) for _, project in one.results if project}
+    codes = {name: 1000 + crc32(name.encode()) % 9000 for name in sorted(projects)}
+    names = {row[0]: row[1] for row in (*_WRITTEN["balances"], *_WRITTEN["results"])}
+    lines = [
+        '#FLAGGA 0\n#PROGRAM "Byråns bokföring" 1\n#FORMAT PC8\n#SIETYP 3\n#KPTYP EUBAS97',
+        f"#GEN {day:%Y%m%d}\n#OMFATTN {year.ends_on:%Y%m%d}",
+        f'#FNAMN "{_WRITTEN["company"]}"',
+        f"#ORGNR {association.get_association(session).organisation_number}",
+        f'#KONTO {_EQUITY} "Balanserat resultat"\n#DIM 6 Projekt',
+        *(f'#KONTO {number} "{name}"' for number, name in names.items()),
+        *(f'#OBJEKT 6 {code} "{name}"' for name, code in codes.items()),
+        *_records(0, year, codes),
+        *_records(-1, before, codes),
+    ]
+    return "\n".join(lines).encode("cp437", "replace")
+
+
+def _records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
+    yield f"#RAR {index} {year.ends_on.year}0101 {year.ends_on.year}1231"
+    equity = {_EQUITY: -sum(year.opening.values())}
+    totals: Counter[str] = Counter()
+    for (number, project), ore in year.results.items():
+        totals[number] += ore
+        if project:
+            marked = f"{number} {{6 {codes[project]}}}"
+            yield f"#PSALDO {index} {year.ends_on:%Y%m} {marked} {to_kronor(ore)}"
+    kinds = {"#IB": year.opening | equity, "#UB": year.closing | equity, "#RES": dict(totals)}
+    for label, amounts in kinds.items():
+        yield from (f"{label} {index} {key} {to_kronor(ore)}" for key, ore in amounts.items())
+
+
+def _read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
+    brought = services.read(f"Bokföring {ends_on:%Y-%m}.se", content)
+    book = services.add(session, actor=actor, brought=brought)
+    period = services.Period(ends_on, Chart.BAS, book.dimension)
+    services.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
+    places = queries.suggestions(session, book)
+    services.place(session, actor=actor, book=book, version=book.version_id, places=places)
+    services.use(session, actor=actor, book=book, version=book.version_id)
+
+
+def _type_key_figures(session: Session, actor: Actor) -> None:
+    typed = {int(year): kronor for year, kronor in _WRITTEN["key_figures"].items()}
+    with at(date(earlier_years.YEARS[-1] + 1, 2, 10)):
+        for year in (*typed, *earlier_years.YEARS):
+            ore = [100 * kronor for kronor in typed.get(year, ())]
+            figures = dict(zip(services.TYPED_WORDS, ore, strict=False)) | {"staff": 0}
+            services.type_year(session, actor=actor, year=year, version=0, figures=figures)
