@@ -119,7 +119,7 @@ def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
     xml = fill.marked(template, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists
     changed = {name: _in_jinja(text, lists).encode() for name, text in xml.items()}
-    return package.written(parts, changed, _ABOUT)
+    return package.written(package.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)
 
 
 def _in_jinja(xml: str, lists: frozenset[str]) -> str:

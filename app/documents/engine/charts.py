@@ -20,8 +20,9 @@ _NAMES = (
 )
 _STRENGTHS = (1, 0.35, 0, 0.65)  # how much of the colour each series has
 _EMU = 635  # to the twip
-_BAR, _BETWEEN, _AROUND, _KEY, _HIGHEST = 230, 190, 300, 380, 9000  # twips
-_LONGEST = 48  # letters of a label; the table has all of it
+_BAR, _BETWEEN, _AROUND, _KEY, _LETTER, _HIGHEST = 220, 210, 100, 480, 92, 9000  # twips
+_ROOM = 0.22  # of the scale, beyond the longest bar
+_LONGEST = 95  # letters of a label; the table has all of it
 _TYPES = "[Content_Types].xml"
 
 
@@ -29,13 +30,12 @@ def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
     """Return the paragraph of a chart, whose part is left with the run."""
     run.charts.append(_part(chart, run))
     run.pictures += 1
-    series, number = len(chart["serier"]), len(run.charts)
-    high = _AROUND + _KEY * (series > 1) + len(chart["etiketter"]) * (_BAR * series + _BETWEEN)
+    number = len(run.charts)
     said = quoteattr(clean(chart["beskrivning"]))
     return (
         f"<w:p><w:pPr>{run.look.style('Diagram')}</w:pPr><w:r><w:drawing>"
         f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_NAMES}>'
-        f'<wp:extent cx="{run.look.width * _EMU}" cy="{min(high, _HIGHEST) * _EMU}"/>'
+        f'<wp:extent cx="{run.look.width * _EMU}" cy="{_height(chart) * _EMU}"/>'
         f'<wp:docPr id="{run.pictures}" name="Diagram {number}" descr={said}/>'
         f'<a:graphic><a:graphicData uri="{_DRAWING}/chart"><c:chart r:id="diagram{number}"/>'
         "</a:graphicData></a:graphic></wp:inline></w:drawing></w:r></w:p>"
@@ -78,24 +78,41 @@ def _texts(cells: str, texts: Sequence[str]) -> str:
     return f"<c:strRef><c:f>Blad1!{cells}</c:f><c:strCache>{_points(short)}</c:strCache></c:strRef>"
 
 
-def _series(place: int, chart: Mapping[str, Any], colour: str, letters: str) -> str:
-    one, last = chart["serier"][place], len(chart["etiketter"]) + 1
-    column = chr(ord("B") + place)
-    # Spaces that are written out: a comma would follow the language of the reader's program.
-    shown = "0\\ \\%" if chart["procent"] else "[&gt;999999]0\\ 000\\ 000;[&gt;999]0\\ 000;0"
-    if any((value or 0) < 0 for value in one["varden"]):
-        shown = "#,##0"
-    hidden = "".join(
-        f'<c:show{what} val="{int(what == "Val")}"/>'
+def _letters(font: str) -> str:
+    return (
+        f'<c:txPr><a:bodyPr rot="0" vert="horz"/><a:p><a:pPr><a:defRPr sz="850">{font}</a:defRPr>'
+        '</a:pPr><a:endParaRPr lang="sv-SE"/></a:p></c:txPr>'
+    )
+
+
+def _shown(*, value: bool) -> str:
+    return "".join(
+        f'<c:show{what} val="{int(value and what == "Val")}"/>'
         for what in ("LegendKey", "Val", "CatName", "SerName", "Percent", "BubbleSize")
     )
+
+
+def _labels(texts: Sequence[str], font: str) -> str:
+    """Return the table's own words beside the bars: a number would be written the reader's way."""
+    labels = "".join(
+        f'<c:dLbl><c:idx val="{place}"/><c:tx><c:rich><a:bodyPr wrap="none"/><a:p>'
+        f'<a:pPr><a:defRPr sz="850">{font}</a:defRPr></a:pPr><a:r>'
+        f'<a:rPr lang="sv-SE" sz="850">{font}</a:rPr><a:t>{escape(clean(text)) or " "}</a:t></a:r>'
+        f'</a:p></c:rich></c:tx><c:dLblPos val="outEnd"/>{_shown(value=True)}</c:dLbl>'
+        for place, text in enumerate(texts)
+    )
+    return f"<c:dLbls>{labels}{_letters(font)}{_shown(value=False)}</c:dLbls>"
+
+
+def _series(place: int, chart: Mapping[str, Any], colour: str, font: str) -> str:
+    one, last = chart["serier"][place], len(chart["etiketter"]) + 1
+    column = chr(ord("B") + place)
     return (
         f'<c:ser><c:idx val="{place}"/><c:order val="{place}"/>'
         f"<c:tx>{_texts(f'${column}$1', [one['rubrik']])}</c:tx>"
         f"<c:spPr>{_fill(colour, _STRENGTHS[place % len(_STRENGTHS)])}"
         f'<a:ln w="6350">{_fill(colour)}</a:ln></c:spPr><c:invertIfNegative val="0"/>'
-        f'<c:dLbls><c:numFmt formatCode="{shown}" sourceLinked="0"/>{letters}'
-        f'<c:dLblPos val="outEnd"/>{hidden}</c:dLbls>'
+        f"{_labels(one['texter'], font)}"
         f"<c:cat>{_texts(f'$A$2:$A${last}', chart['etiketter'])}</c:cat>"
         f"<c:val><c:numRef><c:f>Blad1!${column}$2:${column}${last}</c:f><c:numCache>"
         f"<c:formatCode>General</c:formatCode>{_points(one['varden'])}"
@@ -103,30 +120,54 @@ def _series(place: int, chart: Mapping[str, Any], colour: str, letters: str) -> 
     )
 
 
+def _height(chart: Mapping[str, Any]) -> int:
+    series = len(chart["serier"])
+    return min(_HIGHEST, _above(chart) + len(chart["etiketter"]) * (_BAR * series + _BETWEEN))
+
+
+def _above(chart: Mapping[str, Any]) -> int:
+    return _KEY if chart["serier"][1:] else _AROUND
+
+
+def _plot(chart: Mapping[str, Any], width: int) -> str:
+    """Return where the bars are: after their labels, which get at most half of the width."""
+    left = min(0.5, (_LETTER * max(map(len, chart["etiketter"])) + 2 * _AROUND) / width)
+    top = _above(chart) / _height(chart)
+    sides = {"x": left, "y": top, "w": 0.99 - left, "h": 0.99 - top}
+    return (
+        '<c:layout><c:manualLayout><c:layoutTarget val="inner"/><c:xMode val="edge"/>'
+        '<c:yMode val="edge"/>'
+        + "".join(f'<c:{side} val="{share:.3f}"/>' for side, share in sides.items())
+        + "</c:manualLayout></c:layout>"
+    )
+
+
+def _ends(chart: Mapping[str, Any]) -> str:
+    """Return a scale from zero, with room for the words beyond the longest bars."""
+    values = [0, *(value or 0 for one in chart["serier"] for value in one["varden"])]
+    least, most = min(values), max(*values, 100 * chart["procent"])
+    room = (most - least) * _ROOM * (1.5 if least else 1)
+    return f'<c:max val="{most + room:.2f}"/><c:min val="{least and least - room:.2f}"/>'
+
+
 def _part(chart: Mapping[str, Any], run: Run) -> str:
     colour, places = run.look.colour("Diagram"), range(len(chart["serier"]))
-    letters = (
-        f'<c:txPr><a:bodyPr/><a:lstStyle/><a:p><a:pPr><a:defRPr sz="850">{_fill("1B1F23")}'
-        f"<a:latin typeface={quoteattr(run.look.font)}/></a:defRPr></a:pPr>"
-        '<a:endParaRPr lang="sv-SE"/></a:p></c:txPr>'
-    )
+    font = f"{_fill(run.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(run.look.font)}/>"
+    letters = _letters(font)
     key = f'<c:legend><c:legendPos val="t"/><c:overlay val="0"/>{letters}</c:legend>'
-    values = [value or 0 for one in chart["serier"] for value in one["varden"]]
-    ends = '<c:max val="110"/>' if chart["procent"] and max(values) <= 100 else ""  # noqa: PLR2004
-    ends += '<c:min val="0"/>' if min(values) >= 0 else ""
     return (
         '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
         f'<c:chartSpace {_NAMES}><c:roundedCorners val="0"/><c:chart>'
-        '<c:autoTitleDeleted val="1"/><c:plotArea><c:layout/><c:barChart><c:barDir val="bar"/>'
-        '<c:grouping val="clustered"/><c:varyColors val="0"/>'
-        f"{''.join(_series(place, chart, colour, letters) for place in places)}"
+        f'<c:autoTitleDeleted val="1"/><c:plotArea>{_plot(chart, run.look.width)}'
+        '<c:barChart><c:barDir val="bar"/><c:grouping val="clustered"/><c:varyColors val="0"/>'
+        f"{''.join(_series(place, chart, colour, font) for place in places)}"
         '<c:gapWidth val="70"/><c:axId val="1"/><c:axId val="2"/></c:barChart>'
         '<c:catAx><c:axId val="1"/><c:scaling><c:orientation val="maxMin"/></c:scaling>'
         '<c:delete val="0"/><c:axPos val="l"/><c:majorTickMark val="none"/>'
         '<c:minorTickMark val="none"/><c:tickLblPos val="low"/>'
         f'<c:spPr><a:ln w="6350">{_fill(colour)}</a:ln></c:spPr>{letters}<c:crossAx val="2"/>'
         '<c:crosses val="autoZero"/><c:tickLblSkip val="1"/></c:catAx>'
-        f'<c:valAx><c:axId val="2"/><c:scaling><c:orientation val="minMax"/>{ends}</c:scaling>'
+        f'<c:valAx><c:axId val="2"/><c:scaling>{_ends(chart)}</c:scaling>'
         '<c:delete val="1"/><c:axPos val="t"/><c:crossAx val="1"/><c:crosses val="autoZero"/>'
         '<c:crossBetween val="between"/></c:valAx><c:spPr><a:noFill/></c:spPr></c:plotArea>'
         f'{key if len(places) > 1 else ""}<c:plotVisOnly val="1"/></c:chart>'

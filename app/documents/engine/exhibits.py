@@ -14,7 +14,8 @@ from app.documents.engine.vocabulary import KEEP, Run, clean, escape
 Data = Mapping[str, Any]
 
 _LETTER = {"Tabelltext": 108, "Tabelltext liten": 90}  # twips that a digit takes
-_MARGINS, _LABELS, _ROOMY = 200, 1900, 1250  # twips: of a cell, least for labels, for a column
+_MARGINS, _LABELS, _ROOMY = 220, 1900, 1250  # twips: of a cell, least for labels, for a column
+_NARROW = " \u00a0,.fijlrt"  # half as wide
 _WORDY = 16  # letters in a cell that may be broken between words
 _TOGETHER = 30  # lines of a table that is never broken
 _ENDS = 2  # rows that stay together at each end of a longer one
@@ -90,16 +91,23 @@ class _Piece(NamedTuple):
 def exhibit_xml(table: Data, run: Run) -> str:
     """Return a table, under its chart if it has one; one too wide goes on in another below."""
     chart = chart_xml(table["diagram"], run) if "diagram" in table else ""
-    tables = _AFTER.join(_table(table, piece, run) for piece in _pieces(table, run.look.width))
+    more = _run(f"{table['namn']}, fortsättning")
+    between = f"<w:p><w:pPr>{run.look.style('caption')}</w:pPr>{more}</w:p>"
+    tables = between.join(_table(table, piece, run) for piece in _pieces(table, run.look.width))
     return chart + tables + ("" if table.get("anmarkning_foljer") else _AFTER)
+
+
+def _length(text: str) -> int:
+    """Return about how many digits wide a text is."""
+    return len(text) - sum(map(text.count, _NARROW)) // 2
 
 
 def _letters(table: Data, column: int) -> tuple[int, int]:
     """Return how many letters a column needs at least, and how many it would like."""
     head = table["kolumner"][column]
     texts = [row["celler"][column] for row in table["rader"] if not _spans(row)]
-    longest = max(map(len, texts), default=0)
-    words = [len(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
+    longest = max(map(_length, texts), default=0)
+    words = [_length(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
     least = max(min(max(words), _WORDY), longest if head["tal"] else min(longest, _WORDY))
     spare = int(bool(column) and not head["tal"])
     return least + spare, max(least, longest) + spare

@@ -136,7 +136,11 @@ def _chart(chart: Chart) -> Block:
             "procent": any(cell.unit is Unit.PER_CENT for cell in cells),
             "etiketter": [label for label, _ in rows],
             "serier": [
-                {"rubrik": name, "varden": [_value(drawn[place]) for _, drawn in rows]}
+                {
+                    "rubrik": name,
+                    "varden": [_value(drawn[place]) for _, drawn in rows],
+                    "texter": [drawn[place].text for _, drawn in rows],
+                }
                 for place, name in enumerate(chart.names)
             ],
         }
@@ -144,6 +148,4 @@ def _chart(chart: Chart) -> Block:
 
 
 def _value(cell: Cell) -> int | None:
-    if cell.value is None or cell.unit is not Unit.ORE:
-        return cell.value
-    return (abs(cell.value) + 50) // 100 * (1 if cell.value > 0 else -1)
+    return round(cell.value / 100) if cell.value and cell.unit is Unit.ORE else cell.value

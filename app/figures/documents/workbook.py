@@ -19,6 +19,7 @@ _LOOKS: dict[Weight, dict[str, object]] = {
     Weight.HEADING: {"bold": True},
     Weight.SUM: {"bold": True, "top": 1},
 }
+_OF_HEADS: dict[str, object] = {"bold": True, "bottom": 1}
 _NOT_IN_NAMES = re.compile(r"[\[\]:*?/\\'\x00-\x1f]")
 _LONGEST_NAME, _WIDEST, _HEAD = 31, 60, 2  # letters, letters, the row of the heads
 
@@ -49,7 +50,7 @@ def _fill(book: Workbook, sheet: Worksheet, table: Table) -> None:
     noted = ["Not"] if table.has_notes else []
     heads = [table.columns[0], *noted, *table.columns[1:]]
     right = [False] * (1 + len(noted)) + list(table.numeric)
-    lines = [([Cell(head) for head in heads], {"bold": True, "bottom": 1}), *_lines(table)]
+    lines = [([Cell(head) for head in heads], _OF_HEADS), *_lines(table)]
     sheet.write_string(0, 0, without_numbers(table.caption), book.add_format({"bold": True}))
     for row, (cells, look) in enumerate(lines, start=_HEAD):
         for column, cell in enumerate(cells):
