@@ -215,6 +215,14 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
             "payment", "doubted_by_id", {"made_on": "Registrerad", "doubt": "Skäl"}, ("initiative",)
         ),
     ),
+    "Goda exempel": tuple(
+        Held("good_example", by, {"year": word})
+        for by, word in (
+            ("written_by_id", "Skrev ett exempel för år"),
+            ("changed_by_id", "Ändrade senast ett exempel för år"),
+            ("read_by_id", "Läste ett exempel för år"),
+        )
+    ),
     "Rekvisitioner": tuple(
         Held("payment_request", by, {"number": "Rekvisition", day: word}, ("initiative",))
         for by, day, word in (

@@ -64,12 +64,7 @@ def situation(
     choices = figures.choices(session)
 
     def of_year(wanted: int) -> Results:
-        reported = {
-            own.initiative.id: [c for one in own.sent.values() for c in counts[one.batch_id]]
-            for own in near
-            if own.individual and _sent_about(own, wanted)
-        }
-        return results(reported, choices, year=wanted, least=least)
+        return results(_reported(near, counts, wanted), choices, year=wanted, least=least)
 
     def standing(own: Schedule) -> Standing:
         sent = _sent_about(own, year)
@@ -98,9 +93,8 @@ def situation(
     found = of_year(year)
     standings = [standing(own) for own in near if year in years_of(own)]
     # A part of a year, or of its initiatives, is not compared with a whole one.
-    periods = [one for own in near if own.individual for one in own.periods]
-    awaited = any(one.unsent and one.ends_on.year == year for one in periods)
-    whole = not awaited and all(_closes_year(one.latest) for one in standings if one.latest)
+    closed = all(_closes_year(one.latest) for one in standings if one.latest)
+    whole = closed and not awaited(near, year)
     before = of_year(year - 1).whole["participants"] if whole else None
     outside = [
         own.initiative.name
@@ -111,6 +105,32 @@ def situation(
         and year not in years_of(own)
     ]
     return Situation(year, standings, found, found.summary(before), list(dict.fromkeys(outside)))
+
+
+def reported(session: Session, every: Sequence[Schedule], year: int) -> dict[int, list[Count]]:
+    """Return by initiative all figures of those that have reported participants of a year."""
+    near = [own for own in every if _sent_about(own, year)]
+    batches = [one.batch_id for own in near for one in own.sent.values()]
+    return _reported(near, figures.counts(session, batches), year)
+
+
+def _reported(
+    every: Sequence[Schedule], counts: Mapping[int, Sequence[Count]], year: int
+) -> dict[int, list[Count]]:
+    return {
+        own.initiative.id: [c for one in own.sent.values() for c in counts[one.batch_id]]
+        for own in every
+        if own.individual and _sent_about(own, year)
+    }
+
+
+def awaited(every: Sequence[Schedule], year: int) -> list[str]:
+    """Return the initiatives that have participants of a year still to report."""
+    return [
+        own.initiative.name
+        for own in every
+        if own.individual and any(one.unsent and one.ends_on.year == year for one in own.periods)
+    ]
 
 
 def _closes_year(period: Period) -> bool:

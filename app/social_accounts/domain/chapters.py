@@ -1,0 +1,123 @@
+"""Styrkort and socialt bokslut as chapters: the same goals and figures, told twice. Pure."""
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight
+from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict
+from app.social_accounts.domain import gender
+from app.social_accounts.domain.examples import PARTS
+from app.social_accounts.domain.gender import Compared
+from app.social_accounts.domain.goals import Area, goals_in
+
+_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected"}
+_EQUIVALENTS = (
+    "En helårsekvivalent motsvarar en person som försörjs ett helt år av sjukpenning, sjuk- eller "
+    "aktivitetsersättning, ersättning vid arbetslöshet, etableringsersättning eller ekonomiskt "
+    "bistånd. Talen påverkas av mycket annat än förbundets insatser."
+)
+
+
+def light(goal: Outcome) -> Cell:
+    """Return green or red, always as a word with a shape."""
+    if goal.verdict in {Verdict.REACHED, Verdict.MISSED}:
+        return Cell(VERDICT_WORDS[goal.verdict], mark=_MARKS[goal.verdict])
+    return Cell("Inte bedömt", mark="coming")
+
+
+def summary(goals: Sequence[Outcome]) -> str:
+    """Count the goals, so that no text has to: "3 av 5 mål är uppnådda."."""
+    reached = sum(one.verdict is Verdict.REACHED for one in goals)
+    judged = sum(one.verdict is not Verdict.OPEN for one in goals)
+    if not judged:
+        return "Inget mål är bedömt."
+    rest = f" {len(goals) - judged} mål går inte att bedöma." if judged < len(goals) else ""
+    return f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}.{rest}"
+
+
+def _row(key: str, goal: Outcome) -> Row:
+    return Row(key, goal.text, (Cell(goal.target), Cell(goal.result), light(goal)))
+
+
+def _planned(key: str, goal: Outcome) -> Row:
+    return Row(key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target)))
+
+
+def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
+    """Return all goals under their areas: as a plan has them, or as they came out."""
+    rows: list[Row] = []
+    for n, area in enumerate((one for one in areas if one.goals), 1):
+        rows.append(Row(str(n), area.name, weight=Weight.HEADING))
+        made = _row if results else _planned
+        rows += [made(f"{n}.{m}", goal) for m, goal in enumerate(area.goals, 1)]
+    columns = ("Målvärde", "Resultat", "Läge") if results else ("Mäts med", "Målvärde")
+    return Table("goals", f"Förbundets mål {year}", ("Mål", *columns), tuple(rows))
+
+
+def comments(goals: Sequence[Outcome], *, every: bool = False) -> tuple[str, ...]:
+    """Return the comments as a list: those of goals that are not reached, or ``every`` one."""
+    lines = [
+        f"- **{one.text.rstrip('.').replace('*', '')}:** {' '.join(one.comment.split())}"
+        for one in goals
+        if one.comment and (every or one.verdict is not Verdict.REACHED)
+    ]
+    return ("\n".join(lines),) if lines else ()
+
+
+def scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
+    """Return the styrkort: one chapter with one table."""
+    goals = goals_in(areas)
+    table = goals_table(areas, year, results=True)
+    return [Chapter(table.caption, (summary(goals), table, *comments(goals)))] if goals else []
+
+
+def _area(area: Area, before: Sequence[Outcome], year: int) -> Chapter:
+    parts: list[str | Table] = [area.text] if area.text else []
+    if area.goals:
+        # A computed measure is the same whatever the goal is called; a typed one is its text.
+        earlier = {(one.measure, one.indicator or one.text): one.result for one in before}
+        last = [earlier.get((one.measure, one.indicator or one.text), "–") for one in area.goals]
+        compared = any(one != "–" for one in last)
+        rows = []
+        for n, (goal, then) in enumerate(zip(area.goals, last, strict=True)):
+            target, result, state = _row(str(n), goal).cells
+            cells = (target, result, state, Cell(then)) if compared else (target, result, state)
+            rows.append(Row(str(n), goal.text, cells))
+        columns = ("Mål", "Målvärde", "Resultat", "Läge", f"Resultat {year - 1}")
+        table = Table(area.name, area.name, columns if compared else columns[:-1], tuple(rows))
+        parts += [table, *comments(area.goals, every=True)]
+    return Chapter(area.name, tuple(parts), level=2)
+
+
+def _example(texts: Mapping[str, str]) -> Chapter:
+    told = (f"**{word}.** {texts[name]}" for name, word in PARTS.items() if name != "heading")
+    return Chapter(texts["heading"], tuple(told), level=2)
+
+
+def accounts(
+    year: int,
+    *,
+    intro: str,
+    areas: Sequence[Area],
+    before: Sequence[Area],
+    participants: Sequence[str | Table],
+    measures: Sequence[Compared],
+    equivalents: Sequence[Table | Chart],
+    examples: Sequence[Mapping[str, str]],
+) -> Iterator[Chapter]:
+    """Yield the socialt bokslut; a chapter that has nothing to tell is left out."""
+    if intro:
+        yield Chapter("Inledning", (intro,))
+    if participants:
+        yield Chapter("Deltagarna i siffror", tuple(participants))
+    if equivalents:
+        yield Chapter("Helårsekvivalenter", (_EQUIVALENTS, *equivalents))
+    yield Chapter("Mål och resultat", (summary(goals_in(areas)),))
+    yield from (_area(one, goals_in(before), year) for one in areas if one.goals or one.text)
+    if measures:
+        index = gender.index(measures)
+        said = f"Årets index är {index.words}." if index.value is not None else "Index saknas."
+        told = f"{said} Indexet är den andel av måtten, i procent, som ligger inom sin gräns."
+        yield Chapter("Jämställdhetsindex", (told, gender.table(measures)))
+    if examples:
+        yield Chapter("Goda exempel")
+        yield from map(_example, examples)

@@ -1,0 +1,183 @@
+"""Helårsekvivalenter as a share of the inhabitants aged 20–64: years, months and charts. Pure."""
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+
+from app.figures.domain import Gender
+from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
+from app.figures.domain.showing import number, percent
+from app.kernel.money import HARD_SPACE
+from app.kernel.words import day_words, listed
+from app.social_accounts.domain.goals import NOTHING, Reading
+
+NATION, OURS = "Riket", "Förbundets kommuner"
+Key = tuple[str, Gender, int, int]  # region, gender, year, month
+Figures = Mapping[Key, tuple[int, int]]  # helårsekvivalenter and inhabitants
+_BOTH = (Gender.WOMEN, Gender.MEN)
+_SOURCE = "Källa: SCB."
+
+
+def place_of(member: str) -> str:
+    """Return "Piteå" of "Piteå kommun"; a genitive s stays, since Vännäs has one of its own."""
+    return re.sub(r"\s+(?:kommun|stad)$|^region\s+", "", member.strip(), flags=re.IGNORECASE)
+
+
+def among(regions: Iterable[str], places: Collection[str]) -> list[str]:
+    """Return the regions that are members: SCB's "Boden" is "Bodens kommun"."""
+    known = {one.casefold().replace("falu", "falun") for one in places}
+    return [one for one in regions if {one.casefold(), f"{one.casefold()}s"} & known]
+
+
+def regions_in(figures: Figures) -> list[str]:
+    """Return the kommuner in the order of the file, and the nation last."""
+    return sorted(dict.fromkeys(key[0] for key in figures), key=NATION.__eq__)
+
+
+@dataclass(frozen=True, slots=True)
+class Mean:
+    """Helårsekvivalenter and inhabitants, each added up over some months."""
+
+    count: int
+    inhabitants: int
+    months: int
+
+    @property
+    def tenths(self) -> int:
+        """Return the share in tenths of a per cent."""
+        return percent(10 * self.count, self.inhabitants)
+
+    @property
+    def monthly(self) -> tuple[int, int]:
+        """Return both numbers of a mean month."""
+        return round(self.count / self.months), round(self.inhabitants / self.months)
+
+
+def _month(figures: Figures, key: Key) -> tuple[int, int] | None:
+    region, gender, year, month = key
+    if key in figures or gender is not Gender.ALL:
+        return figures.get(key)
+    women, men = (figures.get((region, one, year, month)) for one in _BOTH)
+    return (women[0] + men[0], women[1] + men[1]) if women and men else None
+
+
+def mean(
+    figures: Figures,
+    regions: Sequence[str],
+    year: int,
+    months: Sequence[int],
+    gender: Gender = Gender.ALL,
+) -> Mean | None:
+    """Return some regions together; None unless every one has every month."""
+    asked = [_month(figures, (one, gender, year, month)) for one in regions for month in months]
+    found = [one for one in asked if one]
+    if not found or len(found) < len(asked):
+        return None
+    return Mean(sum(one[0] for one in found), sum(one[1] for one in found), len(months))
+
+
+def months_of(figures: Figures, year: int) -> list[int]:
+    """Return the months of a year that some kommun has figures for."""
+    own = {month for region, _, when, month in figures if when == year and region != NATION}
+    return sorted(own or {month for _, _, when, month in figures if when == year})
+
+
+def months_words(year: int, months: Sequence[int]) -> str:
+    """Return "januari–juni 2020"."""
+    names = [day_words(date(year, one, 1), "MMMM") for one in months]
+    unbroken = len(months) > 1 and months[-1] - months[0] == len(months) - 1
+    return f"{f'{names[0]}–{names[-1]}' if unbroken else listed(names)} {year}"
+
+
+def _tenths(value: int) -> str:
+    return f"{abs(value) // 10},{abs(value) % 10}"
+
+
+def _share(found: Mean | None) -> Cell:
+    # No value: a cell's per cent are whole, and these would be rounded to nothing.
+    return Cell(f"{_tenths(found.tenths)}{HARD_SPACE}%" if found else "–")
+
+
+def _change(now: Mean | None, before: Mean | None) -> Cell:
+    if not (now and before):
+        return Cell("–")
+    points = now.tenths - before.tenths
+    return Cell(f"{'+' if points > 0 else '−' if points else ''}{_tenths(points)}")
+
+
+def _groups(figures: Figures, places: Collection[str]) -> dict[str, list[str]]:
+    regions = regions_in(figures)
+    ours = among(regions, places)
+    found = {one: [one] for one in regions if one != NATION}
+    found |= {OURS: ours} if len(ours) > 1 else {}
+    return found | ({NATION: [NATION]} if NATION in regions else {})
+
+
+def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Table | Chart, ...]:
+    """Return a year beside the same months of the year before; nothing without figures."""
+    months = months_of(figures, year)
+    if not months:
+        return ()
+    shares, counts = [], []
+    for name, regions in _groups(figures, places).items():
+        now, before = (mean(figures, regions, one, months) for one in (year, year - 1))
+        genders = [mean(figures, regions, year, months, one) for one in _BOTH]
+        shares.append(Row(name, name, (_drawn(now), _drawn(before), _change(now, before))))
+        sums = [Cell(number(one), one) for one in now.monthly] if now else [Cell("–")] * 2
+        weight = Weight.SUM if name == OURS else Weight.PLAIN
+        counts.append(Row(name, name, (*sums, _share(now), *map(_share, genders)), weight))
+    when = months_words(year, months)
+    return (
+        Chart(
+            Table(
+                "equivalents",
+                f"Helårsekvivalenter som andel av invånarna 20–64 år, {when}",
+                ("Kommun", str(year), str(year - 1), "Ändring i procentenheter"),
+                tuple(shares),
+                f"Samma månader jämförs båda åren. {_SOURCE}",
+            ),
+            (0, 1),
+            f"Staplar för varje kommuns andel {year} och {year - 1}.",
+        ),
+        Table(
+            "equivalents_counted",
+            f"Antal, kvinnor och män, {when}",
+            ("Kommun", "Helårsekvivalenter", "Invånare 20–64 år", "Alla", "Kvinnor", "Män"),
+            tuple(counts),
+            f"Medeltal för månaderna. {_SOURCE}",
+        ),
+    )
+
+
+def _drawn(found: Mean | None) -> Cell:
+    return Cell(_share(found).text, found.tenths if found else None)
+
+
+def by_month(figures: Figures, year: int) -> list[Table]:
+    """Return a table for each region with the months of a year."""
+    tables = []
+    for region in regions_in(figures):
+        rows = []
+        for month in months_of(figures, year):
+            found = [mean(figures, [region], year, [month], one) for one in (Gender.ALL, *_BOTH)]
+            sums = [Cell(number(n), n) for n in found[0].monthly] if found[0] else [Cell("–")] * 2
+            label = months_words(year, [month]).capitalize()
+            rows.append(Row(str(month), label, (*sums, *map(_share, found))))
+        columns = ("Månad", "Helårsekvivalenter", "Invånare 20–64 år", "Alla", "Kvinnor", "Män")
+        tables += [Table(region, region, columns, tuple(rows))] if rows else []
+    return tables
+
+
+def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
+    """Say whether the share in the association's kommuner is lower than a year before."""
+    months, ours = months_of(figures, year), among(regions_in(figures), places)
+    now, before = (mean(figures, ours, one, months) for one in (year, year - 1))
+    if not (now and before):
+        return NOTHING
+    count, inhabitants = map(number, now.monthly)
+    return Reading(
+        f"{count} av {inhabitants} invånare ({_share(now).text}) {months_words(year, months)}, "
+        f"mot {_share(before).text} året innan",
+        int(now.tenths < before.tenths),
+    )

@@ -1,0 +1,114 @@
+"""Goda exempel: what may point a person out, and who lets one through (rule ANON). Pure."""
+
+import re
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from app.kernel.actor import Actor, Role, has_role, office, permission
+from app.kernel.machine import Machine, Transition
+
+PARTS = {
+    "heading": "Rubrik",
+    "situation": "Hur läget var",
+    "together": "Vad parterna gjorde tillsammans",
+    "changed": "Vad som förändrades",
+}
+
+
+class ExampleState(StrEnum):
+    """How far an example has come; only one that is passed is shown anywhere."""
+
+    DRAFT = "draft"
+    ASKED = "asked"
+    RETURNED = "returned"
+    PASSED = "passed"
+
+
+class Event(StrEnum):
+    """What happens to an example."""
+
+    ASK = "ask"
+    PASS = "pass"  # noqa: S105 -- no password
+    RETURN = "return"
+    CHANGE = "change"
+
+
+STATE_WORDS = {
+    ExampleState.DRAFT: ("draft", "Utkast"),
+    ExampleState.ASKED: ("current", "Väntar på läsning"),
+    ExampleState.RETURNED: ("warning", "Behöver skrivas om"),
+    ExampleState.PASSED: ("done", "Godkänt"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """What decides who reads an example before it is passed."""
+
+    state: ExampleState
+    writers: Collection[int]  # persons
+    asks_chair: bool
+
+
+def _second_person(is_writer: bool) -> str | None:  # noqa: FBT001 -- the machine's facts
+    return "example.own" if is_writer else None
+
+
+_S = ExampleState
+MACHINE: Machine[ExampleState, Event, bool] = Machine(
+    "example",
+    _S.DRAFT,
+    [
+        Transition(_S.DRAFT, Event.ASK, _S.ASKED),
+        Transition(_S.ASKED, Event.ASK, _S.ASKED),  # somebody else instead
+        Transition(_S.ASKED, Event.PASS, _S.PASSED, (_second_person,)),
+        Transition(_S.ASKED, Event.RETURN, _S.RETURNED, (_second_person,)),
+        *(Transition(one, Event.CHANGE, _S.DRAFT) for one in _S),
+    ],
+)
+
+
+def _asked_of_chair(_actor: Actor | None, obj: object | None) -> bool:
+    return obj is None or (isinstance(obj, Access) and obj.asks_chair and obj.state is _S.ASKED)
+
+
+chair = has_role(Role.CHAIR, Role.VICE_CHAIR)
+READ_EXAMPLE = permission("social_accounts.read_example", office, (chair, _asked_of_chair))
+
+_TENS = "tjugo|trettio|fyrtio|femtio|sextio|tretton|fjorton|femton|sexton|sjutton|arton|nitton"
+_NUMBER = rf"(?:\d{{2}}|(?:{_TENS})\w{{0,4}}?)"
+_TIME_SPAN = r"(?<!\bi\s)(?<!efter\s)(?<!under\s)"
+_AGE = (
+    rf"{_NUMBER}[\s–-]*(?:års[\s–-]*åldern?|åring\w*|årig\w*|års?\s+gammal)|{_TIME_SPAN}{_NUMBER}\s+år"
+    rf"|född\w*\s+(?:år\s+|på\s+)?\d+(?:-talet)?|fyll(?:de|t|er)\s+{_NUMBER}|tonår\w*|medelålder\w*"
+)
+_DIAGNOSIS = (
+    r"adhd|add|npf|ptsd|gad|ocd|ms|me/cfs|hiv|stroke|epilep\w+|parkinson\w*|asperger\w*|autis\w+"
+    r"|tourette\w*|bipolär\w*|borderline|schizo\w+|psyko(?:s|sen|ser|tisk\w*)|dyslex\w+|dyskalkyli"
+    r"|deprimerad\w*|utmatt\w+|utbränd\w*|anorexi\w*|bulimi\w*|reumatis\w+|fibromyalgi\w*|migrän"
+    r"|artros|whiplash\w*|självskad\w+|suicid\w*|självmord\w*|alkoholis\w+|postcovid|adipositas"
+    r"|\w*(?:diagnos|depression|ångest|fobi|syndrom|störning|missbruk|cancer|diabetes|bråck"
+    r"|funktionsnedsättning|hjärnskad|hörselskad|synskad|sjukdom)\w*|(?:alkohol|drog|spel)beroende"
+    r"|[a-z]\d\d\.\d"
+)
+_BY_WORDS = {
+    "Ålder": re.compile(rf"\b(?:{_AGE})\b", re.IGNORECASE),
+    "Diagnos": re.compile(rf"\b(?:{_DIAGNOSIS})\b", re.IGNORECASE),
+}
+# A capital letter inside a sentence begins a name: of a place, a workplace or a person.
+_NAME = re.compile(r"(?<=[^\s.!?:#*•–-])[ \t]+[”\"(]?([A-ZÅÄÖ][a-zåäöéü]+(?:-\w+)?)")
+_EVERYWHERE = re.compile(
+    "arbetsförmedling|försäkringskass|socialtjänst|samordnings|region|kommun|finsam|hälsocentral"
+    "|vårdcentral|sverige|komvux"
+)
+
+
+def pointed_out(texts: Mapping[str, str], places: Iterable[str]) -> dict[str, list[str]]:
+    """Return by kind the words that may tell who it is; ``places`` are the association's own."""
+    text = "\n".join(texts.values())
+    found = {kind: pattern.findall(text) for kind, pattern in _BY_WORDS.items()}
+    own = [re.findall(rf"\b{re.escape(one)}\w*", text, re.IGNORECASE) for one in places]
+    names = [one for one in _NAME.findall(text) if not _EVERYWHERE.match(one.lower())]
+    found["Ort eller namn"] = [*(word for words in own for word in words), *names]
+    return {kind: list(dict.fromkeys(words)) for kind, words in found.items() if words}

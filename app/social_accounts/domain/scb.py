@@ -1,0 +1,203 @@
+"""SCB's table of helårsekvivalenter, however Statistikdatabasen was asked to lay it out. Pure.
+
+Each number is known by what stands before it in its row and over it in its column. So the same
+reading serves variables as rows or as columns, headings in one row or several, and names that are
+written only where they change.
+"""
+
+import re
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+
+from app.figures.domain import GENDERS, Gender
+from app.figures.domain.showing import number
+from app.kernel import texts
+from app.kernel.errors import DomainError
+from app.social_accounts.domain.equivalents import (
+    NATION,
+    Figures,
+    Key,
+    among,
+    months_words,
+    place_of,
+)
+
+MOST_REGIONS = 30
+_SUM, _INHABITANTS, _AGES = "sum", "inhabitants", "20-64"
+_BENEFITS = {
+    "sickness": r"sjukpenning\S*",
+    "compensation": r"sjuk- och aktivitets\w+",
+    "unemployment": r"arbetslöshet\w*",
+    "measures": r"arbetsmarknads\w+",
+    "assistance": r"ekonomiskt bistånd",
+    "establishment": r"etablerings\w+",
+}
+# In the order that they are looked for: "män och kvinnor" is neither of the two.
+_WORDS = [
+    (variable, value, re.compile(rf"(?<![\w-])(?:{pattern})(?![\w-])", re.IGNORECASE))
+    for variable, patterns in {
+        "content": {
+            "share": r"andel(?: av befolkningen)?",
+            _INHABITANTS: r"folkmängd|befolkning|invånare",
+            **_BENEFITS,
+            _SUM: r"(?:summa |antal |totalt )?helårsekvivalenter",
+        },
+        "gender": {
+            Gender.ALL: r"(?:män och kvinnor|kvinnor och män)(?: totalt)?|totalt|båda könen",
+            Gender.WOMEN: "kvinnor",
+            Gender.MEN: "män",
+        },
+    }.items()
+    for value, pattern in patterns.items()
+]
+_AGE = re.compile(r"\b(\d\d) ?- ?(\d\d) år", re.IGNORECASE)
+_MONTH = re.compile(
+    r"(?<!\w)((?:19|20)\d\d) ?[m-](0[1-9]|1[0-2])(?:-01(?: 00:00(?::00)?)?)?(?![\w-])", re.IGNORECASE
+)
+_VARIABLE = re.compile("region|kommun|kön|ålder(?:sgrupp)?|månad|tid|tabellinnehåll", re.IGNORECASE)
+_NOT_A_NAME = re.compile(r"^[\d+ -]+|[ ,]*(?:\(?\d\)|\*+)?[ ,]*$")  # codes, marks of footnotes
+_MISSING = re.compile(r"\.+|…|-")
+_WHOLE = re.compile(r"(\d{1,3}(?:[ .,']\d{3})+|\d+)(?:[.,](\d{1,2}|\d{4,}))?")
+_VALUE = re.compile(r"[-+]?\d[\d .,']*%?|\.+|…|-")
+_Labels = dict[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class Understood:
+    """What a file says, and what of it was left out."""
+
+    figures: Figures
+    remarks: tuple[str, ...]
+
+
+def _labels(cell: str) -> _Labels:
+    """Return the values of variables that a cell names; what is left of it is a region."""
+    found = {}
+    if month := _MONTH.search(cell):
+        found["month"], cell = f"{month[1]}-{month[2]}", _MONTH.sub("", cell)
+    if age := _AGE.search(cell):
+        found["age"], cell = f"{age[1]}-{age[2]}", _AGE.sub("", cell)
+    for variable, value, pattern in _WORDS:
+        if pattern.search(cell):
+            found.setdefault(variable, value)
+            cell = pattern.sub("", cell)
+    name = place_of(_NOT_A_NAME.sub("", " ".join(cell.split())))
+    if name[:1].isalpha() and not _VARIABLE.fullmatch(name):
+        found["region"] = name if name not in {name.upper(), name.lower()} else name.title()
+    return found
+
+
+def _first_value(row: Sequence[str]) -> int | None:
+    """Return where a row's numbers begin: after its names, among which codes may stand."""
+    names = [at for at, cell in enumerate(row) if cell and not _VALUE.fullmatch(cell)]
+    known = [at for at in names if _labels(row[at]).keys() - {"region"}] or names[:1]
+    after = range(known[-1] + 1, len(row)) if known else ()
+    return next((at for at in after if _VALUE.fullmatch(row[at])), None)
+
+
+def _is_head(row: Sequence[str]) -> bool:
+    named = (_labels(cell).keys() - {"region"} or _VARIABLE.fullmatch(cell) for cell in row[1:])
+    return any(named)
+
+
+def _heads(rows: Sequence[Sequence[str]], first: int, width: int) -> list[_Labels]:
+    """Return what stands over each column of numbers; a heading holds until the next one."""
+    heads: list[_Labels] = [{} for _ in range(first, width)]
+    for row in rows:
+        last: _Labels = {}
+        for at, head in enumerate(heads, first):
+            last = _labels(row[at]) if row[at:] and row[at] else last
+            head |= last
+    return heads
+
+
+def _cells(rows: Sequence[Sequence[str]]) -> Iterator[tuple[int, _Labels, str]]:
+    """Yield every cell of the table's body with its row's number and all that names it."""
+    top = next((n for n, row in enumerate(rows) if _is_head(row)), len(rows))
+    starts = ((n, _first_value(rows[n])) for n in range(top + 1, min(len(rows), top + 50)))
+    body, first = next(((n, at) for n, at in starts if at), (0, 0))
+    if not body:
+        return
+    heads = _heads(rows[:body], first, max(map(len, rows[: body + 1])))
+    known: dict[str, _Labels] = {}
+    before: _Labels = {}
+    for n, row in enumerate(rows[top:], top + 1):
+        for cell in filter(None, row[:first]):
+            before |= known[cell] if cell in known else known.setdefault(cell, _labels(cell))
+        if n > body and any(map(_VALUE.fullmatch, row[first:])):  # else a heading or a footnote
+            for head, cell in zip(heads, row[first:], strict=False):
+                yield n, head | before, cell
+
+
+def _count(row: int, cell: str) -> int | None:
+    if not cell or _MISSING.fullmatch(cell):
+        return None
+    found = _WHOLE.fullmatch(cell)
+    if found is None or len(digits := re.sub(r"\D", "", found[1])) > 9:  # noqa: PLR2004
+        raise DomainError("equivalents.unreadable", field="file", row=row, text=cell[:40])
+    return int(digits) + ((found[2] or "0") >= "5")
+
+
+def _named(key: Key) -> str:
+    region, gender, year, month = key
+    return f"{region}, {GENDERS.get(gender, 'alla').lower()}, {months_words(year, [month])}"
+
+
+def _lacks(what: str) -> DomainError:
+    return DomainError("equivalents.lacks", field="file", what=what)
+
+
+def _by_month(rows: Sequence[Sequence[str]]) -> dict[Key, dict[str, int | None]]:
+    found: dict[Key, dict[str, int | None]] = {}
+    seen: set[str] = set()
+    for n, labels, cell in _cells(rows):
+        seen |= labels.keys()
+        content = labels.get("content", "share")
+        if {"month", "region"} - labels.keys() or labels.get("age", _AGES) != _AGES:
+            continue
+        year, month = map(int, labels["month"].split("-"))
+        key = labels["region"], Gender(labels.get("gender", Gender.ALL)), year, month
+        own = found.setdefault(key, {})
+        value = None if content == "share" else _count(n, cell)
+        if own.setdefault(content, value) != value:
+            raise DomainError("equivalents.twice", field="file", what=_named(key), row=n)
+    if "month" not in seen:
+        raise DomainError("equivalents.no_table", field="file")
+    if not found:
+        raise _lacks("åldersgruppen 20–64 år" if "region" in seen else "kommunernas namn")
+    return found
+
+
+def _sum(contents: dict[str, int | None]) -> int | None:
+    benefits = [value for name in _BENEFITS if (value := contents.get(name)) is not None]
+    return contents.get(_SUM, sum(benefits) if len(benefits) == len(_BENEFITS) else None)
+
+
+def read(rows: Sequence[Sequence[str]], places: Collection[str]) -> Understood:
+    """Read the rows of a file; ``places`` are the association's kommuner.
+
+    Raises:
+        DomainError: on ``file``, naming what is missing or cannot be right.
+    """
+    months = _by_month([[texts.one_line(texts.folded(cell)) for cell in row] for row in rows])
+    regions = list(dict.fromkeys(key[0] for key in months))
+    ours, remarks = among(regions, places), []
+    if len(regions) > MOST_REGIONS:
+        if not ours:
+            raise DomainError("equivalents.too_many", field="file", most=MOST_REGIONS)
+        months = {key: own for key, own in months.items() if key[0] in {*ours, NATION}}
+        remarks.append(f"Av filens {len(regions)} regioner tas bara era kommuner och riket med.")
+    pairs = {key: (_sum(own), own.get(_INHABITANTS)) for key, own in months.items()}
+    figures = {key: (n, whole) for key, (n, whole) in pairs.items() if n is not None and whole}
+    if not figures:
+        counted = any(n is not None for n, _ in pairs.values())
+        raise _lacks("”Folkmängd”" if counted else "”Summa helårsekvivalenter”")
+    for key, (count, whole) in figures.items():
+        if count > whole:
+            said = {"what": _named(key), "count": number(count), "whole": number(whole)}
+            raise DomainError("equivalents.over_whole", field="file", **said)
+    if gaps := [key for key in pairs if key not in figures]:
+        more = f" och {len(gaps) - 1} till" if gaps[1:] else ""
+        remarks.append(f"Filen saknar uppgift för {_named(gaps[0])}{more}.")
+    remarks += [f"{one} kommun finns inte i filen." for one in places if not among(regions, [one])]
+    return Understood(figures, tuple(remarks))

@@ -1,0 +1,107 @@
+"""Goda exempel: written by one, passed by another (rule ANON). No text of theirs is logged."""
+
+from collections.abc import Mapping
+
+from sqlalchemy.orm import Session
+
+from app.kernel import editing, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.social_accounts import queries
+from app.social_accounts.domain import check_texts
+from app.social_accounts.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
+from app.social_accounts.models import GoodExample
+from app.social_accounts.queries.sources import places
+from app.social_accounts.services import hold_open, refuse_twice
+
+_note = history.Noting("example")
+
+
+def _advance(
+    session: Session, actor: Actor, example: GoodExample, event: Event, sentence: str
+) -> None:
+    history.advance(
+        session,
+        actor=actor,
+        subject=example,
+        machine=MACHINE,
+        event=event,
+        facts=actor.person_id in example.access.writers,
+        sentence=sentence,
+    )
+
+
+def _refuse_frozen(session: Session, example: GoodExample) -> None:
+    """Refuse to take back what a final socialt bokslut would go on showing."""
+    plan = queries.plan(session, example.year)
+    if plan and example.state is ExampleState.PASSED:
+        hold_open(session, plan)
+
+
+def write(
+    session: Session,
+    *,
+    actor: Actor,
+    year: int,
+    texts: Mapping[str, str],
+    example: GoodExample | None = None,
+    version: int = 0,
+) -> GoodExample:
+    """Save an example; whatever is changed in one has to be passed anew."""
+    check_texts(**texts)
+    others = (one.heading for one in queries.examples(session, year) if one is not example)
+    refuse_twice(texts["heading"], others, "heading")
+    if example is None:
+        me = actor.person_id
+        example = GoodExample(year=year, written_by_id=me, changed_by_id=me, **texts)
+        session.add(example)
+        _note(session, actor, example, "written", f"skrev ett gott exempel för {year}")
+    elif texts != example.texts:
+        _refuse_frozen(session, example)
+        editing.save(session, example, texts, version=version, labels=PARTS)
+        _advance(session, actor, example, Event.CHANGE, "ändrade exemplet")
+        example.changed_by_id, example.read_by_id = actor.person_id, None
+        example.remark = ""
+    return example
+
+
+def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = False) -> None:
+    """Ask a colleague to read an example; the chair when there is none, or when so wished."""
+    chair = chair or not queries.has_colleague(session, example)
+    if example.state is ExampleState.ASKED and example.asks_chair is chair:
+        return
+    whom = "ordföranden" if chair else "en kollega"
+    _advance(session, actor, example, Event.ASK, f"bad {whom} läsa exemplet")
+    example.asks_chair = chair
+
+
+def answer(
+    session: Session,
+    *,
+    actor: Actor,
+    example: GoodExample,
+    version: int,
+    recognisable: bool,
+    remark: str = "",
+) -> None:
+    """Answer "Kan någon kännas igen?" about the very text that was read (rule ANON)."""
+    if version != example.version_id:
+        raise DomainError("example.changed")
+    check_texts(remark=remark)
+    if recognisable and not remark:
+        raise DomainError("example.say_what", field="remark")
+    if not remark and pointed_out(example.texts, places(session)):
+        raise DomainError("example.say_why", field="remark")
+    example.read_by_id, example.remark = actor.person_id, remark
+    if recognisable:
+        _advance(session, actor, example, Event.RETURN, "svarade att någon kan kännas igen")
+    else:
+        _advance(session, actor, example, Event.PASS, "svarade att ingen kan kännas igen")
+
+
+def remove(session: Session, *, actor: Actor, example: GoodExample) -> None:
+    """Remove an example for good."""
+    _refuse_frozen(session, example)
+    sentence = f"tog bort ett gott exempel för {example.year}"
+    _note(session, actor, example, "removed", sentence, gone=True)
+    session.delete(example)
