@@ -144,6 +144,14 @@ APPLICATIONS: tuple[Rule, ...] = (
         "surveys.domain",
     ),
     Rule(
+        "EVEN",
+        "Ett mått är jämställt vid 40–60 procent av vardera könet, eller högst 20 procentenheters "
+        "skillnad.",
+        "god ordning",
+        (E,),
+        "social_accounts.domain",
+    ),
+    Rule(
         "PAY",
         "En utbetalning granskas och attesteras av två olika personer, överstiger aldrig beviljat "
         "minus utbetalt plus återbetalt, och väntar medan en förfallen rapport saknas.",

@@ -2,6 +2,34 @@
 
 from flask import Flask
 
+from app.indicators.services import public_offers
+from app.kernel import errors, menu
+from app.kernel.hooks import tasks
+from app.social_accounts import domain, routes
+from app.social_accounts.routes import documents, examples, figures
+
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    blueprints = [part.pages for part in (routes, documents, examples, figures)]
+    for one in blueprints:
+        app.register_blueprint(one)
+    tasks.subscribe(examples.example_tasks)
+    public_offers.subscribe(documents.offers)
+    menu.add_place(
+        app,
+        "Året",
+        "Mål",
+        "social_accounts.this_year",
+        order=59,
+        needed=domain.SEE_GOALS,
+        lists=(
+            "social_accounts.year",
+            "social_documents.page",
+            "social_figures.index",
+            "social_figures.scb",
+            "good_examples.index",
+        ),
+        covers=tuple(f"{one.name}." for one in blueprints),
+    )

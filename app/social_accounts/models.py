@@ -18,7 +18,9 @@ class GoalYear(Base):
     """A year of goals; once it is final, ``frozen`` holds all that its documents say."""
 
     __tablename__ = "goal_year"
-    __table_args__ = (CheckConstraint("(final_at IS NULL) = (frozen = '')", name="final_is_frozen"),)
+    __table_args__ = (
+        CheckConstraint("(final_at IS NULL) = (frozen = '')", name="final_is_frozen"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(unique=True)

@@ -39,7 +39,9 @@ def _row(key: str, goal: Outcome) -> Row:
 
 
 def _planned(key: str, goal: Outcome) -> Row:
-    return Row(key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target)))
+    return Row(
+        key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target))
+    )
 
 
 def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
@@ -88,7 +90,8 @@ def _area(area: Area, before: Sequence[Outcome], year: int) -> Chapter:
     return Chapter(area.name, tuple(parts), level=2)
 
 
-def _example(texts: Mapping[str, str]) -> Chapter:
+def example(texts: Mapping[str, str]) -> Chapter:
+    """Return a good example as it is printed."""
     told = (f"**{word}.** {texts[name]}" for name, word in PARTS.items() if name != "heading")
     return Chapter(texts["heading"], tuple(told), level=2)
 
@@ -120,4 +123,4 @@ def accounts(
         yield Chapter("Jämställdhetsindex", (told, gender.table(measures)))
     if examples:
         yield Chapter("Goda exempel")
-        yield from map(_example, examples)
+        yield from map(example, examples)

@@ -16,6 +16,7 @@ NATION, OURS = "Riket", "Förbundets kommuner"
 Key = tuple[str, Gender, int, int]  # region, gender, year, month
 Figures = Mapping[Key, tuple[int, int]]  # helårsekvivalenter and inhabitants
 _BOTH = (Gender.WOMEN, Gender.MEN)
+_WHOM = {Gender.WOMEN: "kvinnor", Gender.MEN: "män", Gender.ALL: "totalt"}
 _SOURCE = "Källa: SCB."
 
 
@@ -33,6 +34,11 @@ def among(regions: Iterable[str], places: Collection[str]) -> list[str]:
 def regions_in(figures: Figures) -> list[str]:
     """Return the kommuner in the order of the file, and the nation last."""
     return sorted(dict.fromkeys(key[0] for key in figures), key=NATION.__eq__)
+
+
+def years_in(figures: Figures) -> list[int]:
+    """Return the years that there are figures for."""
+    return sorted({year for _, _, year, _ in figures})
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,6 +173,21 @@ def by_month(figures: Figures, year: int) -> list[Table]:
         columns = ("Månad", "Helårsekvivalenter", "Invånare 20–64 år", "Alla", "Kvinnor", "Män")
         tables += [Table(region, region, columns, tuple(rows))] if rows else []
     return tables
+
+
+def contents(figures: Figures) -> Table:
+    """Return what a file holds of each region, for whoever is to save it."""
+    rows = []
+    for region in regions_in(figures):
+        own = [key for key in figures if key[0] == region]
+        months = sorted({(year, month) for _, _, year, month in own})
+        span = (months_words(year, [month]) for year, month in (months[0], months[-1]))
+        parted = {whom for _, whom, _, _ in own}
+        whom = listed(word for one, word in _WHOM.items() if one in parted).capitalize()
+        cells = (*map(Cell, span), Cell(str(len(months)), len(months)), Cell(whom))
+        rows.append(Row(region, region, cells))
+    columns = ("Kommun", "Från", "Till och med", "Månader", "Kön")
+    return Table("contents", "Det här finns i filen", columns, tuple(rows))
 
 
 def reading(figures: Figures, places: Collection[str], year: int) -> Reading:

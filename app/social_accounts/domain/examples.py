@@ -76,6 +76,18 @@ def _asked_of_chair(_actor: Actor | None, obj: object | None) -> bool:
 chair = has_role(Role.CHAIR, Role.VICE_CHAIR)
 READ_EXAMPLE = permission("social_accounts.read_example", office, (chair, _asked_of_chair))
 
+
+def task(actor: Actor, access: Access) -> str:
+    """Return what somebody is to do about an example that waits; nothing if it waits for others."""
+    wrote = actor.person_id in access.writers
+    if access.state is _S.RETURNED:
+        return "Skriv om ett gott exempel där någon kan kännas igen" if wrote else ""
+    asked = chair if access.asks_chair else office
+    return (
+        "Läs ett gott exempel: kan någon kännas igen?" if asked(actor, None) and not wrote else ""
+    )
+
+
 _TENS = "tjugo|trettio|fyrtio|femtio|sextio|tretton|fjorton|femton|sexton|sjutton|arton|nitton"
 _NUMBER = rf"(?:\d{{2}}|(?:{_TENS})\w{{0,4}}?)"
 _TIME_SPAN = r"(?<!\bi\s)(?<!efter\s)(?<!under\s)"

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Sequence
 from dataclasses import asdict, replace
+from typing import Any
 
 from sqlalchemy import select, union
 from sqlalchemy.orm import Session
@@ -16,6 +17,7 @@ from app.kernel.words import listed
 from app.social_accounts.domain import DOCUMENT_WORDS, Document, equivalents, goals
 from app.social_accounts.domain import chapters as telling
 from app.social_accounts.domain.examples import ExampleState
+from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import Area
 from app.social_accounts.models import EquivalentsFile, GoalYear, GoodExample
 from app.social_accounts.queries.sources import Sources, places
@@ -70,8 +72,15 @@ def areas(session: Session, year: int) -> list[Area]:
     ]
 
 
-def _outcome(kept: dict[str, object]) -> Outcome:
-    return Outcome(**kept | {"verdict": Verdict(str(kept["verdict"]))})  # type: ignore[arg-type]
+def _outcome(kept: dict[str, Any]) -> Outcome:
+    return Outcome(**kept | {"verdict": Verdict(kept["verdict"])})
+
+
+def measures(session: Session, found: GoalYear) -> list[Compared]:
+    """Return the measures of the gender index; as they were frozen, if they are."""
+    if found.final_at is None:
+        return Sources(session, found).measures
+    return [Compared(**one) for one in json.loads(found.frozen)["measures"]]
 
 
 def goals_table(session: Session, year: int, *, results: bool) -> Table | None:
@@ -115,8 +124,12 @@ def live_paper(sources: Sources, document: Document, found: Sequence[Area]) -> P
 def to_freeze(sources: Sources, found: Sequence[Area]) -> str:
     """Return the goals and both documents as they are kept."""
     papers = {one: replace(live_paper(sources, one, found), state="") for one in Document}
-    kept = {one.value: keeping.written(paper) for one, paper in papers.items()}
-    return json.dumps({"areas": [asdict(one) for one in found], **kept}, ensure_ascii=False)
+    kept = {
+        "areas": [asdict(one) for one in found],
+        "measures": [asdict(one) for one in sources.measures],
+        **{one.value: keeping.written(paper) for one, paper in papers.items()},
+    }
+    return json.dumps(kept, ensure_ascii=False)
 
 
 def paper(session: Session, year: int, document: Document) -> Paper | None:

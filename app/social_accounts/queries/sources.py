@@ -55,15 +55,16 @@ def saved_files(session: Session) -> list[EquivalentsFile]:
     return list(session.scalars(asked.order_by(EquivalentsFile.saved_at, EquivalentsFile.id)))
 
 
-def questions(session: Session, year: int) -> dict[str, Yardstick]:
+def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
     """Return the national questions, and those that the association has asked lately."""
-    groups = {one.key: one.name for one in catalogue.GROUPS}
-    names = {one.key: f"{groups[one.group]}: {one.text}" for one in catalogue.QUESTIONS}
+    groups = {one.key: one.name for one in catalogue.GROUPS if one.asks_gender or not by_gender}
+    national = (one for one in catalogue.QUESTIONS if one.group in groups)
+    names = {one.key: f"{groups[one.group]}: {one.text}" for one in national}
     for when in (year - 2, year - 1, year):
-        asks = (one.ask for one in indicators.key_figures(session, when))
+        found = indicators.key_figures(session, when)
+        asks = (one.ask for one in found if Gender.WOMEN in one.genders or not by_gender)
         names |= {one.key: f"{one.group_word}: {one.text}" for one in asks}
-    found = (Yardstick(ASKED + key, name, goals.SURVEYS) for key, name in names.items())
-    return {one.key: one for one in found}
+    return {ASKED + key: Yardstick(ASKED + key, name, goals.SURVEYS) for key, name in names.items()}
 
 
 class Sources:
@@ -76,7 +77,9 @@ class Sources:
     @cached_property
     def schedules(self) -> list[Schedule]:
         """Return the reports of all initiatives."""
-        return db.remembered(self.session, "schedules", lambda: reports.every_schedule(self.session))
+        return db.remembered(
+            self.session, "schedules", lambda: reports.every_schedule(self.session)
+        )
 
     @cached_property
     def awaited(self) -> list[str]:

@@ -57,5 +57,7 @@ def save(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
 
 def remove(session: Session, *, actor: Actor, file: EquivalentsFile) -> None:
     """Take a file back; what earlier ones said holds again."""
-    _note(session, actor, file, "removed", f"tog bort helårsekvivalenterna ur {file.name}", gone=True)
+    _note(
+        session, actor, file, "removed", f"tog bort helårsekvivalenterna ur {file.name}", gone=True
+    )
     session.delete(file)

@@ -1,0 +1,200 @@
+"""Forms of goals, gender measures, good examples and SCB's file."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import RadioField, SelectField
+from wtforms.validators import InputRequired, Optional
+
+from app.kernel.forms import Form, LongText, RunningText, Text, Version, Whole, chosen_id
+from app.social_accounts.domain import gender, goals
+from app.social_accounts.domain.examples import PARTS
+from app.social_accounts.domain.goals import Aim, Bound, Yardstick
+
+_PROSE = 20_000  # characters
+
+
+def _grouped(yardsticks: Mapping[str, Yardstick]) -> dict[str, Any]:
+    """Return choices under their origins, after one that chooses nothing."""
+    found: dict[str, Any] = {"": "Välj"}
+    for one in yardsticks.values():
+        found.setdefault(one.origin, {})[one.key] = one.name
+    return found
+
+
+class Placed(Form):
+    """Something with a place in a list; what is new comes last."""
+
+    version = Version()
+    place = SelectField("Plats i ordningen", coerce=chosen_id, validate_choice=False)
+
+    def among(self, rows: Sequence[object], row: object) -> None:
+        """Offer the places of a list, when there is something to choose."""
+        if row not in rows or len(rows) == 1:
+            del self.place
+            return
+        self.place.choices = {n: str(n) for n in range(1, len(rows) + 1)}
+        self.place.data = self.place.data or rows.index(row) + 1
+
+    @property
+    def chosen_place(self) -> int | None:
+        """Return the place, where one was asked for."""
+        return self.place.data if "place" in self else None
+
+
+class StartForm(Form):
+    """What a year begins with."""
+
+    start = RadioField("Börja med", [InputRequired("Välj vad året ska börja med.")])
+
+
+class IntroForm(Form):
+    """The introduction of the socialt bokslut."""
+
+    version = Version()
+    text = RunningText("Inledning", limit=_PROSE)
+
+
+class AreaForm(Placed):
+    """A goal area."""
+
+    name = Text("Namn", "Skriv vad målområdet heter.", limit=80)
+    text = RunningText(
+        "Text i det sociala bokslutet",
+        limit=_PROSE,
+        description="Står före områdets mål. Resultaten skriver Klubba ut i en tabell.",
+    )
+
+
+class GoalForm(Placed):
+    """A goal, what it is measured by, and its target."""
+
+    text = Text(
+        "Mål", "Skriv målet.", description="Till exempel: Deltagarna går vidare till arbete."
+    )
+    area_id = SelectField("Målområde", coerce=chosen_id)
+    measure = SelectField(
+        "Mäts med",
+        [InputRequired("Välj vad målet mäts med.")],
+        description="Klubba räknar fram resultatet, utom för måtten under Skrivs in.",
+    )
+    bound = RadioField(
+        "Resultatet ska vara",
+        choices={one.value: word for one, word in goals.BOUND_WORDS.items()},
+        default=Bound.AT_LEAST.value,
+    )
+    target = Whole(
+        "Målvärde",
+        description="Procent för en andel, annars ett antal. Lämna tomt när svaret är ja eller nej.",
+    )
+
+    def offer(self, yardsticks: Mapping[str, Yardstick]) -> None:
+        """Give the measures to choose among."""
+        self._yardsticks, self.measure.choices = yardsticks, _grouped(yardsticks)
+        if self.bound.data == Bound.YES:
+            self.bound.data = Bound.AT_LEAST.value
+
+    def aim(self) -> Aim:
+        """Return the goal as it was typed; raises DomainError on a target that does not suit."""
+        by = self._yardsticks[self.measure.data]
+        return goals.aim(self.text.data or "", by, Bound(self.bound.data), self.target.data)
+
+
+class ResultForm(Form):
+    """How a goal came out."""
+
+    version = Version()
+    result: Any = Text("Resultat", limit=120)
+    comment = LongText(
+        "Kommentar",
+        limit=1000,
+        description="Behövs när målet inte är uppnått eller inte går att bedöma.",
+    )
+
+
+class YesForm(ResultForm):
+    """How a goal came out that is answered by yes or no."""
+
+    result = RadioField(
+        "Är målet uppnått?", [Optional()], choices={"Ja": "Ja", "Nej": "Nej", "": "Vet inte ännu"}
+    )
+
+
+class MeasureForm(Form):
+    """A measure of the gender index."""
+
+    version = Version()
+    name = Text("Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen.")
+    source = SelectField(
+        "Vad som jämförs",
+        [InputRequired("Välj vad som jämförs.")],
+        description="För en enkätfråga jämförs kvinnors och mäns andel höga svar.",
+    )
+    women = Whole("Kvinnor")
+    women_whole = Whole("Av antal kvinnor som svarade")
+    men = Whole("Män")
+    men_whole = Whole("Av antal män som svarade")
+
+    def offer(self, sources: Mapping[str, Yardstick]) -> None:
+        """Give the sources to choose among."""
+        self.source.choices = _grouped(sources)
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Refuse per cent too, which a field for whole numbers takes (rule SHARE)."""
+        right = bool(super().validate(extra_validators))
+        for field in (self[name] for name in gender.NUMBERS):
+            if any(sign in "".join(field.raw_data or ()).lower() for sign in ("%", "procent")):
+                field.errors, right = ["Skriv antal personer. Procenten räknas fram."], False
+        return right
+
+    @property
+    def numbers(self) -> dict[str, int | None]:
+        """Return the numbers as they were typed."""
+        return {name: self[name].data for name in gender.NUMBERS}
+
+
+class ReopenForm(Form):
+    """Why a final year is opened."""
+
+    reason = Text("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
+
+
+class ExampleForm(Form):
+    """A good example."""
+
+    version = Version()
+    heading = Text(PARTS["heading"], "Skriv en rubrik.", limit=120)
+    situation = LongText(PARTS["situation"], "Skriv hur läget var.", limit=2000)
+    together = LongText(PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000)
+    changed = LongText(PARTS["changed"], "Skriv vad som förändrades.", limit=2000)
+
+    @property
+    def texts(self) -> dict[str, str]:
+        """Return the heading and the three parts."""
+        return {name: self[name].data or "" for name in PARTS}
+
+
+class AnswerForm(Form):
+    """The second person's answer."""
+
+    version = Version()
+    recognisable = RadioField(
+        "Kan någon kännas igen?",
+        [InputRequired("Svara ja eller nej.")],
+        choices={"ja": "Ja, exemplet behöver skrivas om", "nej": "Nej, exemplet får visas"},
+        description="Tänk på en granne, en släkting eller en tidigare arbetskamrat som läser.",
+    )
+    remark = LongText(
+        "Kommentar",
+        limit=1000,
+        description="Behövs när du svarar ja, och när du svarar nej fast Klubba pekar ut ord.",
+    )
+
+
+class FileForm(Form):
+    """A file from Statistikdatabasen."""
+
+    file = FileField(
+        "Fil från SCB", [FileRequired("Välj en fil.")], description="Excel eller csv, högst 5 MB."
+    )

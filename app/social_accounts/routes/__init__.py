@@ -1,0 +1,288 @@
+"""Pages of a year's goals: the list, areas, goals and their results, and making them final."""
+
+from collections.abc import Iterable, Iterator
+from typing import Any, TypeVar
+
+from flask import Blueprint, render_template, request, url_for
+
+from app.kernel import clock, db, history
+from app.kernel.authz import acting, requires
+from app.kernel.forms import Form, chosen_id
+from app.kernel.history import HasIdentity
+from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import counted, listed
+from app.social_accounts import forms, queries, services
+from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, USUAL_AREAS, chapters, goals
+from app.social_accounts.domain.goals import Area, Scale
+from app.social_accounts.models import GoalYear
+from app.social_accounts.queries.sources import Sources, questions
+
+pages = Blueprint("social_accounts", __name__)
+BOTH = ["GET", "POST"]
+NUMBER = "<int(fixed_digits=4, min=2000, max=2100):year>"
+YEAR = f"/mal/{NUMBER}"
+R = TypeVar("R", bound=HasIdentity)
+_SHOW_AS = {
+    Scale.SHARE: "Del och helhet, till exempel 28 av 92 svarande. Procenten räknas fram.",
+    Scale.NUMBER: "Ett antal, till exempel 5.",
+    Scale.YES: "",
+}
+
+
+def begun(year: int) -> GoalYear:
+    """Return a year's goals; raises NotFound."""
+    return db.required(queries.plan(db.session(), year))
+
+
+def one_of(rows: Iterable[R], row_id: int) -> R:
+    """Return a row of the year; raises NotFound."""
+    return db.required(next((one for one in rows if one.id == row_id), None))
+
+
+def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
+    """Return what the year's tabs have alike."""
+    here = request.view_args or {}
+    years = [
+        {
+            "label": one,
+            "href": url_for(str(request.endpoint), **here | {"year": one}),
+            "current": one == year,
+        }
+        for one in queries.years(db.session(), year)
+    ]
+    office = acting().may(EDIT_GOALS)
+    may_edit = office and not (plan and plan.final_at)
+    return {"year": year, "years": years, "plan": plan, "office": office, "may_edit": may_edit}
+
+
+def version_of(row: Any) -> dict[str, int]:
+    """Return what a form needs besides the row's own fields."""
+    return {"version": row.version_id if row else 0}
+
+
+@pages.get("/mal")
+@requires(SEE_GOALS)
+def this_year() -> Answer:
+    """Go to the year that is."""
+    return see_other("social_accounts.year", year=clock.today().year)
+
+
+def _starts(year: int) -> dict[str, tuple[str, str]]:
+    before = queries.last_before(db.session(), year)
+    found = {
+        "styrkort": ("Fyra målområden för ett styrkort", listed(USUAL_AREAS["styrkort"])),
+        "bokslut": ("Fem målområden för ett socialt bokslut", listed(USUAL_AREAS["bokslut"])),
+    }
+    if before is None:
+        return found
+    copied = "Målområden, mål och jämställdhetsmått följer med, men inte resultat och texter"
+    return {services.LAST_YEAR: (f"Målen för {before.year}", copied), **found}
+
+
+def _lacks(plan: GoalYear, areas: list[Area]) -> Iterator[dict[str, str]]:
+    for row, goal in zip(plan.goals, goals.goals_in(areas), strict=True):
+        if text := goals.lack(goal):
+            yield {"text": text, "href": url_for(".result", year=plan.year, goal_id=row.id)}
+
+
+def _warnings(sources: Sources) -> Iterator[str]:
+    if sources.year >= clock.today().year:
+        yield f"År {sources.year} är inte slut."
+    if sources.awaited:
+        yield f"Alla rapporter för året har inte kommit in från {listed(sources.awaited)}."
+    if unjudged := sum(one.even is None for one in sources.measures):
+        yield f"{counted(unjudged, 'Ett mått', 'mått')} räknas inte i jämställdhetsindexet."
+    if left := len(queries.examples(sources.session, sources.year)) - len(sources.examples):
+        many = "goda exempel är inte godkända"
+        yield f"{counted(left, 'Ett gott exempel är inte godkänt', many)} och kommer inte med."
+
+
+@pages.get(YEAR)
+@requires(SEE_GOALS)
+def year(year: int) -> Answer:
+    """Show a year's goals with their results."""
+    session = db.session()
+    plan = queries.plan(session, year)
+    if plan is None:
+        starts = _starts(year)
+        form = forms.StartForm(start=next(iter(starts)))
+        form.start.choices = {key: name for key, (name, _) in starts.items()}
+        helps = {key: f"{text}." for key, (_, text) in starts.items()}
+        return form.rendered("social_accounts/begin.html", helps=helps, **frame(year, None))
+    areas, values = queries.areas(session, year), frame(year, plan)
+    return render_template(
+        "social_accounts/year.html",
+        areas=areas,
+        summary=chapters.summary(goals.goals_in(areas)),
+        light=chapters.light,
+        lack=goals.lack,
+        outdated=values["office"] and plan.final_at and queries.is_outdated(session, plan),
+        events=history.events(session, plan),
+        **values,
+    )
+
+
+@pages.post(f"{YEAR}/borja")
+@requires(EDIT_GOALS)
+def begin(year: int) -> Answer:
+    """Begin a year."""
+    with db.transaction() as session:
+        services.begin(session, actor=acting(), year=year, start=request.form.get("start", ""))
+    return see_done(f"Målen för {year} är påbörjade.", ".year", year=year)
+
+
+@pages.route(f"{YEAR}/omraden/nytt", methods=BOTH)
+@pages.route(f"{YEAR}/omraden/<int:area_id>", methods=BOTH)
+@requires(EDIT_GOALS)
+def area(year: int, area_id: int | None = None) -> Answer:
+    """Add or change an area."""
+    plan = begun(year)
+    row = None if area_id is None else one_of(plan.areas, area_id)
+    form = forms.AreaForm(obj=row, **version_of(row))
+    form.among(plan.areas, row)
+    if form.validate_on_submit() and form.does(
+        services.save_area,
+        actor=acting(),
+        plan=plan,
+        area=row,
+        version=form.version.data or 0,
+        name=form.name.data or "",
+        text=form.text.data or "",
+        place=form.chosen_place,
+    ):
+        return see_done("Målområdet är sparat.", ".year", year=year)
+    return form.rendered("social_accounts/area.html", year=year, area=row)
+
+
+@pages.post(f"{YEAR}/omraden/<int:area_id>/ta-bort")
+@requires(EDIT_GOALS)
+def remove_area(year: int, area_id: int) -> Answer:
+    """Remove an area without goals."""
+    with db.transaction() as session:
+        plan = begun(year)
+        services.remove_area(session, actor=acting(), plan=plan, area=one_of(plan.areas, area_id))
+    return see_done("Målområdet är borttaget.", ".year", year=year)
+
+
+@pages.route(f"{YEAR}/nytt", methods=BOTH)
+@pages.route(f"{YEAR}/<int:goal_id>", methods=BOTH)
+@requires(EDIT_GOALS)
+def goal(year: int, goal_id: int | None = None) -> Answer:
+    """Add or change a goal."""
+    plan = begun(year)
+    row = None if goal_id is None else one_of(plan.goals, goal_id)
+    area_id = row.area_id if row else chosen_id(request.args.get("omrade"))
+    form = forms.GoalForm(obj=row, area_id=area_id, **version_of(row))
+    form.area_id.choices = {one.id: one.name for one in plan.areas}
+    form.among(one_of(plan.areas, area_id).goals if row else [], row)
+    own = {row.measure: row.aim.yardstick} if row else {}
+    offered = goals.YARDSTICKS | questions(db.session(), year)
+    form.offer(offered if own.keys() <= offered.keys() else offered | own)
+    if form.validate_on_submit():
+        with form.refusals(), db.transaction() as session:
+            services.save_goal(
+                session,
+                actor=acting(),
+                plan=plan,
+                area=one_of(plan.areas, form.area_id.data),
+                aim=form.aim(),
+                goal=row,
+                version=form.version.data or 0,
+                place=form.chosen_place,
+            )
+        if not form.summary_errors:
+            return see_done("Målet är sparat.", ".year", year=year)
+    return form.rendered("social_accounts/goal.html", year=year, goal=row)
+
+
+@pages.post(f"{YEAR}/<int:goal_id>/ta-bort")
+@requires(EDIT_GOALS)
+def remove_goal(year: int, goal_id: int) -> Answer:
+    """Remove a goal."""
+    with db.transaction() as session:
+        plan = begun(year)
+        services.remove_goal(session, actor=acting(), plan=plan, goal=one_of(plan.goals, goal_id))
+    return see_done("Målet är borttaget.", ".year", year=year)
+
+
+@pages.route(f"{YEAR}/<int:goal_id>/resultat", methods=BOTH)
+@requires(EDIT_GOALS)
+def result(year: int, goal_id: int) -> Answer:
+    """Comment a goal, and type its result where Klubba has none."""
+    plan = begun(year)
+    row = one_of(plan.goals, goal_id)
+    by = row.aim.yardstick
+    form = (forms.YesForm if by.scale is Scale.YES else forms.ResultForm)(
+        obj=row, **version_of(row)
+    )
+    if by.origin != goals.TYPED:
+        del form.result
+    if form.validate_on_submit() and form.does(
+        services.follow_up,
+        actor=acting(),
+        plan=plan,
+        goal=row,
+        version=form.version.data or 0,
+        result=form.data.get("result") or "",
+        comment=form.comment.data or "",
+    ):
+        return see_done("Uppföljningen är sparad.", ".year", year=year)
+    outcome = goals.goals_in(queries.areas(db.session(), year))[plan.goals.index(row)]
+    return form.rendered(
+        "social_accounts/result.html",
+        year=year,
+        goal=row,
+        outcome=outcome,
+        light=chapters.light(outcome),
+        origin=by.origin,
+        how=_SHOW_AS[by.scale],
+    )
+
+
+@pages.route(f"{YEAR}/inledning", methods=BOTH)
+@requires(EDIT_GOALS)
+def intro(year: int) -> Answer:
+    """Write the introduction of the socialt bokslut."""
+    plan = begun(year)
+    form = forms.IntroForm(obj=plan, **version_of(plan))
+    if form.validate_on_submit() and form.does(
+        services.write_intro,
+        actor=acting(),
+        plan=plan,
+        version=form.version.data or 0,
+        text=form.text.data or "",
+    ):
+        return see_done(
+            "Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut"
+        )
+    return form.rendered("social_accounts/intro.html", year=year)
+
+
+@pages.route(f"{YEAR}/gor-slutligt", methods=BOTH)
+@requires(EDIT_GOALS)
+def make_final(year: int) -> Answer:
+    """Say what is missing, and freeze the year."""
+    plan, form = begun(year), Form()
+    if plan.final_at:
+        return see_other(".year", year=year)
+    if form.validate_on_submit() and form.does(services.make_final, actor=acting(), plan=plan):
+        return see_done("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
+    sources = Sources(db.session(), plan)
+    return form.rendered(
+        "social_accounts/final.html",
+        year=year,
+        lacks=list(_lacks(plan, queries.live_areas(sources))),
+        warnings=[{"text": one, "kind": "warning"} for one in _warnings(sources)],
+    )
+
+
+@pages.route(f"{YEAR}/oppna", methods=BOTH)
+@requires(EDIT_GOALS)
+def reopen(year: int) -> Answer:
+    """Open a final year again."""
+    plan, form = begun(year), forms.ReopenForm()
+    if form.validate_on_submit() and form.does(
+        services.reopen, actor=acting(), plan=plan, reason=form.reason.data or ""
+    ):
+        return see_done("Året är öppet för ändringar.", ".year", year=year)
+    return form.rendered("social_accounts/reopen.html", year=year)

@@ -1,0 +1,104 @@
+"""Styrkort and socialt bokslut as pages, in Word and Excel, and offered to the public page."""
+
+from functools import partial
+
+from flask import Blueprint, render_template, url_for
+from sqlalchemy.orm import Session
+
+from app.documents.domain import DOCX
+from app.figures import services as figures
+from app.figures.domain.exhibits import tables_in
+from app.indicators import queries as indicators
+from app.indicators.domain import Offer
+from app.kernel import db, spreadsheets
+from app.kernel.authz import PUBLIC, requires
+from app.kernel.errors import NotFound
+from app.kernel.hooks import PanelLink
+from app.kernel.web import Answer, download
+from app.social_accounts import queries
+from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
+from app.social_accounts.models import GoalYear
+from app.social_accounts.routes import NUMBER, YEAR, begun, frame
+
+pages = Blueprint("social_documents", __name__)
+_NAME = f"<any({', '.join(repr(one.value) for one in Document)}):name>"
+_OFFERED = {
+    Document.SCORECARD: "Målen med resultat, och kommentarer till dem som inte är uppnådda.",
+    Document.ACCOUNTS: "Texter, mål, deltagare, jämställdhetsindex och godkända goda exempel.",
+}
+
+
+def _key(plan: GoalYear, document: Document) -> str:
+    """Name what is offered; one that is made final anew has to be chosen anew."""
+    return f"{document}-{plan.edition}"
+
+
+def _is_public(plan: GoalYear | None, document: Document) -> bool:
+    if plan is None or plan.final_at is None:
+        return False
+    return indicators.is_public(db.session(), plan.year, _key(plan, document))
+
+
+@pages.get(f"{YEAR}/{_NAME}")
+@requires(SEE_GOALS)
+def page(year: int, name: str) -> Answer:
+    """Show a document."""
+    session, document = db.session(), Document(name)
+    plan = queries.plan(session, year)
+    return render_template(
+        "social_accounts/document.html",
+        name=name,
+        kind=DOCUMENT_WORDS[document],
+        paper=queries.paper(session, year, document),
+        public=_is_public(plan, document),
+        **frame(year, plan),
+    )
+
+
+@pages.get(f"{YEAR}/{_NAME}.docx")
+@requires(SEE_GOALS)
+def word(year: int, name: str) -> Answer:
+    """Answer with a document in Word."""
+    paper = db.required(queries.paper(db.session(), year, Document(name)))
+    content = figures.as_word(db.session(), paper)
+    return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
+
+
+@pages.get(f"{YEAR}/{_NAME}.xlsx")
+@requires(SEE_GOALS)
+def excel(year: int, name: str) -> Answer:
+    """Answer with a document's tables."""
+    paper = db.required(queries.paper(db.session(), year, Document(name)))
+    content = figures.as_workbook(paper.title, tables_in(paper.chapters))
+    return download(content, filename=f"{paper.title}.xlsx", media_type=spreadsheets.XLSX)
+
+
+@pages.get(f"/resultat/{NUMBER}/{_NAME}.docx")
+@requires(PUBLIC)
+def public_word(year: int, name: str) -> Answer:
+    """Give everybody a final document that the association has chosen to show."""
+    if not _is_public(begun(year), Document(name)):
+        raise NotFound
+    return word(year, name)
+
+
+def offers(session: Session, year: int) -> list[Offer]:
+    """Offer the documents of a final year to the public page."""
+    plan = queries.plan(session, year)
+    if plan is None or plan.final_at is None:
+        return []
+    return [
+        Offer(
+            _key(plan, one),
+            title,
+            _OFFERED[one],
+            partial(queries.chapters, session, year, one),
+            (
+                PanelLink(
+                    f"{title} {year} som Word",
+                    url_for("social_documents.public_word", year=year, name=one.value),
+                ),
+            ),
+        )
+        for one, title in DOCUMENT_WORDS.items()
+    ]

@@ -1,0 +1,124 @@
+"""Pages of goda exempel: writing one, asking a second person, and the answer."""
+
+from datetime import date
+
+from flask import Blueprint, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.kernel import db, history
+from app.kernel.actor import Actor
+from app.kernel.authz import acting, authorize, requires
+from app.kernel.forms import Form
+from app.kernel.hooks import Task
+from app.kernel.web import Answer, see_done
+from app.social_accounts import forms, queries
+from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
+from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
+from app.social_accounts.queries.sources import places
+from app.social_accounts.routes import BOTH, YEAR, frame, version_of
+from app.social_accounts.services import examples as services
+
+pages = Blueprint("good_examples", __name__)
+_LIST = f"{YEAR}/goda-exempel"
+_ONE = f"{_LIST}/<int:example_id>"
+
+
+@pages.get(_LIST)
+@requires(SEE_GOALS)
+def index(year: int) -> Answer:
+    """List what this reader may open, and show the examples that are passed."""
+    every = queries.examples(db.session(), year)
+    return render_template(
+        "social_accounts/examples.html",
+        rows=[one for one in every if acting().may(READ_EXAMPLE, one.access)],
+        passed=[chapters.example(one.texts) for one in every if one.state is ExampleState.PASSED],
+        words=examples.STATE_WORDS,
+        **frame(year, queries.plan(db.session(), year)),
+    )
+
+
+@pages.route(f"{_LIST}/nytt", methods=BOTH)
+@pages.route(f"{_ONE}/andra", methods=BOTH)
+@requires(EDIT_GOALS)
+def write(year: int, example_id: int | None = None) -> Answer:
+    """Write or change an example."""
+    row = None if example_id is None else queries.example(db.session(), year, example_id)
+    form = forms.ExampleForm(obj=row, **version_of(row))
+    if form.validate_on_submit() and (
+        made := form.makes(
+            services.write,
+            actor=acting(),
+            year=year,
+            texts=form.texts,
+            example=row,
+            version=form.version.data or 0,
+        )
+    ):
+        return see_done("Exemplet är sparat.", ".example", year=year, example_id=made.id)
+    return form.rendered("social_accounts/write_example.html", year=year, example=row)
+
+
+@pages.route(_ONE, methods=BOTH)
+@requires(READ_EXAMPLE)
+def example(year: int, example_id: int) -> Answer:
+    """Show an example with what may point somebody out, and take the second person's answer."""
+    session, actor = db.session(), acting()
+    row = queries.example(session, year, example_id)
+    authorize(READ_EXAMPLE, row.access)
+    form = forms.AnswerForm(**version_of(row))
+    if form.validate_on_submit() and form.does(
+        services.answer,
+        actor=actor,
+        example=row,
+        version=form.version.data or 0,
+        recognisable=form.recognisable.data == "ja",
+        remark=form.remark.data or "",
+    ):
+        passed = row.state is ExampleState.PASSED
+        said = "Exemplet är godkänt." if passed else "Exemplet har gått tillbaka till kansliet."
+        return see_done(said, ".index", year=year)
+    form.version.data = row.version_id  # of the text that is shown now
+    return form.rendered(
+        "social_accounts/example.html",
+        year=year,
+        example=row,
+        parts=examples.PARTS,
+        state=examples.STATE_WORDS[row.state],
+        found=examples.pointed_out(row.texts, places(session)),
+        office=actor.may(EDIT_GOALS),
+        may_answer=row.state is ExampleState.ASKED and actor.person_id not in row.access.writers,
+        has_colleague=queries.has_colleague(session, row),
+        events=history.events(session, row),
+    )
+
+
+@pages.post(f"{_ONE}/be-om-lasning")
+@requires(EDIT_GOALS)
+def ask(year: int, example_id: int) -> Answer:
+    """Ask a second person."""
+    with db.transaction() as session:
+        row = queries.example(session, year, example_id)
+        services.ask(session, actor=acting(), example=row, chair="chair" in request.form)
+    whom = "ordföranden och vice ordföranden" if row.asks_chair else "dina kolleger"
+    said = f"Exemplet står nu under Att göra hos {whom}."
+    return see_done(said, ".example", year=year, example_id=example_id)
+
+
+@pages.route(f"{_ONE}/ta-bort", methods=BOTH)
+@requires(EDIT_GOALS)
+def remove(year: int, example_id: int) -> Answer:
+    """Ask, and remove an example."""
+    row, form = queries.example(db.session(), year, example_id), Form()
+    if form.validate_on_submit() and form.does(services.remove, actor=acting(), example=row):
+        return see_done("Exemplet är borttaget.", ".index", year=year)
+    return form.rendered("social_accounts/remove_example.html", year=year, example=row)
+
+
+def example_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Tell who is asked to read an example, and who is to write one again."""
+    found = []
+    for one in queries.waiting_examples(session) if actor.may(READ_EXAMPLE) else ():
+        if text := examples.task(actor, one.access):
+            href = url_for("good_examples.example", year=one.year, example_id=one.id)
+            found.append(Task(text, href, mine=True))
+    return found

@@ -1,0 +1,151 @@
+"""Pages of the figures that are the socialt bokslut's own: gender index, helårsekvivalenter."""
+
+from flask import Blueprint, render_template
+
+from app.figures import services as figures
+from app.figures.domain.exhibits import Chapter, tables_in
+from app.kernel import db, spreadsheets
+from app.kernel.authz import acting, requires
+from app.kernel.web import Answer, download, see_done, see_other
+from app.social_accounts import forms, queries, services
+from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
+from app.social_accounts.domain.goals import Yardstick
+from app.social_accounts.queries import sources
+from app.social_accounts.routes import BOTH, YEAR, begun, frame, one_of, version_of
+from app.social_accounts.services import equivalents as files
+
+pages = Blueprint("social_figures", __name__)
+_INDEX, _SCB = f"{YEAR}/jamstalldhet", f"{YEAR}/helarsekvivalenter"
+
+
+@pages.get(_INDEX)
+@requires(SEE_GOALS)
+def index(year: int) -> Answer:
+    """Show the gender index with its measures."""
+    plan = queries.plan(db.session(), year)
+    measures = queries.measures(db.session(), plan) if plan else []
+    return render_template(
+        "social_accounts/index.html",
+        measures=gender.table(measures),
+        index=gender.index(measures),
+        **frame(year, plan),
+    )
+
+
+@pages.route(f"{_INDEX}/nytt", methods=BOTH)
+@pages.route(f"{_INDEX}/<int:measure_id>", methods=BOTH)
+@requires(EDIT_GOALS)
+def measure(year: int, measure_id: int | None = None) -> Answer:
+    """Add or change a measure."""
+    plan = begun(year)
+    row = None if measure_id is None else one_of(plan.measures, measure_id)
+    form = forms.MeasureForm(obj=row, **version_of(row))
+    offered = gender.SOURCES | sources.questions(db.session(), year, by_gender=True)
+    if row and row.source not in offered:
+        offered[row.source] = Yardstick(row.source, row.name, goals.SURVEYS)
+    form.offer(offered)
+    if form.validate_on_submit() and form.does(
+        services.save_measure,
+        actor=acting(),
+        plan=plan,
+        measure=row,
+        version=form.version.data or 0,
+        name=form.name.data or "",
+        source=form.source.data,
+        numbers=form.numbers,
+    ):
+        return see_done("Måttet är sparat.", ".index", year=year)
+    return form.rendered("social_accounts/measure.html", year=year, measure=row)
+
+
+@pages.post(f"{_INDEX}/<int:measure_id>/ta-bort")
+@requires(EDIT_GOALS)
+def remove_measure(year: int, measure_id: int) -> Answer:
+    """Remove a measure."""
+    with db.transaction() as session:
+        plan = begun(year)
+        row = one_of(plan.measures, measure_id)
+        services.remove_measure(session, actor=acting(), plan=plan, measure=row)
+    return see_done("Måttet är borttaget.", ".index", year=year)
+
+
+@pages.get(_SCB)
+@requires(SEE_GOALS)
+def scb(year: int) -> Answer:
+    """Show a year's helårsekvivalenter, and the files that they come from."""
+    session = db.session()
+    saved = sources.saved_files(session)
+    found = sources.figures_of(saved)
+    return render_template(
+        "social_accounts/equivalents.html",
+        shown=equivalents.exhibits(found, sources.places(session), year),
+        months=equivalents.by_month(found, year),
+        known=equivalents.years_in(found),
+        files=[*saved, *queries.unsaved_files(session)],
+        **frame(year, queries.plan(session, year)),
+    )
+
+
+@pages.get(f"{_SCB}.xlsx")
+@requires(SEE_GOALS)
+def scb_excel(year: int) -> Answer:
+    """Answer with a year's helårsekvivalenter, month by month too."""
+    found, title = (
+        sources.figures_of(sources.saved_files(db.session())),
+        f"Helårsekvivalenter {year}",
+    )
+    shown = db.required(equivalents.exhibits(found, sources.places(db.session()), year) or None)
+    tables = [*tables_in([Chapter(title, shown)]), *equivalents.by_month(found, year)]
+    content = figures.as_workbook(title, tables)
+    return download(content, filename=f"{title}.xlsx", media_type=spreadsheets.XLSX)
+
+
+@pages.route(f"{_SCB}/las-in", methods=BOTH)
+@requires(EDIT_GOALS)
+def read_file(year: int) -> Answer:
+    """Take a file from SCB."""
+    form = forms.FileForm()
+    if form.validate_on_submit():
+        sent = form.file.data
+        content = sent.read(files.MOST_BYTES + 1)
+        if made := form.makes(files.read, actor=acting(), name=sent.filename, content=content):
+            return see_other(".file", year=year, file_id=made.id)
+    return form.rendered("social_accounts/read_file.html", year=year)
+
+
+@pages.get(f"{_SCB}/<int:file_id>")
+@requires(EDIT_GOALS)
+def file(year: int, file_id: int) -> Answer:
+    """Show a file as it was understood."""
+    session = db.session()
+    row = queries.equivalents_file(session, file_id)
+    found, before = sources.figures_of([row]), sources.figures_of(sources.saved_files(session))
+    return render_template(
+        "social_accounts/file.html",
+        year=year,
+        file=row,
+        contents=equivalents.contents(found),
+        shown=equivalents.exhibits(found, sources.places(session), equivalents.years_in(found)[-1]),
+        replaces=sum(before.get(key, numbers) != numbers for key, numbers in found.items()),
+    )
+
+
+@pages.post(f"{_SCB}/<int:file_id>/spara")
+@requires(EDIT_GOALS)
+def save_file(year: int, file_id: int) -> Answer:
+    """Let a file count, and show a year that it has."""
+    with db.transaction() as session:
+        row = queries.equivalents_file(session, file_id)
+        files.save(session, actor=acting(), file=row)
+    known = equivalents.years_in(sources.figures_of([row]))
+    shown = year if year in known else known[-1]
+    return see_done("Helårsekvivalenterna är sparade.", ".scb", year=shown)
+
+
+@pages.post(f"{_SCB}/<int:file_id>/ta-bort")
+@requires(EDIT_GOALS)
+def remove_file(year: int, file_id: int) -> Answer:
+    """Take a file back."""
+    with db.transaction() as session:
+        files.remove(session, actor=acting(), file=queries.equivalents_file(session, file_id))
+    return see_done("Filen är borttagen.", ".scb", year=year)
