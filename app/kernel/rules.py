@@ -138,7 +138,8 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "ANON",
-        "Enkäter sparar bara antal, aldrig ett svar, och visar inget innan de har stängts.",
+        "Enkäter sparar bara antal, aldrig ett svar, och visar inget innan de har stängts. Ett "
+        "gott exempel visas först när en andra person har godkänt det.",
         "dataskyddsförordningen",
         (E,),
         "surveys.domain",

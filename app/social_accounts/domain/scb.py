@@ -105,9 +105,9 @@ def _heads(rows: Sequence[Sequence[str]], first: int, width: int) -> list[_Label
     heads: list[_Labels] = [{} for _ in range(first, width)]
     for row in rows:
         last: _Labels = {}
-        for at, head in enumerate(heads, first):
+        for at in range(first, width):
             last = _labels(row[at]) if row[at:] and row[at] else last
-            head |= last
+            heads[at - first] |= last
     return heads
 
 
