@@ -86,7 +86,7 @@ class GoalForm(Placed):
     )
     target = Whole(
         "Målvärde",
-        description="Procent för en andel, annars ett antal. Lämna tomt när svaret är ja eller nej.",
+        description="Procent för en andel, annars ett antal. Lämna tomt för ja eller nej.",
     )
 
     def offer(self, yardsticks: Mapping[str, Yardstick]) -> None:
