@@ -1,7 +1,37 @@
-"""What closed surveys say, beside last year and riket."""
+"""What closed surveys say, beside last year and riket; and what of a year is public."""
 
 from flask import Flask
+
+from app.indicators import documents, domain, routes, services
+from app.indicators.routes import entering, public
+from app.kernel import errors, menu
+from app.kernel.authz import PUBLIC
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
+    errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(entering.pages)
+    app.register_blueprint(public.site)
+    services.public_offers.subscribe(documents.result_offers)
+    services.public_offers.subscribe(documents.initiative_offers)
+    menu.add_place(
+        app,
+        "Året",
+        "Indikatorer",
+        "indicators.index",
+        order=54,
+        needed=domain.SEE_RESULTS,
+        lists=("indicators.year",),
+        covers=("indicators.", "indicator_figures."),
+    )
+    menu.add_place(
+        app,
+        menu.PUBLIC_PAGES,
+        "Resultat",
+        "public_results.index",
+        order=94,
+        needed=PUBLIC,
+        covers=("public_results.",),
+    )

@@ -1,10 +1,159 @@
-"""The indicator report."""
+"""The indicator report, and what the public page may show of results and initiatives."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.figures.domain.exhibits import Chapter
+from app.applications.queries import deciding
+from app.association import queries as association
+from app.figures.domain.exhibits import Cell, Chapter, Paper, Row, Table
+from app.figures.domain.goals import VERDICT_WORDS, Verdict
+from app.figures.domain.showing import number
+from app.followup import queries as followup
+from app.indicators import queries
+from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
+from app.indicators.domain.entries import ASKS, LABELS, Source
+from app.indicators.domain.report import Report
+from app.kernel import clock
+from app.kernel.finding import without_numbers
+from app.kernel.money import kronor
+from app.kernel.words import day_words
+from app.reports import queries as reports
+from app.reports.domain.results import COLUMNS
+from app.reports.queries.results import SoFar, so_far
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+
+_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected"}
+_TO_FILL = {
+    Source.NATIONAL: ("Riket", "Riket kvinnor", "Riket män"),
+    Source.OWN: (
+        *("Positiva svar", "Antal svar", "Kvinnor positiva", "Kvinnor antal svar"),
+        *("Män positiva", "Män antal svar", "Tillfrågade"),
+    ),
+}
 
 
-def report_chapters(_session: Session, _year: int) -> list[Chapter]:
+def report_chapters(session: Session, year: int) -> list[Chapter]:
     """Return the year's report with the office's comments; nothing without results."""
-    return []
+    return queries.report(session, year).chapters()
+
+
+def paper(session: Session, year: int) -> Paper:
+    """Return the report as a document of its own."""
+    chapters = tuple(report_chapters(session, year))
+    return Paper("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
+
+
+def sheet_to_fill(source: Source) -> list[tuple[str, ...]]:
+    """Return headings, and a row for all that can be pasted."""
+    rows = [
+        (str(ask.indicator), ask.group_word, ask.text)
+        if (ask := ASKS.get(key))
+        else ("", label.partition(":")[0], "Svarsfrekvens")
+        for key, label in LABELS.items()
+    ]
+    return [("Indikator", "Grupp", "Fråga", *_TO_FILL[source]), *rows]
+
+
+def result_offers(session: Session, year: int) -> list[Offer]:
+    """Return the indicator report in parts; a comment is public only when comments are chosen."""
+    if year not in queries.years(session) or queries.report(session, year).is_empty:
+        return []
+
+    def part(key: str, *, public: bool) -> list[Chapter]:
+        whole = queries.report(session, year, public=public)
+        bare = Report(whole.now, whole.before)
+        if key == COMMENTS:
+            return whole.comment_chapters()
+        if bare.is_empty:
+            return []
+        if key == OVERVIEW:
+            return [*bare.overview(), bare.method()]
+        told = [] if queries.is_public(session, year, OVERVIEW) else [bare.method()]
+        return [*map(bare.chapter, bare.titles), *told]
+
+    words = {
+        OVERVIEW: (
+            "Enkäternas resultat",
+            "Svarsfrekvens och ett diagram per svarsgrupp, med förra året och riket bredvid.",
+        ),
+        DETAILS: (
+            "Resultat per indikator",
+            "Varje fråga för kvinnor, män och insatser, och svaren på förbundets egna frågor.",
+        ),
+    }
+    if any(one.text for one in queries.comment_rows(session, year).values()):
+        told = "Texterna visas som de är skrivna. Läs dem först: de får inte röja någon."
+        words[COMMENTS] = ("Kommentarer till resultaten", told)
+    return [
+        Offer(key, *said, partial(part, key, public=True), preview=partial(part, key, public=False))
+        for key, said in words.items()
+    ]
+
+
+def initiative_offers(session: Session, year: int) -> list[Offer]:
+    """Return each initiative of the year, but none whose case may be secret (rule O2)."""
+    every = {one.id: one for one in followup.open_initiatives(session).values()}
+    return [
+        Offer(
+            f"insats.{one.id}",
+            f"Insatsen {without_numbers(one.name)}",
+            "Syfte, beviljat belopp, deltagare och mål enligt godkända rapporter.",
+            partial(_initiative, session, one, year),
+        )
+        for one in sorted(every.values(), key=lambda one: one.name)
+        if one.starts_on.year <= year <= one.ends_on.year
+    ]
+
+
+def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]:
+    grants = deciding.granted(session, among=followup.application_ids(found))
+    purpose = next((one.summary for one in grants if one.open and one.summary), "")
+    of_year = followup.granted_by_year(session, found).get(year, 0)
+    said = (
+        f"Huvudman är {found.owner}. Förbundet har beviljat {kronor(of_year)} för {year} och "
+        f"{kronor(found.granted_ore)} sammanlagt."
+    )
+    own = reports.schedule(session, found)
+    # The very figures of the initiative's own public page: two periods could be subtracted.
+    results = so_far(session, own, own.accepted, least=association.charter(session).smallest_group)
+    secret = reports.is_marked(session, found, list(own.accepted.values()))  # rule O3
+    reported = _reported(found.id, results) if results and not secret else ()
+    texts = map(without_numbers, filter(None, [purpose, said]))
+    return [Chapter(f"Insatsen {without_numbers(found.name)}", (*texts, *reported))]
+
+
+def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:
+    period = f"{day_words(found.since)} till och med {day_words(found.until)}"
+    yield f"Huvudmannen har rapporterat från {period}. {found.results.summary()}".strip()
+    if found.attended:
+        yield f"Utbildningar och andra aktiviteter har haft {number(found.attended)} deltagare."
+    counted = tuple(
+        Row(key, COLUMNS[key], (Cell(number(value), value),))
+        for key, value in found.results.whole.items()
+        if value != 0
+    )
+    if counted:
+        columns, hidden = ("Vilka", "Antal"), found.results.hidden_note
+        yield Table(f"deltagare-{initiative_id}", "Deltagare", columns, counted, hidden)
+    # What an owner wrote of a result can tell of a few people: only the verdict is shown.
+    goals = tuple(
+        Row(
+            str(at),
+            without_numbers(one.text),
+            (
+                Cell(without_numbers(one.target)),
+                Cell(VERDICT_WORDS[one.verdict], mark=_MARKS.get(one.verdict, "")),
+            ),
+        )
+        for at, one in enumerate(found.goals)
+        if one.verdict
+    )
+    if goals:
+        yield Table(f"mal-{initiative_id}", "Mål", ("Mål", "Målvärde", "Bedömning"), goals)

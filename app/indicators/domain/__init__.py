@@ -12,6 +12,20 @@ from app.kernel.hooks import PanelLink
 SEE_RESULTS = permission("indicators.see", office, board, auditor)
 EDIT_RESULTS = permission("indicators.edit", office)
 
+FEWEST = 3  # answers; not even the office sees a smaller group
+YEARS = range(2000, 2101)
+# The parts of the report that can be made public.
+OVERVIEW, DETAILS, COMMENTS = "indikatorer", "indikatorer.delar", "indikatorer.kommentarer"
+
+SENTENCES = {
+    "indicators.impossible": "{what}",
+    "indicators.changed": (
+        "Någon annan har ändrat här sedan du öppnade sidan. Öppna den igen och se vad som gäller."
+    ),
+    "indicators.personal_number": "Kommentaren innehåller ett personnummer. Ta bort det.",
+    "indicators.not_offered": "Något av det valda går inte längre att visa. Öppna sidan igen.",
+}
+
 
 @dataclass(frozen=True, slots=True)
 class Share:
@@ -31,14 +45,15 @@ class Share:
 
 @dataclass(frozen=True, slots=True)
 class Ask:
-    """A question to one group; ``key`` is the same from year to year."""
+    """A question to one group; two are the same when they are asked and counted alike."""
 
-    key: str
+    key: str = field(compare=False)
     group: str
-    group_word: str
+    group_word: str = field(compare=False)
     text: str
     indicator: int | None = None  # None for a question of the association's own
-    counts: str = ""  # the answers that the key figure counts, in words
+    answers: tuple[str, ...] = ()  # from the lowest to the highest
+    positive: int = 0  # how many of the highest the key figure counts
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,8 +62,9 @@ class KeyFigure:
 
     ask: Ask
     genders: Mapping[Gender, Share | None] = field(default_factory=dict)  # ALL, WOMEN, MEN
-    initiatives: Mapping[int, Share | None] = field(default_factory=dict)
+    initiatives: Mapping[str, Share | None] = field(default_factory=dict)  # by name
     national: Mapping[Gender, int] = field(default_factory=dict)  # per cent
+    spread: tuple[int, ...] = ()  # how many gave each answer, where that is known and shown
 
     @property
     def share(self) -> Share | None:
@@ -65,3 +81,4 @@ class Offer:
     note: str  # what everybody would get to see, for the one who chooses
     chapters: Callable[[], Sequence[Chapter]] = tuple  # without small groups (rule SMALL)
     links: tuple[PanelLink, ...] = ()  # to public addresses, which ask ``is_public``
+    preview: Callable[[], Sequence[Chapter]] | None = None  # where choosing it adds to the chapters

@@ -1,15 +1,106 @@
 """Questions about a year's results."""
 
+from collections.abc import Mapping
+from dataclasses import fields
+
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.indicators.domain import KeyFigure
+from app.association import queries as association
+from app.followup import queries as followup
+from app.indicators.domain import FEWEST, Ask, KeyFigure
+from app.indicators.domain.entries import ASKS, REGISTER, Entry, Source, ask_of
+from app.indicators.domain.report import Report
+from app.indicators.domain.results import Results, results
+from app.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
+from app.kernel import db
+from app.surveys import queries as surveys
+from app.surveys.domain import SurveyState
 
 
-def key_figures(_session: Session, _year: int) -> list[KeyFigure]:
+def year_row(session: Session, year: int) -> IndicatorYear | None:
+    """Return a year's row; there is none until the office has done something about it."""
+    return session.scalar(select(IndicatorYear).where(IndicatorYear.year == year))
+
+
+def years(session: Session) -> list[int]:
+    """Return the years that have figures, the latest first."""
+    typed = session.scalars(select(IndicatorFigure.year).distinct())
+    return sorted({*typed, *surveys.counted_years(session)}, reverse=True)
+
+
+def figure_rows(session: Session, year: int, source: Source) -> dict[str, IndicatorFigure]:
+    """Return the rows of what is typed or pasted, by key."""
+    rows = select(IndicatorFigure).filter_by(year=year, source=source).order_by(IndicatorFigure.id)
+    return {one.key: one for one in session.scalars(rows)}
+
+
+def entries(session: Session, year: int, source: Source) -> dict[str, Entry]:
+    """Return what is typed or pasted, by key."""
+    columns = (getattr(IndicatorFigure, one.name) for one in fields(Entry))
+    rows = select(*columns).filter_by(year=year, source=source)
+    return {one.key: one for one in db.read(session, Entry, rows)}
+
+
+def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:
+    """Return the office's comments, by chapter."""
+    return {one.key: one for one in session.scalars(select(IndicatorComment).filter_by(year=year))}
+
+
+def _results(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Results:
+    counted = surveys.counted(session, year)
+    linked = {link.initiative_id for one in counted for link in one.links if link.initiative_id}
+    opens = followup.open_initiatives(session).values() if linked else ()
+    return results(
+        year,
+        surveys=[one for one in counted if not public or one.state is SurveyState.PUBLISHED],
+        own=entries(session, year, Source.OWN).values(),
+        national=entries(session, year, Source.NATIONAL).values(),
+        secret=linked - {one.id for one in opens},  # rule O2
+        least=FEWEST if exact else association.charter(session).smallest_answers,
+    )
+
+
+def report(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Report:
+    """Return a year beside the one before, without small groups (rule SMALL).
+
+    ``exact`` is for the office's screen only. ``public`` leaves out the year's surveys that have
+    closed since the office chose what to show.
+    """
+    comments = {key: one.text for key, one in comment_rows(session, year).items() if one.text}
+    now = _results(session, year, exact=exact, public=public)
+    return Report(now, _results(session, year - 1, exact=exact), comments)
+
+
+def key_figures(session: Session, year: int) -> list[KeyFigure]:
     """Return the year's key figures as they may be shown outside the office (rule SMALL)."""
-    return []
+    return [one for one in _results(session, year).figures.values() if one.ask.positive]
 
 
-def is_public(_session: Session, _year: int, _key: str) -> bool:
+def asks(session: Session, year: int) -> list[Ask]:
+    """Return what can get a key figure: the national questions, and the year's own."""
+    own = {
+        question.key: ask_of(question, one.groups[question.group].name)
+        for one in surveys.every(session)
+        if one.year == year
+        for question in one.questions
+        if question.positive
+    }
+    return list((ASKS | own).values())
+
+
+def surveyed(session: Session, year: int) -> set[str]:
+    """Return the keys of the entries that a closed survey has answers to already."""
+    found = results(year, surveys=surveys.counted(session, year), least=FEWEST)
+    return {one.ask.key for one in found.answered} - {REGISTER.key}
+
+
+def chosen(session: Session) -> Mapping[int, list[str]]:
+    """Return the keys of what is public, for each year that has any; the latest first."""
+    rows = session.scalars(select(IndicatorYear).order_by(IndicatorYear.year.desc()))
+    return {one.year: one.public for one in rows if one.public}
+
+
+def is_public(session: Session, year: int, key: str) -> bool:
     """Say whether the association has chosen to show an offer on its public page."""
-    return False
+    return key in chosen(session).get(year, ())

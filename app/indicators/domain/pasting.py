@@ -1,0 +1,269 @@
+"""A table of results from a spreadsheet: which question each row is, and its figures. Pure."""
+
+import csv
+import io
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+
+from app.figures.domain import Gender
+from app.indicators.domain import columns, values
+from app.indicators.domain.columns import OPTIONS, YEAR, Column
+from app.indicators.domain.entries import ASKS, LABELS, REGISTER, RESPONSES, Entry, Source
+from app.indicators.domain.values import Written
+from app.kernel import texts
+from app.kernel.reading import UnreadableError
+from app.kernel.words import listed
+
+MOST_ROWS = 500
+_GROUPS = {
+    "ongoing": "pågående",
+    "ended": "avslut",
+    "staff": "personal",
+    "managers": "chef",
+    "referrers": "remittent",
+    "board": "styrelse",
+}
+_ABOUT_RESPONSES = ("svarsfrekvens", "antal svar")
+_TOTAL = r"(?i)total|summa"
+_ALIKE = 0.7  # of their words, for two wordings to be the same question
+_LONGEST_NAME = 5  # words; what is longer is a question
+_Cells = Mapping[Column, str]
+
+
+@dataclass
+class Understood:
+    """What a paste says: the rows that can be kept, those that cannot, and what to look at."""
+
+    entries: dict[str, Entry] = field(default_factory=dict)
+    left: list[str] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+
+
+def understand(text: str, source: Source, year: int) -> Understood:
+    """Read a pasted table; raises UnreadableError when it is none."""
+    rows = _rows(text)
+    reader = _Reader(source, year, values.are_fractions(cell for row in rows for cell in row))
+    for number, row in enumerate(rows, start=1):
+        reader.read(number, row)
+    found = reader.finish()
+    if not (found.entries or found.left):
+        whose = "Riket" if source is Source.NATIONAL else "Positiva svar, Antal svar"
+        raise UnreadableError(
+            f"Inga tal för {year} hittades. Kopiera tabellen med sin rubrikrad, till exempel "
+            f"Grupp, Fråga, {whose}. {' '.join(found.remarks)}".strip()
+        )
+    return found
+
+
+def _rows(text: str) -> list[list[str]]:
+    if text.count("\n") > MOST_ROWS:
+        raise UnreadableError(f"Tabellen har fler än {MOST_ROWS} rader. Klistra in en del i taget.")
+    sign = next((one for one in "\t;|" if one in text), ",")
+    read = csv.reader(io.StringIO(text, newline=None), delimiter=sign, skipinitialspace=True)
+    return [[texts.one_line(texts.folded(cell)) for cell in row] for row in read]
+
+
+def _likeness(one: str, other: str) -> float:
+    ones, others = (set(re.findall(r"[^\W\d]+", text.lower())) for text in (one, other))
+    return len(ones & others) / len(ones | others)
+
+
+def _group_in(words: str) -> str:
+    return next((key for key, word in _GROUPS.items() if word in words.lower()), "")
+
+
+@dataclass(frozen=True, slots=True)
+class _About:
+    """What a row says that it is about."""
+
+    group: str = ""
+    question: str = ""
+    indicator: int | None = None
+
+    @classmethod
+    def named(cls, name: str, *, numbered: bool) -> "_About":
+        words = name.lower()
+        if words in LABELS or words.startswith(_ABOUT_RESPONSES):
+            return cls(_group_in(words), words)
+        number = re.match(r"(?:indikator\s*)?(\d{1,2})(?!\d)", words)
+        indicator = int(number[1]) if number and (numbered or words.startswith("ind")) else None
+        if "?" in name:  # it may speak of "personalen": its group stands after it, if anywhere
+            return cls(_group_in(name.rpartition("?")[2]), name.partition("?")[0], indicator)
+        if len(words.split()) > _LONGEST_NAME:
+            return cls("", "" if indicator else name, indicator)
+        return cls(_group_in(words), "", indicator)
+
+    def then(self, other: "_About") -> "_About":
+        """Return what holds after another: an empty cell, as under merged ones, is as above."""
+        stays = other.indicator in {None, self.indicator}
+        return _About(
+            other.group or self.group,
+            other.question or (self.question if stays else ""),
+            other.indicator or self.indicator,
+        )
+
+    def key(self) -> str:
+        if self.question in LABELS:
+            return self.question
+        if self.question.startswith(_ABOUT_RESPONSES) or not (self.question or self.indicator):
+            keys = [RESPONSES + one for one in _GROUPS if self.group in {"", one}]
+        else:
+            keys = self._questions()
+        if len(keys) > 1:
+            lacking = "frågan" if self.group else "gruppen"
+            raise UnreadableError(f"Raden passar på flera frågor. Skriv {lacking} också.")
+        if not keys:
+            raise UnreadableError("Frågan finns inte bland gruppens nationella indikatorer.")
+        return keys[0]
+
+    def _questions(self) -> list[str]:
+        asks = [one for one in ASKS.values() if self.group in {"", one.group} or one is REGISTER]
+        likeness = {one.key: _likeness(one.text, self.question) for one in asks}
+        best = max(likeness.values())
+        if best >= _ALIKE:
+            return [key for key, one in likeness.items() if one == best]
+        near = [one.key for one in asks if one.indicator == self.indicator]
+        # Another wording under the same indicator is the one that is most like it.
+        return [max(near, key=likeness.__getitem__)] if near and best and self.group else near
+
+
+@dataclass
+class _Reader:
+    """Reads row by row."""
+
+    source: Source
+    year: int
+    fractions: bool
+    found: Understood = field(default_factory=Understood)
+    columns: Sequence[Column] = ()
+    about: _About = field(default_factory=_About)
+    written: dict[str, tuple[str, Written]] = field(default_factory=dict)  # with where it stood
+
+    def read(self, number: int, row: Sequence[str]) -> None:
+        figures = [one for one in row if values.is_figure(one) and not YEAR.fullmatch(one)]
+        if not figures and (headed := columns.columns_of(row)):
+            self.columns, self.about = columns.ours(headed, self.source, self.year), _About()
+            others = [f"”{one.heading}”" for one in headed if one not in self.columns]
+            if others:
+                self._remark(f"Kolumner som inte tas med: {listed(others)}.")
+        elif self.columns:
+            self._read_row(number, row)
+        elif (years := YEAR.findall(" ".join(row))) and str(self.year) not in years:
+            self._remark(f"Rubriken nämner {years[0]}, men talen sparas på {self.year}.")
+
+    def finish(self) -> Understood:
+        for key, (where, written) in self.written.items():
+            with self._leaving(where):
+                entry = written.entry(self.source)
+                if entry is None:
+                    raise UnreadableError("Resultatet saknas.")
+                self.found.entries[key] = entry
+                self.found.remarks += [
+                    f"{where}: {one}" for one in written.remarks]
+                if written.dropped:
+                    self._remark("Andelar för kvinnor och män tas bara med där antalet svar står.")
+        return self.found
+
+    @contextmanager
+    def _leaving(self, where: str) -> Iterator[None]:
+        try:
+            yield
+        except UnreadableError as error:
+            self.found.left.append(f"{where}: {error}")
+
+    def _remark(self, said: str) -> None:
+        self.found.remarks += [] if said in self.found.remarks else [said]
+
+    def _read_row(self, number: int, row: Sequence[str]) -> None:
+        roles = {one.at: one for one in self.columns}
+        cells = [
+            (roles.get(at) or Column(at, "", "text"), one) for at, one in enumerate(row) if one
+        ]
+        given = {column: one for column, one in cells if column.has_figures and values.plain(one)}
+        names = [(column.role, one) for column, one in cells if not column.has_figures]
+        names = [
+            (role, one)
+            for role, one in names
+            if role != "comment" and (role != "text" or not values.is_figure(one))
+        ]
+        said = _About()
+        for role, name in names:
+            own = _About.named(name, numbered=role == "indicator")
+            keeps = said.question if said.question in LABELS else own.question or said.question
+            said = replace(said.then(own), question=keeps)
+        self.about = self.about.then(said)
+        where = f"Rad {number} ({', '.join(name for _, name in names)[:90] or 'utan namn'})"
+        if given:
+            with self._leaving(where):
+                self._take(where, names, given, known=said != _About())
+
+    def _take(
+        self, where: str, names: Sequence[tuple[str, str]], given: _Cells, *, known: bool
+    ) -> None:
+        for role, name in names:
+            if role == "group" and not _group_in(name) and not re.match(_TOTAL, name):
+                if name != REGISTER.group_word:
+                    raise UnreadableError(f"Gruppen ”{name[:40]}” finns inte i indikatorerna.")
+            elif role == "initiative" or (role == "year" and name != str(self.year)):
+                raise UnreadableError(f"Raden gäller {name[:40]}, inte hela {self.year}.")
+        short = [name.lower() for _, name in names if name.count(" ") <= 1]  # "varav män"
+        gender = columns.gender_in(" ".join(short))
+        if not known and gender is Gender.ALL:
+            self._check_total(names, given)
+            return
+        written = self._written(self.about.key(), given)
+        ask, wording = ASKS.get(written.key), self.about.question
+        if ask and wording and wording not in LABELS and _likeness(ask.text, wording) < _ALIKE:
+            written.remarks.append(f"Frågan har andra ord och läses som ”{ask.text}”")
+        if gender is not Gender.ALL:  # a row for each gender, and not a column
+            written.parts = {gender: written.parts.get(Gender.ALL, "")}
+            written.wholes = {gender: written.wholes.get(Gender.ALL, "")}
+        first, kept = self.written.setdefault(written.key, (where, written))
+        if kept is not written and kept.parts.keys() & written.parts.keys():
+            raise UnreadableError(f"Samma fråga står redan på {first.partition(' (')[0].lower()}.")
+        kept.parts, kept.wholes = {**kept.parts, **written.parts}, {**kept.wholes, **written.wholes}
+
+    def _check_total(self, names: Sequence[tuple[str, str]], given: _Cells) -> None:
+        if not any(re.match(_TOTAL, name) for _, name in names):
+            raise UnreadableError("Det går inte att se vilken grupp och fråga raden gäller.")
+        groups = [one for key, (_, one) in self.written.items() if key not in ASKS]
+        if self.source is Source.OWN and groups:
+            said, *parts = (
+                values.count(values.plain(one.parts[Gender.ALL]) or "0")
+                for one in (self._written(RESPONSES, given), *groups)
+            )
+            if said != sum(parts):
+                raise UnreadableError(f"Summan är {said}, men grupperna blir {sum(parts)}.")
+
+    def _written(self, key: str, given: _Cells) -> Written:
+        parts, wholes, asked, rate = (
+            {one.gender: cell for one, cell in given.items() if one.role == role}
+            for role in ("part", "whole", "asked", "rate")
+        )
+        if key in ASKS:
+            options = {one.role: cell for one, cell in given.items() if one.role in OPTIONS}
+            if options and Gender.ALL not in parts:
+                parts[Gender.ALL] = _added(key, options)
+            heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
+            counted = bool(re.search(r"^(?!.*(?:andel|%|procent)).*(?:antal|positiv)", heading))
+            return Written(key, parts, wholes, counted, self.fractions)
+        if self.source is Source.NATIONAL:
+            share = (parts | rate).get(Gender.ALL, "")
+            return Written(key, {Gender.ALL: share}, fractions=self.fractions)
+        if rate and not asked:
+            self._remark("Svarsfrekvensen räknas ut av antalet tillfrågade, som inte står med.")
+        beside = asked or (wholes if Gender.ALL in parts else {})
+        answers = {Gender.ALL: ""} | wholes | parts
+        return Written(key, answers, {Gender.ALL: beside.get(Gender.ALL, "")})
+
+
+def _added(key: str, options: dict[str, str]) -> str:
+    """Return "20 av 25" from how many gave each answer."""
+    ask = ASKS[key]
+    words = [one.lower() for one in ask.answers]
+    if strange := options.keys() - set(words):
+        raise UnreadableError(f"Frågan har inte svaret ”{min(strange)}”.")
+    counts = [values.count(values.plain(options.get(word, "0"))) for word in words]
+    return f"{sum(counts[-ask.positive :])} av {sum(counts)}"

@@ -1,0 +1,209 @@
+"""What a year's answers come to, and whether it got better. Pure."""
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import StrEnum
+from fractions import Fraction
+
+from app.figures.domain import Gender
+from app.indicators.domain import Ask, KeyFigure, Share, entries
+from app.indicators.domain.entries import ASKS, GROUP_WORDS, REGISTER, RESPONSES, Entry
+from app.indicators.domain.hiding import Margin, Place, hidden
+from app.surveys.domain.counting import Counted
+
+_POINTS = 2
+
+
+class Trend(StrEnum):
+    """How a result stands to another."""
+
+    UP = "up"
+    SAME = "same"
+    DOWN = "down"
+
+
+def trend(now: Share, other: Share | int) -> Trend:
+    """Compare with another result, or with ready-made per cent (rule MARGIN).
+
+    The printed figures differ by more than two points, and by more than one answer in the smaller
+    of the groups would move them.
+    """
+    then = other if isinstance(other, Share) else Share(other, 100)
+    fewest = min(now.whole, then.whole) if isinstance(other, Share) else now.whole
+    moved = Fraction(now.part, now.whole) - Fraction(then.part, then.whole)
+    if abs(now.percent - then.percent) <= _POINTS or abs(moved) <= Fraction(1, fewest):
+        return Trend.SAME
+    return Trend.UP if moved > 0 else Trend.DOWN
+
+
+@dataclass(frozen=True, slots=True)
+class Turnout:
+    """How many of a group answered; None among the parts is hidden.
+
+    That so many answered tells no answer, so the group's own number is always shown.
+    """
+
+    word: str
+    answers: int
+    asked: Mapping[Margin, int]  # in all and by initiative, where it is known
+    parts: Mapping[Margin, int | None]
+    national: int | None  # riket's response rate
+
+
+@dataclass(frozen=True, slots=True)
+class Results:
+    """A year's key figures and responses, without groups under ``least``."""
+
+    year: int
+    least: int
+    figures: Mapping[Ask, KeyFigure]
+    turnouts: Mapping[str, Turnout]
+    register_text: str = ""
+
+    @property
+    def answered(self) -> list[KeyFigure]:
+        """Return the figures that the association has answers to, shown or not."""
+        return [one for one in self.figures.values() if one.genders]
+
+
+_Cells = defaultdict[tuple[Place, Gender], Share]
+
+
+@dataclass
+class _Heap:
+    """Counts of all sources, added up."""
+
+    cells: defaultdict[Ask, _Cells] = field(
+        default_factory=lambda: defaultdict(lambda: defaultdict(Share))
+    )
+    spreads: defaultdict[Ask, Counter[int]] = field(default_factory=lambda: defaultdict(Counter))
+    sheets: defaultdict[str, Counter[tuple[Place, Gender]]] = field(
+        default_factory=lambda: defaultdict(Counter)
+    )
+    asked: defaultdict[str, list[tuple[Place, int | None]]] = field(
+        default_factory=lambda: defaultdict(list)
+    )
+    words: dict[str, str] = field(default_factory=lambda: dict(GROUP_WORDS))
+
+    def add_survey(self, survey: Counted, secret: Collection[int]) -> None:
+        groups = {one.key: one for one in survey.groups}
+        self.words |= {key: one.name for key, one in groups.items()}
+        for link in survey.links:
+            group = groups[link.group]
+            place = Place("" if link.initiative_id in secret else link.name)
+            if link.asked is not None or link.sheets():
+                self.asked[group.key].append((place, link.asked))
+            for gender in group.genders:
+                cell = place, gender if group.asks_gender else Gender.NOT_STATED
+                self.sheets[group.key][cell] += link.sheets(gender)
+                for question in (one for one in survey.questions if one.group == group.key):
+                    ask, given = (
+                        entries.ask_of(question, group.name),
+                        link.answers(question, gender),
+                    )
+                    highest = given[len(given) - question.positive :]
+                    self.cells[ask][cell] += Share(sum(highest), sum(given))
+                    self.spreads[ask].update(dict(enumerate(given)))
+
+    def add_entry(self, entry: Entry) -> None:
+        group = entry.key.removeprefix(RESPONSES)
+        if entry.is_responses:
+            self.asked[group].append((Place(), entry.whole))
+        for gender, share in entry.shares.items():
+            if entry.is_responses:
+                self.sheets[group][Place(), gender] += share.whole
+            else:
+                self.cells[ASKS[entry.key]][Place(), gender] += share
+
+
+def results(
+    year: int,
+    *,
+    surveys: Iterable[Counted] = (),
+    own: Iterable[Entry] = (),
+    national: Iterable[Entry] = (),
+    secret: Collection[int] = (),
+    least: int,
+) -> Results:
+    """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows."""
+    heap, register_text = _Heap(), ""
+    for entry in own:
+        heap.add_entry(entry)
+    for survey in surveys:
+        heap.add_survey(survey, secret)
+        if survey.register and REGISTER not in heap.cells:
+            heap.add_entry(Entry(REGISTER.key, survey.register.part, survey.register.whole))
+            register_text = survey.register.text
+    riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
+    figures = {
+        ask: _figure(ask, heap, riket.get(ask.key, {}) if ask in ASKS.values() else {}, least)
+        for ask in _in_order([*heap.cells, *(ASKS[key] for key in riket if key in ASKS)], heap)
+    }
+    turnouts = {
+        group: _turnout(group, heap, riket.get(RESPONSES + group, {}).get(Gender.ALL), least)
+        for group in heap.words
+        if heap.asked[group]
+    }
+    return Results(year, least, figures, turnouts, register_text)
+
+
+def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
+    groups, keys = [*heap.words, REGISTER.group], {key: at for at, key in enumerate(ASKS)}
+    return sorted(
+        asks,
+        key=lambda ask: (
+            ask.indicator is None,
+            ask.indicator or 0,
+            groups.index(ask.group),
+            keys.get(ask.key, len(keys)),
+        ),
+    )
+
+
+def _margins(cells: Mapping[tuple[Place, Gender], Share], least: int) -> dict[Margin, Share | None]:
+    sums: defaultdict[Margin, Share] = defaultdict(Share)
+    for (place, gender), share in cells.items():
+        for margin in (Gender.ALL, gender, place):
+            sums[margin] += share
+    gone = hidden({cell: share.whole for cell, share in cells.items()}, least)
+    return {key: None if key in gone else share for key, share in sums.items() if share.whole}
+
+
+def _figure(ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int) -> KeyFigure:
+    shown = _margins(heap.cells[ask], least)
+    everybody, spread = shown.get(Gender.ALL), heap.spreads[ask]
+    known = everybody is not None and everybody.whole == spread.total()
+    return KeyFigure(
+        ask,
+        {one: shown[one] for one in (Gender.ALL, Gender.WOMEN, Gender.MEN) if one in shown},
+        {key.name: one for key, one in shown.items() if isinstance(key, Place) and key.name},
+        national,
+        tuple(spread[at] for at in range(len(ask.answers))) if known else (),
+    )
+
+
+def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turnout:
+    sheets, links = heap.sheets[group], heap.asked[group]
+    shown = _margins({cell: Share(n, n) for cell, n in sheets.items()}, least)
+    asked = {}
+    margins: list[Margin] = [Gender.ALL, *(place for place, _ in links)]
+    for margin in margins:
+        numbers = [n for place, n in links if margin in {Gender.ALL, place}]
+        if None not in numbers:
+            asked[margin] = sum(n or 0 for n in numbers)
+    parts = {key: share and share.whole for key, share in shown.items()}
+    return Turnout(heap.words[group], sheets.total(), asked, parts, national)
+
+
+def doubts(found: Results) -> Iterator[tuple[Ask, str]]:
+    """Yield what cannot be true of the year's figures together, or hardly can."""
+    for ask, figure in found.figures.items():
+        share, turnout = figure.share, found.turnouts.get(ask.group)
+        if share and turnout and share.whole > turnout.answers:
+            yield ask, f"Frågan har {share.whole} svar, men gruppen har bara {turnout.answers}."
+        own = {gender: one.percent for gender, one in figure.genders.items() if one}
+        for whose, by in (("", own), ("Riket: ", figure.national)):
+            said = by and entries.outside(by[Gender.ALL], by.get(Gender.WOMEN), by.get(Gender.MEN))
+            if said:
+                yield ask, f"{whose}{said}"

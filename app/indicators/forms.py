@@ -1,0 +1,88 @@
+"""Forms of results: typed figures, a pasted table, a comment, and what is public."""
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from wtforms import HiddenField, SelectMultipleField, TextAreaField
+from wtforms.validators import DataRequired, Length
+
+from app.figures.domain import Gender
+from app.indicators.domain import entries, values
+from app.indicators.domain.entries import ASKS, LABELS, Entry, Source
+from app.kernel import forms
+from app.kernel.forms import Form, RunningText, Text, Version
+from app.kernel.reading import UnreadableError
+
+COLUMNS = {Gender.ALL: "Alla", Gender.WOMEN: "Kvinnor", Gender.MEN: "Män"}
+
+
+class PasteForm(Form):
+    """A table from a spreadsheet; ``read`` is the fingerprint of the one that has been shown."""
+
+    # Not a LongText, which would take away the tabs that the first row begins with.
+    text = TextAreaField(
+        "Tabellen",
+        [
+            forms.no_control_characters,
+            DataRequired("Klistra in tabellen."),
+            Length(max=forms.LONG_TEXT, message="Tabellen är för stor. Klistra in en del i taget."),
+        ],
+    )
+    read = HiddenField()
+    seen = HiddenField()
+
+
+class TypedForm(Form):
+    """One group's figures, a row for each key; :func:`typed_form` gives it its fields."""
+
+    seen = HiddenField()
+    cells: Mapping[str, Mapping[Gender, str]]  # the names of the fields
+
+    def entries(self, source: Source) -> dict[str, Entry | None]:
+        """Return what was typed; what cannot be read is told beside its row."""
+        found = {}
+        fractions = values.are_fractions(one.data or "" for one in self)
+        for key, names in self.cells.items():
+            parts = {gender: self[name].data or "" for gender, name in names.items()}
+            written, first = (
+                values.Written(key, parts, fractions=fractions),
+                self[names[Gender.ALL]],
+            )
+            try:
+                found[key] = written.entry(source)
+            except UnreadableError as error:
+                first.errors = [*first.errors, str(error)]
+            else:  # nothing is dropped in silence
+                first.errors = [*first.errors, *written.dropped]
+        return found
+
+
+def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, Entry]) -> Any:
+    """Return the form of some keys, filled with what is stored."""
+    fields, cells = {}, {}
+    for at, key in enumerate(keys):
+        group = ASKS[key].group if key in ASKS else key.removeprefix(entries.RESPONSES)
+        apart = group in entries.BY_GENDER and (key in ASKS or source is Source.OWN)
+        cells[key] = {one: f"{one}-{at}" for one in (COLUMNS if apart else [Gender.ALL])}
+        for gender, name in cells[key].items():
+            now = stored[key].words(source, gender) if key in stored else ""
+            fields[name] = Text(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
+    made = type("TypedForm", (TypedForm,), {**fields, "cells": cells})
+    return made(seen=entries.fingerprint(stored, keys))
+
+
+class CommentForm(Form):
+    """What the office says of a chapter."""
+
+    text = RunningText(
+        "Kommentar",
+        limit=10_000,
+        description="Står i indikatorrapporten. Den får inte röja en person eller en dold grupp.",
+    )
+    version = Version()
+
+
+class PublicForm(Form):
+    """What the public page shows of a year."""
+
+    keys = SelectMultipleField("Det här visas för alla")

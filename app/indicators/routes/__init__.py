@@ -1,0 +1,162 @@
+"""Pages of a year's results, and its report in Word and Excel."""
+
+from typing import Any
+
+from flask import Blueprint, render_template, request, url_for
+
+from app.documents.domain import DOCX
+from app.figures import services as figures
+from app.figures.domain.exhibits import tables_in
+from app.indicators import documents, queries, services
+from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS
+from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading
+from app.indicators.domain.results import doubts
+from app.indicators.forms import CommentForm
+from app.kernel import clock, db, history
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
+from app.kernel.spreadsheets import XLSX
+from app.kernel.web import Answer, download, see_done
+from app.kernel.words import listed
+
+pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
+
+
+@pages.url_value_preprocessor
+def known_year(_endpoint: str | None, values: dict[str, Any] | None) -> None:
+    """Let no page be about a year that cannot have results."""
+    if (values or {}).get("year", YEARS[0]) not in YEARS:
+        raise NotFound
+
+
+def _exact() -> bool:
+    """Say whether the office has asked to see the groups that are hidden from others."""
+    return "sma" in request.args and acting().may(EDIT_RESULTS)
+
+
+def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
+    """Return what the office should look at, each with the way there."""
+    said = [
+        (chapter_key(ask), f"{heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
+        for ask, text in doubts(queries.report(db.session(), report.now.year, exact=True).now)
+    ]
+    said += [
+        (key, f"{heading(key)}: kommentaren nämner {listed(shares)}, som inte står i tabellerna.")
+        for key in report.comments
+        if (shares := report.strange_shares(key))
+    ]
+    return [
+        {
+            "text": text,
+            "kind": "warning",
+            "href": url_for("indicators.chapter", year=report.now.year, key=key),
+        }
+        for key, text in said
+        if only in {"", key} and key in {SUMMARY, *report.titles}
+    ]
+
+
+def _page(year: int, only: str = "") -> dict[str, Any]:
+    session, edits, exact = db.session(), acting().may(EDIT_RESULTS), _exact()
+    report = queries.report(session, year)
+    return {
+        "year": year,
+        "report": queries.report(session, year, exact=True) if exact else report,
+        "least": report.now.least,
+        "fewest": FEWEST,
+        "edits": edits,
+        "exact": exact,
+        "doubts": _doubts(report, only) if edits else (),
+        "heading_of": heading,
+    }
+
+
+@pages.get("")
+@requires(SEE_RESULTS)
+def index() -> Answer:
+    """Show the latest year that has results."""
+    return year(next(iter(queries.years(db.session())), clock.today().year))
+
+
+@pages.get("/<int:year>")
+@requires(SEE_RESULTS)
+def year(year: int) -> Answer:
+    """Show a year beside the one before and riket."""
+    session, page = db.session(), _page(year)
+    row = queries.year_row(session, year)
+    # The office gets to any year: there is always the one before, to fill in.
+    years = {year, *queries.years(session), *([year - 1, clock.today().year] * page["edits"])}
+    return render_template(
+        "indicators/year.html",
+        **page,
+        years=[
+            {"label": one, "href": url_for("indicators.year", year=one), "current": one == year}
+            for one in sorted(years.intersection(YEARS), reverse=True)
+        ],
+        public=bool(row and row.public),
+        events=history.events(session, row) if row and page["edits"] else (),
+    )
+
+
+def _chapter(year: int, key: str, form: CommentForm) -> Answer:
+    page = _page(year, key)
+    report: Report = page["report"]
+    keys = [SUMMARY, *report.titles]
+    if report.is_empty or key not in keys:
+        raise NotFound
+    if form.is_submitted() and form.validate():
+        text, version = form.text.data or "", form.version.data or 0
+        if form.does(
+            services.comment, actor=acting(), year=year, key=key, text=text, version=version
+        ):
+            return see_done("Kommentaren är sparad.", "indicators.chapter", year=year, key=key)
+    at = keys.index(key)
+    return form.rendered(
+        "indicators/chapter.html",
+        **page,
+        key=key,
+        chapter=report.overview()[0] if key == SUMMARY else report.chapter(key),
+        near=[
+            (url_for("indicators.chapter", year=year, key=keys[n]), heading(keys[n]))
+            if n in range(len(keys))
+            else None
+            for n in (at - 1, at + 1)
+        ],
+    )
+
+
+@pages.get("/<int:year>/del/<key>")
+@requires(SEE_RESULTS)
+def chapter(year: int, key: str) -> Answer:
+    """Show one indicator by gender and initiative, with its comment."""
+    row = queries.comment_rows(db.session(), year).get(key)
+    return _chapter(year, key, CommentForm(obj=row, version=row.version_id if row else 0))
+
+
+@pages.post("/<int:year>/del/<key>")
+@requires(EDIT_RESULTS)
+def comment(year: int, key: str) -> Answer:
+    """Save the comment on a chapter."""
+    return _chapter(year, key, CommentForm())
+
+
+@pages.get("/<int:year>/indikatorrapport.docx")
+@requires(SEE_RESULTS)
+def word(year: int) -> Answer:
+    """Give the report; files are passed on, so they hide small groups for all (rule SMALL)."""
+    paper = documents.paper(db.session(), year)
+    if not paper.chapters:
+        raise NotFound
+    content = figures.as_word(db.session(), paper)
+    return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
+
+
+@pages.get("/<int:year>/indikatorrapport.xlsx")
+@requires(SEE_RESULTS)
+def excel(year: int) -> Answer:
+    """Give the report's tables, hidden as in Word."""
+    paper = documents.paper(db.session(), year)
+    if not paper.chapters:
+        raise NotFound
+    content = figures.as_workbook(paper.title, tables_in(paper.chapters))
+    return download(content, filename=f"{paper.title}.xlsx", media_type=XLSX)

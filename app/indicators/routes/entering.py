@@ -1,0 +1,119 @@
+"""Pages where the office pastes or types riket's results, and own ones from elsewhere."""
+
+import hashlib
+from typing import Any
+
+from flask import Blueprint, request, url_for
+
+from app.figures.domain import Gender
+from app.indicators import documents, queries, services
+from app.indicators.domain import EDIT_RESULTS, entries, pasting
+from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, RESPONSES, Source
+from app.indicators.forms import COLUMNS, PasteForm, typed_form
+from app.indicators.routes import known_year
+from app.kernel import clock, db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
+from app.kernel.reading import UnreadableError
+from app.kernel.spreadsheets import XLSX, as_xlsx
+from app.kernel.web import Answer, download, see_done
+from app.kernel.words import counted
+
+pages = Blueprint("indicator_figures", __name__, url_prefix="/indikatorer")
+pages.url_value_preprocessor(known_year)
+_SOURCES = {"riket": Source.NATIONAL, "egna": Source.OWN}
+_WHOSE = "/<int:year>/<any(riket, egna):whose>"
+_GROUPS = GROUP_WORDS | {REGISTER.group: f"Indikator {REGISTER.key}"}
+
+
+def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
+    """Return what the pages have in common: whose figures they are, and the tabs."""
+    at: dict[str, Any] = {"year": year, "whose": whose}
+    tabs = [("", "Klistra in", url_for("indicator_figures.paste", **at))] + [
+        (key, word, url_for("indicator_figures.type_in", group=key, **at))
+        for key, word in _GROUPS.items()
+    ]
+    return at | {
+        "source": _SOURCES[whose],
+        "columns": COLUMNS,
+        "tabs": [
+            {"label": word, "href": href, "current": key == group} for key, word, href in tabs
+        ],
+    }
+
+
+def _saved(rows: int) -> str:
+    return counted(rows, "En rad är sparad.", "rader är sparade.") if rows else "Inget är ändrat."
+
+
+@pages.route(_WHOSE, methods=["GET", "POST"])
+@requires(EDIT_RESULTS)
+def paste(year: int, whose: str) -> Answer:
+    """Show how a pasted table is understood; only what has been shown is saved."""
+    session, source, form, found = db.session(), _SOURCES[whose], PasteForm(), None
+    if form.validate_on_submit():
+        try:
+            found = pasting.understand(form.text.data, source, year)
+        except UnreadableError as error:
+            form.text.errors = [str(error)]
+    if found and found.entries:
+        read = hashlib.sha256(repr(found).encode()).hexdigest()
+        if request.form.get("do") == "save" and form.read.data == read:
+            given: dict[str, Any] = {"given": found.entries, "seen": form.seen.data}
+            rows = form.makes(services.enter, actor=acting(), year=year, source=source, **given)
+            if rows is not None:
+                return see_done(_saved(rows), "indicators.year", year=year)
+        form.read.data = read
+    stored = queries.entries(session, year, source)
+    form.seen.data = entries.fingerprint(stored, found.entries if found else ())
+    return form.rendered(
+        "indicators/paste.html",
+        **_frame(year, whose),
+        found=found,
+        stored=stored,
+        labels=LABELS,
+        surveyed=queries.surveyed(session, year) if source is Source.OWN else (),
+    )
+
+
+@pages.route(f"{_WHOSE}/<group>", methods=["GET", "POST"])
+@requires(EDIT_RESULTS)
+def type_in(year: int, whose: str, group: str) -> Answer:
+    """Type, correct or take away one group's figures."""
+    if group not in _GROUPS:
+        raise NotFound
+    session, source = db.session(), _SOURCES[whose]
+    keys = [RESPONSES + group] * (group in GROUP_WORDS)
+    keys += [key for key, ask in ASKS.items() if ask.group == group]
+    form = typed_form(keys, source, queries.entries(session, year, source))
+    if form.validate_on_submit() and (given := form.entries(source)) and not form.summary_errors:
+        rows = form.makes(
+            services.enter,
+            actor=acting(),
+            year=year,
+            source=source,
+            given=given,
+            seen=form.seen.data,
+        )
+        if rows is not None:
+            return see_done(
+                _saved(rows), "indicator_figures.type_in", year=year, whose=whose, group=group
+            )
+    return form.rendered(  # type: ignore[no-any-return]  # its class is made here
+        "indicators/type.html",
+        **_frame(year, whose, group),
+        word=_GROUPS[group],
+        asks=ASKS,
+        shown=list(COLUMNS) if group in entries.BY_GENDER else [Gender.ALL],
+        surveyed=source is Source.OWN and queries.surveyed(session, year).intersection(keys),
+    )
+
+
+@pages.get(f"{_WHOSE}/mall.xlsx")
+@requires(EDIT_RESULTS)
+def sheet(year: int, whose: str) -> Answer:
+    """Give a sheet with every question, to fill in and paste back."""
+    title = f"Indikatorer {year}, {whose}"
+    head, *rows = documents.sheet_to_fill(_SOURCES[whose])
+    content = as_xlsx(title, head, rows, made_on=clock.today())
+    return download(content, filename=f"{title}.xlsx", media_type=XLSX)

@@ -1,0 +1,40 @@
+"""Surveys that have closed, for tests of their results."""
+
+from sqlalchemy.orm import Session
+
+from app.kernel.actor import Actor
+from app.surveys import services
+from app.surveys.domain import Question, SurveyEvent, catalogue
+from app.surveys.services import answering
+
+_OWN = Question("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
+
+
+def _counts(part: int, whole: int) -> dict[str, list[int]]:
+    low = whole - part
+    return {"sheets": [whole], "1.ongoing": [0, 0, 0, low, part, 0], _OWN.key: [low, part]}
+
+
+def closed_survey(
+    session: Session,
+    actor: Actor,
+    year: int,
+    title: str = "Indikatorer",
+    **initiatives: tuple[int, int, int, int],
+) -> None:
+    """Ask 30 participants in each initiative; its numbers are women's part and whole, and men's."""
+    questions = [catalogue.NATIONAL["1.ongoing"], _OWN]
+    survey = services.create(
+        session, actor=actor, year=year, title=title, groups=catalogue.GROUPS, questions=questions
+    )
+    links = {
+        name: services.invite(
+            session, actor=actor, survey=survey, group="ongoing", name=name, asked=30
+        )
+        for name in initiatives
+    }
+    services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
+    for name, answers in initiatives.items():
+        counts = {"women": _counts(*answers[:2]), "men": _counts(*answers[2:])}
+        answering.add_bundle(session, actor=actor, link=links[name], counts=counts)
+    services.advance(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)

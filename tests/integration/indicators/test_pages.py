@@ -1,0 +1,146 @@
+"""Results on pages and in files, what the office enters, and what everybody gets to see."""
+
+import io
+
+import docx
+import pytest
+from openpyxl import load_workbook
+
+from app.indicators import queries, services
+from app.indicators.domain import OVERVIEW
+from app.indicators.domain.entries import Entry, Source
+from app.kernel.actor import Role
+from app.kernel.errors import DomainError
+from tests.factories.indicators import closed_survey
+from tests.factories.people import actor_for, create_world
+from tests.factories.reports import create_initiative, send_report
+
+YEAR = "/indikatorer/2016"
+RIKET = "Riket 2016\nIndikator\tGrupp\tRiket\n1\tPågående\t0,61\n1\tAllmänheten\t0,5"
+
+
+@pytest.fixture
+def office(db_session, client, sign_in, clock):
+    return sign_in(client, actor_for(create_world(db_session).director))
+
+
+def send(client, path, **fields):
+    return client.post(path, data=client.get(path).form() | fields, follow_redirects=True)
+
+
+def test_rule_small_holds_on_the_page_in_word_and_in_excel(
+    db_session, client, new_client, sign_in, office
+):
+    closed_survey(db_session, office, 2016, Stora=(15, 20, 0, 0), Lilla=(0, 0, 3, 7))
+    reader = new_client()
+    sign_in(reader, Role.REGULAR)
+
+    assert "3 av 7" in client.get(f"{YEAR}/del/1?sma=1").words
+    word = docx.Document(io.BytesIO(client.get(f"{YEAR}/indikatorrapport.docx?sma=1").data))
+    book = load_workbook(io.BytesIO(client.get(f"{YEAR}/indikatorrapport.xlsx?sma=1").data))
+    for text in (
+        client.get(f"{YEAR}/del/1").words,
+        reader.get(f"{YEAR}/del/1?sma=1").words,
+        " ".join(cell.text for table in word.tables for row in table.rows for cell in row.cells),
+        " ".join(str(cell) for sheet in book for row in sheet.values for cell in row),
+    ):
+        plain = text.replace("\xa0", " ")
+        assert ("18 av 27" in plain, "dolt" in plain) == (True, True)
+        assert ("3 av 7" in plain, "15 av 20" in plain) == (False, False)
+    assert "Deltagare, pågående 27 – dolt dolt 60 45 %" in reader.get(YEAR).words
+    assert "Ja 67 % 18 av 27" in reader.get(f"{YEAR}/del/egna").words
+    assert reader.get(f"{YEAR}/riket").status_code == 403
+
+
+@pytest.mark.both_databases
+def test_a_paste_is_saved_only_as_it_was_shown(db_session, client, office):
+    path = f"{YEAR}/riket"
+    shown = send(client, path, text=RIKET, do="save")
+    assert "61 % Ny" in shown.words
+    assert "Gruppen ”Allmänheten” finns inte" in shown.words
+    changed = shown.form() | {"do": "save", "text": RIKET.replace("61", "62")}
+    assert "62 % Ny" in client.post(path, data=changed).words
+    assert queries.entries(db_session, 2016, Source.NATIONAL) == {}
+
+    for told in ("En rad är sparad", "Inget är ändrat"):
+        saved = client.post(path, data=shown.form() | {"do": "save"}, follow_redirects=True)
+        assert told in saved.text
+    assert "Rikets resultat är sparade" in saved.words
+    assert "med sin rubrikrad" in send(client, path, text="87 %").words
+    assert load_workbook(io.BytesIO(client.get(f"{path}/mall.xlsx").data)).active["D1"].value
+
+
+def test_typed_counts_are_corrected_and_taken_away_but_not_over_anothers(
+    db_session, client, office
+):
+    path = f"{YEAR}/egna/ongoing"
+    stale = client.get(path).form()
+    assert "av hur många" in send(client, path, **{"all-1": "80 %"}).words
+    assert "utan antal" in send(client, path, **{"all-1": "20 av 25", "men-1": "80 %"}).words
+    assert (
+        send(client, path, **{"all-0": "24 av 48", "all-1": "20/25"}).value("all-1") == "20 av 25"
+    )
+    send(client, f"{YEAR}/egna/register", **{"all-0": "28 av 92"})
+
+    assert "Någon annan har ändrat" in client.post(path, data=stale | {"all-1": "1 av 25"}).words
+    assert "Frågan har 25 svar, men gruppen har bara 24" in client.get(YEAR).words
+    assert "30 % 28 av 92" in client.get(f"{YEAR}/del/11").words
+    send(client, path, **{"all-1": ""})
+    assert set(queries.entries(db_session, 2016, Source.OWN)) == {"svar.ongoing", "11"}
+    with pytest.raises(DomainError, match=r"indicators\.impossible"):
+        given = {"99": Entry("99", 1, 2)}
+        services.enter(db_session, actor=office, year=2016, source=Source.OWN, given=given, seen="")
+
+
+def test_a_comment_stands_in_the_report_and_two_writers_are_told(db_session, client, office):
+    closed_survey(db_session, office, 2016, Stora=(15, 20, 0, 0))
+    path = f"{YEAR}/del/1"
+    stale = client.get(path).form()
+
+    assert "personnummer" in send(client, path, text="Se 19811218-9876.").words
+    assert "kommentaren nämner 80 %" in send(client, path, text="Hela 80 % är nöjda.").words
+    assert client.post(path, data=stale | {"text": "Min text"}).status_code == 409
+    assert "Kommentaren är sparad" in send(client, path).text
+    chapters = {one.heading: one for one in services.report_chapters(db_session, 2016)}
+    assert chapters["Indikator 1"].parts[-1] == "**Kommentar:** Hela 80 % är nöjda."
+    assert services.report_chapters(db_session, 2015) == []
+
+
+def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, office):
+    closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
+    services.comment(db_session, actor=office, year=2017, key="1", text="Bra år.", version=0)
+    found = create_initiative(db_session, office)
+    everybody, path = new_client(), "/indikatorer/2017/publicera"
+    assert "Inga resultat är publicerade" in everybody.get("/resultat").words
+    assert everybody.get("/resultat/2017").status_code == 404
+
+    send(client, path, keys=[OVERVIEW])
+    closed_survey(db_session, office, 2017, "En till", Lilla=(1, 2, 0, 0))
+    shown = everybody.get("/resultat").words
+    assert ("15 av 20" in shown, "Bra år" in shown, found.name in shown) == (True, False, False)
+    assert "En till ingår inte" in client.get(path).words
+
+    send(client, path, keys=list(services.offers(db_session, 2017)))
+    shown = everybody.get("/resultat/2017").words
+    assert ("16 av 22" in shown, "Bra år" in shown, found.name in shown) == (True, True, True)
+    assert load_workbook(io.BytesIO(everybody.get("/resultat/2017/tabeller.xlsx").data)).sheetnames
+
+    send(client, path, keys=[])
+    assert everybody.get("/resultat/2017/tabeller.xlsx").status_code == 404
+    with pytest.raises(DomainError, match=r"indicators\.not_offered"):
+        services.choose_public(db_session, actor=office, year=2017, keys=["insats.999"])
+
+
+def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_client, office, clock):
+    found = create_initiative(db_session, office)
+    services.choose_public(db_session, actor=office, year=2017, keys=[f"insats.{found.id}"])
+    clock.stop("2017-08-21T10:00")
+    send_report(db_session, office, found, accept=True)
+    everybody = new_client()
+
+    shown = everybody.get("/resultat").words
+    assert "Rapporterna omfattar 31 deltagare" in shown
+    assert "Bedömning" in shown
+
+    registry.mark_case(db_session, actor=office, case_id=found.case_id, provision="OSL 26 kap. 1 §")
+    assert found.name not in everybody.get("/resultat").words

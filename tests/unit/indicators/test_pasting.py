@@ -1,0 +1,114 @@
+"""Tables as people paste them."""
+
+import pytest
+
+from app.indicators.documents import sheet_to_fill
+from app.indicators.domain.entries import LABELS, Entry, Source
+from app.indicators.domain.pasting import understand
+from app.kernel.reading import UnreadableError
+
+NATIONAL, OWN = Source.NATIONAL, Source.OWN
+USEFUL = "Får du stödet på ett sätt som är till stor nytta för dig?"
+RIKET = "Indikator\tGrupp\tRiket\n1\tDeltagare pågående\t"
+COUNTS = "Indikator;Grupp;Positiva svar;Antal svar;Kvinnor;Män\n1;Pågående;"
+
+
+@pytest.mark.parametrize(
+    "cell", ["87%", "87\xa0%", "0,87", "0.87", "87", "86,5 %", "0,8712", "87 % (90 %)", "87 av 100"]
+)
+def test_ordinary_spellings_of_a_share(cell):
+    assert understand(RIKET + cell, NATIONAL, 2024).entries == {"1.ongoing": Entry("1.ongoing", 87)}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"Resultat riket 2024\r\n\r\n\tFRÅGA\tANDEL\r\n\t{USEFUL.upper()}\t87%\r\n\r\n",
+        f'Fråga,Andel\n"{USEFUL} (Deltagare, pågående)","0,87"',
+        "Kod;Riket 2023;Riket 2024;Förändring\n1.ongoing;50;87;37",
+        "Nr\tFörbundet\tRiket\nDeltagare pågående\n1\t50 %\t87 %\n2\t\t-",
+        "År\tGrupp\tIndikator\tAndel\tKommentar\n2024\tpågående\tIndikator 1\t87\tChefen? Bra",
+    ],
+)
+def test_ordinary_shapes_of_a_table(text):
+    found = understand(text, NATIONAL, 2024)
+    assert (list(found.entries.values()), found.left) == ([Entry("1.ongoing", 87)], [])
+
+
+def test_merged_cells_and_a_row_for_each_gender():
+    text = "Indikator\tGrupp\tKön\tRiket\n1\tPågående\tKvinnor\t0,9\n\t\tMän\t0,8\n"
+    text += "\tPågående\tTotalt\t0,85\n\tVid avslut\t\t1\n11\t\t\t0,4"
+    assert list(understand(text, NATIONAL, 2024).entries.values()) == [
+        Entry("1.ongoing", 85, women_part=90, men_part=80),
+        Entry("1.ended", 100),
+        Entry("11", 40),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("text", "entry"),
+    [
+        (COUNTS + "20;25;13 av 14;7/11", Entry("1.ongoing", 20, 25, 13, 14, 7, 11)),
+        (COUNTS + "0,8;25", Entry("1.ongoing", 20, 25)),
+        ("Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8", Entry("1.ongoing", 20, 25)),
+        ("Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %", Entry("svar.staff", 22, 31)),
+    ],
+)
+def test_own_counts(text, entry):
+    assert list(understand(text, OWN, 2024).entries.values()) == [entry]
+
+
+@pytest.mark.parametrize(
+    ("text", "source", "cause"),
+    [
+        (RIKET + "870", NATIONAL, "mellan 0 och 100"),
+        (RIKET + "1", NATIONAL, "både 1 % och 100 %"),
+        (RIKET + "bra 5", NATIONAL, "går inte att läsa"),
+        ("Indikator\tGrupp\tRiket\n1\tAllmänheten\t50", NATIONAL, "”Allmänheten” finns inte"),
+        ("Indikator\tRiket\n1\t50", NATIONAL, "Skriv gruppen också"),
+        ("Indikator\tGrupp\tRiket\n8\tPersonal\t50", NATIONAL, "Skriv frågan också"),
+        ("Indikator\tGrupp\tRiket\n1\tStyrelse\t50", NATIONAL, "finns inte bland"),
+        ("Kod\tÅr\tRiket\n1.ongoing\t2023\t50", NATIONAL, "gäller 2023"),
+        ("Kod\tRiket\tKvinnor\n1.ongoing\t\t50", NATIONAL, "Talet för alla saknas"),
+        ("\tSvar\nPersonal\t22\nSAMKRAFT\t8", OWN, "vilken grupp och fråga"),
+        (COUNTS + "26;25", OWN, "större än helheten"),
+        (COUNTS + "20", OWN, "Antalet svar saknas"),
+        (COUNTS + ";25", OWN, "Resultatet saknas"),
+        (COUNTS + "-2;25", OWN, "mindre än noll"),
+        (COUNTS + "80 %", OWN, "av hur många"),
+        (COUNTS + "80 %;500", OWN, "flera antal"),
+        (COUNTS + "20;25,5", OWN, "inget antal"),
+        (COUNTS + "20;25;13 av 14;9 av 11", OWN, "ryms inte i alla"),
+        ("Kod;Ja;Nej\n1.ongoing;2;3", OWN, "har inte svaret"),
+    ],
+)
+def test_a_row_that_cannot_be_kept_is_named_with_its_cause(text, source, cause):
+    (left,) = understand(text, source, 2024).left
+    assert left.startswith("Rad ")
+    assert cause in left
+
+
+@pytest.mark.parametrize(
+    ("text", "cause"),
+    [
+        ("1\tPågående\t87", "med sin rubrikrad"),
+        ("Kod\tRiket 2023\n1.ongoing\t87", "”Riket 2023”"),
+        ("a\n" * 501, "fler än 500 rader"),
+    ],
+)
+def test_what_is_no_table_of_the_year_is_refused(text, cause):
+    with pytest.raises(UnreadableError, match=cause):
+        understand(text, NATIONAL, 2024)
+
+
+def test_a_title_about_another_year_is_pointed_out():
+    (said,) = understand(f"Riket 2023\n{RIKET}87", NATIONAL, 2024).remarks
+    assert said == "Rubriken nämner 2023, men talen sparas på 2024."
+
+
+@pytest.mark.parametrize(("source", "cells"), [(NATIONAL, ["50 %"]), (OWN, ["5", "10"])])
+def test_the_sheet_to_fill_is_read_back_whole(source, cells):
+    head, *rows = sheet_to_fill(source)
+    text = "\n".join(map("\t".join, [head, *([*row, *cells] for row in rows)]))
+    found = understand(text, source, 2024)
+    assert (list(found.entries), found.left, found.remarks) == (list(LABELS), [], [])
