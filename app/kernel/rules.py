@@ -131,10 +131,17 @@ APPLICATIONS: tuple[Rule, ...] = (
     ),
     Rule(
         "SMALL",
-        "Styrelsens lägesbild och öppna sidor döljer grupper under fem, och tal som röjer dem.",
+        "Utanför kansliet döljs grupper under fem personer eller tio svar, och tal som röjer dem.",
         "dataskyddsförordningen",
         (E, S),
         "figures.domain",
+    ),
+    Rule(
+        "MARGIN",
+        "Ett resultat är högre eller lägre först bortom två procentenheter och ett svars vikt.",
+        "god ordning",
+        (W,),
+        "indicators.domain",
     ),
     Rule(
         "ANON",

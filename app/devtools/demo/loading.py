@@ -13,6 +13,7 @@ from app.devtools.demo.people import FOUNDED, load_association
 from app.devtools.demo.plans import MEETINGS, plan_the_years
 from app.devtools.demo.play import Player
 from app.devtools.demo.reporting import report
+from app.devtools.demo.results import compare_with_riket, show_to_everybody
 from app.kernel import clock
 from app.publication.models import BoardWatch
 
@@ -38,4 +39,6 @@ def load(session: Session) -> None:
     report(session, desk.applicant(), cast.director, clock.today())
     pay(session, cast, clock.today())
     keep_books(session, cast.director, clock.today())
+    compare_with_riket(session, cast.director)
+    show_to_everybody(session, cast.director)
     player.mail_has_left()

@@ -160,8 +160,7 @@ class _Reader:
                 if entry is None:
                     raise UnreadableError("Resultatet saknas.")
                 self.found.entries[key] = entry
-                self.found.remarks += [
-                    f"{where}: {one}" for one in written.remarks]
+                self.found.remarks += [f"{where}: {one}" for one in written.remarks]
                 if written.dropped:
                     self._remark("Andelar för kvinnor och män tas bara med där antalet svar står.")
         return self.found

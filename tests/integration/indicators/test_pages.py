@@ -1,6 +1,7 @@
 """Results on pages and in files, what the office enters, and what everybody gets to see."""
 
 import io
+from datetime import date
 
 import docx
 import pytest
@@ -11,6 +12,8 @@ from app.indicators.domain import OVERVIEW
 from app.indicators.domain.entries import Entry, Source
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
+from app.registry import services as registry
+from app.registry.domain import Confidentiality
 from tests.factories.indicators import closed_survey
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import create_initiative, send_report
@@ -142,5 +145,6 @@ def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_cli
     assert "Rapporterna omfattar 31 deltagare" in shown
     assert "Bedömning" in shown
 
-    registry.mark_case(db_session, actor=office, case_id=found.case_id, provision="OSL 26 kap. 1 §")
+    mark = Confidentiality("OSL 26 kap. 1 §", "Förbundet", date(2017, 8, 21))
+    registry.mark_case(db_session, actor=office, case_id=found.case_id, mark=mark)
     assert found.name not in everybody.get("/resultat").words
