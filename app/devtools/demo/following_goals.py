@@ -1,0 +1,134 @@
+"""The association's goals: followed up for 2023 and 2024, and begun for the present year."""
+
+from dataclasses import dataclass
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.devtools.demo import earlier_years
+from app.devtools.demo.people import Cast
+from app.devtools.demo.plans import at
+from app.devtools.seed_files import read, row_of
+from app.figures.domain.goals import Verdict
+from app.kernel import db, spreadsheets
+from app.kernel.actor import Actor
+from app.social_accounts import queries, services
+from app.social_accounts.domain import goals
+from app.social_accounts.models import GoalYear, GoodExample
+from app.social_accounts.queries.sources import questions
+from app.social_accounts.services import equivalents, examples
+
+_WRITTEN = read("goals")
+_NOT_JUDGED = "Målet följs upp från och med nästa år."
+
+
+@dataclass(frozen=True, slots=True)
+class DemoGoal:
+    """A goal, its typed results of the two years, and what is said when it is missed."""
+
+    area: str
+    text: str
+    measure: str
+    target: int | None = None
+    results: tuple[str, ...] = ("", "")
+    why: str = "Styrelsen tar upp resultatet på planeringsdagen."
+
+
+_GOALS = [row_of(DemoGoal, one) for one in _WRITTEN["goals"]]
+
+
+def follow_goals(session: Session, cast: Cast, today: date) -> None:
+    """Play the years; the director writes, and the administrator reads her examples."""
+    office, second = cast.director, cast.people["jonas"]
+    reader = Actor(db.required(second.user).id, second.id, second.name)
+    years = earlier_years.YEARS if earlier_years.are_over() else ()
+    _read_scb(session, office, years or (today.year - 2, today.year - 1), today)
+    for place, year in enumerate(years):
+        with at(date(year + 1, 2, 24)):
+            plan = _begin(session, office, year)
+            _write(session, office, plan)
+            for texts in _WRITTEN["examples"][:-1] if place else ():
+                found = _ask(session, office, year, texts)
+                version = found.version_id
+                examples.answer(
+                    session, actor=reader, example=found, version=version, recognisable=False
+                )
+            _follow_up(session, office, plan, place)
+            services.make_final(session, actor=office, plan=plan)
+    _begin(session, office, today.year)
+    _ask(session, office, today.year, _WRITTEN["examples"][-1])
+
+
+def _read_scb(session: Session, office: Actor, years: tuple[int, ...], today: date) -> None:
+    """Read a file with shares that fall slowly, until the last half-year that is published."""
+    months = [(year, month) for year in range(years[0], today.year) for month in range(1, 13)]
+    months += [(today.year, month) for month in range(1, 7) if today.month > 9]  # noqa: PLR2004
+    head = ["region", "kön", "månad", "Summa helårsekvivalenter", "Folkmängd"]
+    rows = [
+        [region, gender, f"{year}M{month:02}", whole * (share - min(n, 60) // 4) // 1000, whole]
+        for region, both in _WRITTEN["equivalents"].items()
+        for gender, (share, whole) in zip(("kvinnor", "män"), both, strict=True)
+        for n, (year, month) in enumerate(months)
+    ]
+    content = spreadsheets.as_csv(head, rows)
+    file = equivalents.read(session, actor=office, name="Påhittade tal.csv", content=content)
+    equivalents.save(session, actor=office, file=file)
+
+
+def _begin(session: Session, office: Actor, year: int) -> GoalYear:
+    if queries.last_before(session, year):
+        return services.begin(session, actor=office, year=year, start=services.LAST_YEAR)
+    plan = services.begin(session, actor=office, year=year, start="styrkort")
+    areas = dict(zip(_WRITTEN["areas"], plan.areas, strict=True))
+    for name, area in areas.items():
+        services.save_area(
+            session, actor=office, plan=plan, area=area, version=area.version_id, name=name
+        )
+    yardsticks = goals.YARDSTICKS | questions(session, year)
+    for one in _GOALS:
+        aim = goals.aim(one.text, yardsticks[one.measure], goals.Bound.AT_LEAST, one.target)
+        services.save_goal(session, actor=office, plan=plan, area=areas[one.area], aim=aim)
+    for seed in _WRITTEN["measures"]:
+        services.save_measure(session, actor=office, plan=plan, **seed | {"numbers": {}})
+    return plan
+
+
+def _write(session: Session, office: Actor, plan: GoalYear) -> None:
+    intro = _WRITTEN["intro"].strip()
+    services.write_intro(session, actor=office, plan=plan, version=plan.version_id, text=intro)
+    for area, (name, text) in zip(list(plan.areas), _WRITTEN["areas"].items(), strict=True):
+        version = area.version_id
+        services.save_area(
+            session, actor=office, plan=plan, area=area, version=version, name=name, text=text
+        )
+    for row, seed in zip(list(plan.measures), _WRITTEN["measures"], strict=True):
+        if "numbers" in seed:
+            services.save_measure(
+                session, actor=office, plan=plan, measure=row, version=row.version_id, **seed
+            )
+
+
+def _follow_up(session: Session, office: Actor, plan: GoalYear, place: int) -> None:
+    computed = goals.goals_in(queries.areas(session, plan.year))
+    for row, found, seed in zip(plan.goals, computed, _GOALS, strict=True):
+        result = seed.results[place]
+        typed = goals.Aim(row.text, row.measure, row.indicator, row.bound, row.target, result)
+        outcome = goals.outcome(typed, {}, 0) if result else found
+        comment = seed.why if outcome.verdict is Verdict.MISSED else _NOT_JUDGED
+        if result or goals.lack(outcome):
+            services.follow_up(
+                session,
+                actor=office,
+                plan=plan,
+                goal=row,
+                version=row.version_id,
+                result=result,
+                comment=comment if goals.lack(outcome) else "",
+            )
+
+
+def _ask(session: Session, office: Actor, year: int, texts: dict[str, str]) -> GoodExample:
+    found = examples.write(session, actor=office, year=year, texts=texts)
+    examples.ask(session, actor=office, example=found)
+    session.flush()
+    return found
