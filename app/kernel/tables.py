@@ -18,7 +18,8 @@ MOST_ROWS = 20_000
 PACKED = b"PK\x03\x04"
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted files of today
 ENCRYPTED = "EncryptedPackage".encode("utf-16-le")
-_MOST_COLUMNS = 100
+_MOST_COLUMNS = 2_000  # statistics have a column for each month
+_MOST_CELLS = 100 * MOST_ROWS
 _MOST_UNPACKED = 10 * 1024 * 1024  # bytes of XML
 _NOT_A_CODE = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.')
 _SEPARATORS = "\t;,|"
@@ -124,7 +125,8 @@ def _sheet(sheet: Any) -> Sheet:
     for merged in sheet.merged_cells.ranges:
         for row in range(merged.min_row + 1, min(merged.max_row, last) + 1):
             cells[row, merged.min_col] = cells.get((merged.min_row, merged.min_col), Cell())
-    columns = range(1, max((column for _, column in cells), default=0) + 1)
+    widest = max((column for _, column in cells if column * last <= _MOST_CELLS), default=0)
+    columns = range(1, widest + 1)
     empty = Cell()
     rows = [[cells.get((row, n), empty) for n in columns] for row in range(1, last + 1)]
     return Sheet(sheet.title, rows, hidden=sheet.sheet_state != "visible")

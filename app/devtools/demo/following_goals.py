@@ -62,7 +62,7 @@ def follow_goals(session: Session, cast: Cast, today: date) -> None:
 def _read_scb(session: Session, office: Actor, years: tuple[int, ...], today: date) -> None:
     """Read a file with shares that fall slowly, until the last half-year that is published."""
     months = [(year, month) for year in range(years[0], today.year) for month in range(1, 13)]
-    months += [(today.year, month) for month in range(1, 7) if today.month > 9]  # noqa: PLR2004
+    months += [(today.year, month) for month in range(1, 7) if today.month > 9]
     head = ["region", "kön", "månad", "Summa helårsekvivalenter", "Folkmängd"]
     rows = [
         [region, gender, f"{year}M{month:02}", whole * (share - min(n, 60) // 4) // 1000, whole]

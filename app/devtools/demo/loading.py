@@ -8,6 +8,7 @@ from app.devtools.demo.answers import answer_the_summons
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.between import between_meetings
 from app.devtools.demo.bookkeeping import keep_books
+from app.devtools.demo.following_goals import follow_goals
 from app.devtools.demo.paying import pay
 from app.devtools.demo.people import FOUNDED, load_association
 from app.devtools.demo.plans import MEETINGS, plan_the_years
@@ -40,5 +41,6 @@ def load(session: Session) -> None:
     pay(session, cast, clock.today())
     keep_books(session, cast.director, clock.today())
     compare_with_riket(session, cast.director)
+    follow_goals(session, cast, clock.today())
     show_to_everybody(session, cast.director)
     player.mail_has_left()

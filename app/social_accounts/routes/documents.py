@@ -2,7 +2,7 @@
 
 from functools import partial
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template
 from sqlalchemy.orm import Session
 
 from app.documents.domain import DOCX
@@ -93,12 +93,7 @@ def offers(session: Session, year: int) -> list[Offer]:
             title,
             _OFFERED[one],
             partial(queries.chapters, session, year, one),
-            (
-                PanelLink(
-                    f"{title} {year} som Word",
-                    url_for("social_documents.public_word", year=year, name=one.value),
-                ),
-            ),
+            (PanelLink(f"{title} {year} som Word", f"/resultat/{year}/{one}.docx"),),
         )
         for one, title in DOCUMENT_WORDS.items()
     ]
