@@ -2,6 +2,45 @@
 
 from flask import Flask
 
+from app.annual_report import notifications, queries, routes
+from app.annual_report.domain.sentences import SENTENCES
+from app.annual_report.policies import READ_DOCUMENT
+from app.annual_report.routes import panels
+from app.annual_report.services import adopting, signing
+from app.kernel import errors, menu, worker
+from app.kernel.authz import PUBLIC
+from app.kernel.hooks import tasks
+from app.registry import services as registry
+from app.reminders.services import awaited
+from app.sealing.services import may_read_pdf
+from app.statements.queries import signed_tables
+
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
+    errors.add_sentences(SENTENCES)
+    app.register_blueprint(routes.pages)
+    registry.decision_recorded.subscribe(adopting.record)
+    registry.matters_waiting.subscribe(adopting.waiting)
+    registry.matter_called.subscribe(adopting.call_up)
+    registry.matter_lost.subscribe(adopting.lost)
+    registry.matter_moved.subscribe(adopting.moved)
+    registry.returns_itself.subscribe(adopting.returns_itself)
+    registry.case_panels.subscribe(panels.case_panel)
+    signed_tables.subscribe(queries.signed_tables)
+    tasks.subscribe(panels.tasks)
+    may_read_pdf.subscribe(panels.may_read_pdf)
+    awaited.subscribe(notifications.awaited)
+    worker.now_and_then.subscribe(worker.seldom(signing.finish_after_ended_terms))
+    menu.add_place(
+        app,
+        "Året",
+        "Dokument",
+        "annual_report.index",
+        order=49,
+        needed=READ_DOCUMENT,
+        covers=("annual_report.",),
+    )
+    menu.add_place(
+        app, menu.PUBLIC_PAGES, "Årsredovisningar", "annual_report.public", order=88, needed=PUBLIC
+    )

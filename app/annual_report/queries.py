@@ -4,18 +4,27 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.annual_report.domain import life
-from app.annual_report.domain.life import DocumentState, Kind, Signatory, Way
-from app.annual_report.models import Discharge, YearDocument, YearSending
+from app.annual_report.domain.journey import Standing
+from app.annual_report.domain.life import REGULARS, DocumentState, Kind, Signatory, Way
+from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
 from app.association.models import MemberOrganisation
+from app.documents.models import FileVersion
+from app.figures.domain import keeping
+from app.figures.domain.exhibits import Paper, Table, tables_in
 from app.kernel import clock, db
 from app.kernel.actor import Role
-
-REGULARS = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
+from app.kernel.errors import NotFound
+from app.meetings import queries as meetings
+from app.meetings.models import Meeting
+from app.registry.domain import DecisionRecorded
+from app.registry.models import Record
+from app.sealing import queries as sealing
+from app.sealing.models import PdfExport
 
 
 def find(session: Session, kind: Kind, year: int) -> YearDocument | None:
@@ -129,3 +138,121 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
         .order_by(member.position, member.id)
     )
     return db.read(session, DischargeRow, statement)
+
+
+def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]:
+    """Return the rows of an årsredovisning; who joins after it was closed is not asked."""
+    rows = discharges(session, found.year)
+    return [one for one in rows if one.decided_on or found.state is not DocumentState.CLOSED]
+
+
+def standing(session: Session, found: YearDocument) -> Standing:
+    """Return how far a document has come."""
+    rows = discharges(session, found.year) if found.state is DocumentState.AUDITED else []
+    unanswered = [one for one in rows if one.decided_on is None]
+    return Standing(
+        found.kind,
+        found.state,
+        meeting_on=found.meeting_on,
+        unread=found.paragraph_label if found.adopted_on is None else "",
+        unsigned=tuple(one.name for one in awaited(session, found)),
+        sent=found.final_id is not None and bool(found.sendings),
+        without_audit=sum(one.sent_on is None for one in unanswered),
+        unanswered=tuple(one.name for one in unanswered),
+    )
+
+
+@db.prepared
+def _under_way() -> Select[YearDocument]:
+    at_rest = (DocumentState.DRAFTING, DocumentState.CLOSED)
+    return (
+        select(YearDocument)
+        .where(
+            YearDocument.state.not_in(at_rest),
+            (YearDocument.kind == Kind.ANNUAL) | ~YearDocument.sendings.any(),
+        )
+        .order_by(YearDocument.id)
+    )
+
+
+def under_way(session: Session) -> Sequence[YearDocument]:
+    """Return the frozen documents that have not come to their end."""
+    return db.ask(session, _under_way()).scalars().all()
+
+
+def published(session: Session) -> Sequence[YearDocument]:
+    """Return what everybody may read, the latest year first."""
+    return [one for one in documents(session) if one.published_on]
+
+
+def section(found: YearDocument, section_id: int) -> YearSection:
+    """Return a section of this very document; raises NotFound."""
+    return db.required(next((one for one in found.sections if one.id == section_id), None))
+
+
+def frozen_paper(found: YearDocument) -> Paper:
+    """Return a frozen document as data."""
+    return keeping.read(found.chapters)
+
+
+def signed_tables(session: Session, year: int) -> tuple[Table, ...]:
+    """Return the tables of a year's signed årsredovisning, or none (rule LAST)."""
+    found = find(session, Kind.ANNUAL, year)
+    if found is None or found.signed_on is None:
+        return ()
+    return tuple(tables_in(frozen_paper(found).chapters))
+
+
+def sealed(session: Session, found: YearDocument) -> PdfExport | None:
+    """Return the making of the sealed PDF, once the document is final."""
+    return sealing.export_of(session, found.final_id, sealed=True) if found.final_id else None
+
+
+def file_of(session: Session, found: YearDocument, file_id: int) -> FileVersion:
+    """Return the frozen file, or one that has come in about this very document; raises NotFound."""
+    scans = (one.paper_id for one in found.signatures)
+    extracts = (one.extract_id for one in found.discharges)
+    if file_id not in {found.frozen_id, found.audit_id, *scans, *extracts}:
+        raise NotFound
+    return session.get_one(FileVersion, file_id)
+
+
+def auditors(session: Session) -> list[association.SeatRow]:
+    """Return today's auditors, each once."""
+    seats = association.all_seats_at(session, clock.today())
+    return list({one.person_id: one for one in seats if one.role is Role.AUDITOR}.values())
+
+
+def last_addresses(session: Session) -> dict[int | None, str]:
+    """Return where each member was last sent a document, by the member's id."""
+    sent = select(YearSending.member_id, YearSending.address).order_by(YearSending.id)
+    return dict(session.execute(sent).all())
+
+
+def paragraph(session: Session, found: YearDocument) -> DecisionRecorded | None:
+    """Return the attested § that adopted a document or waits to be read, as it came."""
+    if found.record_id is None:
+        return None
+    record = session.get_one(Record, found.record_id)
+    return DecisionRecorded(
+        record.case_id,
+        record.id,
+        record.dated,
+        record.counterpart,
+        found.paragraph_label,
+        tuple(found.clauses),
+    )
+
+
+def best_file(session: Session, found: YearDocument) -> FileVersion:
+    """Return the sealed PDF of a final document; its Word file while there is none."""
+    export = sealed(session, found)
+    return db.required((export.file_version if export else None) or found.final)
+
+
+def meeting(session: Session, found: YearDocument) -> Meeting | None:
+    """Return the meeting whose agenda a proposal stands on."""
+    if found.meeting_on is None:
+        return None
+    about = meetings.meetings_about(session, db.required(found.case_id))
+    return next((one for one in about if one.held_on == found.meeting_on), None)

@@ -9,6 +9,7 @@ const wanted = [
   ["[data-error-summary]", "./errors.js"],
   ["textarea[data-grow]", "./grow.js"],
   ["textarea[data-paste]", "./paste.js"],
+  ["textarea[data-fields]", "./fields.js"],
   ["[data-clauses]", "./clauses.js"],
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "./cells.js"],
   ["[data-agreement]", "./budget.js"],

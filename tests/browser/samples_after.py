@@ -22,6 +22,7 @@ from tests.browser import (
     samples_sealing,
     samples_signing,
     samples_year,
+    samples_year_documents,
 )
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
@@ -39,6 +40,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **samples_sealing.BY_ENDPOINT,
     **samples_signing.BY_ENDPOINT,
     **samples_year.BY_ENDPOINT,
+    **samples_year_documents.BY_ENDPOINT,
     # The demonstration has not moved in; test_earlier_minutes looks at the page.
     "earlier.read": lambda _session: [],
     "earlier.file": lambda _session: [],

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import Enum, StrEnum, auto
 
+from app.kernel.actor import Role
 from app.kernel.machine import Machine, Transition
 from app.kernel.words import day_words
 from app.statements.domain import Kind
@@ -72,10 +73,9 @@ def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
     return order.index(state) >= order.index(wanted)
 
 
-def is_final(kind: Kind, state: DocumentState) -> bool:
-    """Say whether the document is what leaves the association: adopted, and signed if it must."""
-    needed = DocumentState.SIGNED if kind is Kind.ANNUAL else DocumentState.ADOPTED
-    return has_reached(state, needed)
+def last_year_to_begin(kind: Kind, today: date) -> int:
+    """Return the latest year that a document can be about: only a plan looks ahead."""
+    return today.year + (kind is Kind.PLAN)
 
 
 class DocumentEvent(StrEnum):
@@ -123,6 +123,19 @@ def proposal(kind: Kind, year: int) -> tuple[str, ...]:
     }[kind]
 
 
+def background(kind: Kind, year: int) -> str:
+    """Return what stands above the proposal on the agenda."""
+    after = {
+        Kind.PLAN: "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna.",
+        Kind.INTERIM: "Rapporten visar utfallet hittills och en prognos för hela året.",
+        Kind.ANNUAL: (
+            "När den är fastställd skriver ledamöterna under den. Därefter granskar revisorerna "
+            "den, och varje medlem prövar frågan om ansvarsfrihet för styrelsen."
+        ),
+    }[kind]
+    return f"Kansliet har upprättat ett förslag till {KIND_WORDS[kind].lower()} för {year}. {after}"
+
+
 class Meaning(Enum):
     """What an attested § says about a document."""
 
@@ -157,6 +170,9 @@ def meaning(kind: Kind, year: int, clauses: Iterable[str]) -> Meaning:
 def decided_in(paragraph_label: str, day: date) -> str:
     """Return "§ 12 den 24 mars 2025"."""
     return f"{paragraph_label} den {day_words(day)}"
+
+
+REGULARS = (Role.CHAIR, Role.VICE_CHAIR, Role.REGULAR)
 
 
 class Way(StrEnum):

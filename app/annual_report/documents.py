@@ -1,0 +1,56 @@
+"""A document of the year as a paper: the draft, the frozen proposal, the final one."""
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import date
+
+from app.accounts.domain import assurance_words
+from app.annual_report.domain import life
+from app.annual_report.domain.composing import Draft
+from app.annual_report.domain.life import KIND_WORDS, Kind, Signatory, Way
+from app.annual_report.models import YearDocument, YearSignature
+from app.figures.domain.exhibits import Paper, Signer
+from app.kernel.words import capfirst
+
+DRAFT = "Utkast"
+
+
+def paper(
+    found: YearDocument, draft: Draft, board: Sequence[Signatory], day: date, state: str = ""
+) -> Paper:
+    """Return the document with lines to sign on; the frozen one says nothing of its state."""
+    signers = board if found.kind is Kind.ANNUAL else ()
+    return Paper(
+        KIND_WORDS[found.kind],
+        found.title,
+        day,
+        draft.chapters,
+        draft.annexed,
+        state=state,
+        case_number=found.case.number if found.case else "",
+        signers=tuple(Signer(one.name, _function(one)) for one in signers),
+        signing="Årsredovisningen skrivs under av styrelsens ledamöter." if signers else "",
+    )
+
+
+def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> Paper:
+    """Return the frozen paper with the decision, and with how each one signed."""
+    state = f"Fastställd av styrelsen, {life.decided_in(found.paragraph_label, adopted_on)}"
+    signing = (
+        "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes. "
+        f"Den underskrivna filen har kontrollsumman (SHA-256) {sha256}."
+    )
+    signers = tuple(Signer(one.name, _function(one), how(one)) for one in found.signatures)
+    return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
+
+
+def _function(one: Signatory | YearSignature) -> str:
+    return ", ".join(filter(None, (capfirst(one.function), one.member)))
+
+
+def how(one: YearSignature) -> str:
+    """Return how somebody signed, or why she did not."""
+    if one.way is Way.EXCUSED:
+        return f"Skriver inte under: {one.how}"
+    way = "på papper" if one.way is Way.PAPER else f"digitalt {assurance_words(one.how)}"
+    return f"Skrev under {one.signed_on.isoformat()} {way}"

@@ -1,0 +1,68 @@
+"""Fields in prose, so that a text cannot contradict a table. Pure."""
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from difflib import get_close_matches
+
+from app.kernel.words import listed
+from app.statements.domain import Field
+
+_FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
+_HALF = re.compile(r"\{\{[\w.]{0,40}\}?|\{?[\w.]{0,40}\}\}")
+_PLAIN = str.maketrans("åäö ", "aao_")
+_TYPED = re.compile(
+    r"(?<![\d,.])\d{1,12}(?:[^\S\n]\d{3}){0,4}(?:[,.]\d{1,3}){0,3}[^\S\n]?"
+    r"(?:%|:-|(?:procent|kronor|[tm]?kr|mnkr|[kmt]?sek|miljon(?:er)?)\b)",
+    re.IGNORECASE,
+)
+_MOST_NAMED = 5
+
+
+def _name(written: str) -> str:
+    """Return the name of a field however it was typed: "Eget kapital" is eget_kapital."""
+    return " ".join(written.casefold().split()).translate(_PLAIN)
+
+
+def filled(text: str, fields: Mapping[str, Field]) -> str:
+    """Return the text with the values of its fields; one without a value stays as written."""
+
+    def value(found: re.Match[str]) -> str:
+        field = fields.get(_name(found[1]))
+        return found[0] if field is None or field.value is None else field.value
+
+    return _FIELD.sub(value, text)
+
+
+@dataclass(frozen=True, slots=True)
+class Remark:
+    """Something about a text; what ``stops`` cannot be printed."""
+
+    text: str
+    stops: bool = True
+
+
+def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
+    """Return the fields that cannot be filled, and the figures that are typed by hand."""
+    found = []
+    for written in dict.fromkeys(_FIELD.findall(text)):
+        field, shown = fields.get(_name(written)), f"{{{{{written}}}}}"
+        if field is None:
+            near = get_close_matches(_name(written), fields, n=1)
+            meant = f"Menar du {{{{{near[0]}}}}}?" if near else "Välj ett fält ur listan."
+            found.append(Remark(f"Fältet {shown} finns inte. {meant}"))
+        elif field.value is None:
+            found.append(Remark(f"Fältet {shown} har inget värde ännu."))
+    rest = _FIELD.sub(" ", text)
+    found += [
+        Remark(f"”{half}” är inget helt fält. Ett fält har två klamrar på varje sida.")
+        for half in dict.fromkeys(_HALF.findall(rest))
+    ]
+    if typed := list(dict.fromkeys(_TYPED.findall(rest))):
+        more = [f"{len(typed) - _MOST_NAMED} till"] if len(typed) > _MOST_NAMED else []
+        told = (
+            f"Skrivet för hand: {listed([*typed[:_MOST_NAMED], *more])}. "
+            "Sådana tal följer inte tabellerna. Använd ett fält där det finns ett."
+        )
+        found.append(Remark(told, stops=False))
+    return found

@@ -1,0 +1,189 @@
+"""Forms of the documents of the year."""
+
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMultipleField
+from wtforms.validators import InputRequired, Optional, ValidationError
+from wtforms.widgets import CheckboxInput, ListWidget
+
+from app.annual_report.services import Answer, Recipient, Upload
+from app.documents.domain import ACCEPT
+from app.kernel import forms
+from app.kernel.forms import Day, EmailAddress, Form, LongText, StrongForm, Text, chosen_id
+
+
+def _several(label: str, *validators: Any, **more: Any) -> SelectMultipleField:
+    boxes = {"widget": ListWidget(prefix_label=False), "option_widget": CheckboxInput()}
+    return SelectMultipleField(label, validators, **boxes, **more)
+
+
+def upload(field: FileField) -> Upload:
+    """Return the file that was chosen."""
+    return Upload(field.data.filename or "", field.data.read())
+
+
+class SectionForm(Form):
+    """The heading and the prose of a section; it saves itself."""
+
+    autosaved = True
+
+    version = forms.Version()
+    heading = Text("Rubrik", "Skriv en rubrik.", limit=200)
+    text = forms.RunningText("Text")
+
+
+class NewSectionForm(Form):
+    """A section of the association's own, and where it stands."""
+
+    heading = Text("Rubrik", "Skriv en rubrik.", limit=200)
+    after_id = SelectField("Efter avsnittet", coerce=chosen_id)
+    level = RadioField(
+        "Nivå",
+        choices={1: "Eget kapitel", 2: "Del av kapitlet ovanför"},
+        coerce=chosen_id,
+        default=1,
+    )
+
+
+class AnnexForm(Form):
+    """The annexes that follow the document."""
+
+    annexes = _several("Bilagor")
+
+
+class ExplainForm(Form):
+    """The note on one failed check."""
+
+    key = HiddenField()
+    text = LongText(
+        "Förklaring",
+        limit=2000,
+        description="Skrivs ut i dokumentet efter meningen ovan. Töm rutan för att ta bort den.",
+    )
+
+
+class FreezeForm(Form):
+    """Freezing; a reason is asked for only when something looks like a personnummer."""
+
+    release_reason = forms.ReleaseReason()
+
+
+class PlaceForm(Form):
+    """The meeting that takes the document up."""
+
+    meeting_id = RadioField(
+        "Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=chosen_id
+    )
+
+
+class DecisionForm(Form):
+    """What an attested § means."""
+
+    adopts = RadioField(
+        "Vad beslutade styrelsen?",
+        [InputRequired("Välj vad styrelsen beslutade.")],
+        choices={
+            "yes": "Att fastställa dokumentet så som det är låst nu",
+            "no": "Att inte fastställa det",
+        },
+    )
+
+
+class SignForm(StrongForm):
+    """A signature under the bytes that the page showed."""
+
+    sha256 = HiddenField()
+
+
+class PaperForm(Form):
+    """Signatures on paper."""
+
+    person_ids = _several(
+        "Vilka har skrivit under?", InputRequired("Välj minst en ledamot."), coerce=chosen_id
+    )
+    day = Day("Dag då den sista av dem skrev under", "Ange den dag då sidan skrevs under.")
+    file = FileField(
+        "Skannad underskriven sida",
+        [FileRequired("Välj den skannade sidan.")],
+        description="PDF, JPEG eller PNG. Originalet förvaras hos förbundet.",
+    )
+
+
+class ExcuseForm(Form):
+    """A regular who does not sign."""
+
+    person_id = RadioField("Ledamot", [InputRequired("Välj en ledamot.")], coerce=chosen_id)
+    reason = Text(
+        "Skäl",
+        "Skriv varför ledamoten inte skriver under.",
+        description="Skrivs ut vid namnet, till exempel ”har förhinder”. Skriv inget om hälsa.",
+    )
+
+
+class SendForm(Form):
+    """Who gets the document; :func:`send_form` gives it a row for each."""
+
+    message = LongText("Eget meddelande", limit=4000, description="Står sist i brevet.")
+    offered: Mapping[str, Recipient]
+
+    def recipients(self) -> list[Recipient]:
+        """Return those who are ticked, at the addresses that were typed."""
+        return [
+            Recipient(one.name, self[f"address_{key}"].data, one.member_id)
+            for key, one in self.offered.items()
+            if self[f"to_{key}"].data
+        ]
+
+
+def _needed_when_ticked(form: SendForm, field: BooleanField) -> None:
+    if field.data and not form[field.name.replace("to_", "address_")].data:
+        raise ValidationError(f"Skriv en e-postadress till {field.label.text}, eller kryssa ur.")
+
+
+def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str]) -> SendForm:
+    """Return the form with a tick and an address for each of those ``offered``, by a key."""
+    rows: dict[str, Any] = {"offered": offered}
+    for key, one in offered.items():
+        rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
+        rows[f"address_{key}"] = EmailAddress(f"E-postadress till {one.name}", default=one.address)
+    made: SendForm = type("SendRowsForm", (SendForm,), rows)()
+    return made
+
+
+class AuditForm(Form):
+    """The revisionsberättelse."""
+
+    day = Day("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
+    file = FileField(
+        "Revisionsberättelse",
+        [FileRequired("Välj filen med revisionsberättelsen.")],
+        description="Helst en underskriven PDF, högst 25 MB. Flera berättelser läggs i samma fil.",
+        render_kw={"accept": ACCEPT},
+    )
+
+
+class DischargeForm(Form):
+    """One member's decision on ansvarsfrihet."""
+
+    granted = RadioField(
+        "Beslut",
+        [InputRequired("Välj vad medlemmen beslutade.")],
+        choices={"yes": "Ansvarsfrihet beviljas", "no": "Ansvarsfrihet beviljas inte"},
+    )
+    day = Day("Beslutsdag", "Ange den dag då medlemmen beslutade.")
+    remark = LongText(
+        "Anmärkning eller skäl", limit=2000, description="Behövs när ansvarsfrihet inte beviljas."
+    )
+    file = FileField(
+        "Protokollsutdrag",
+        [Optional()],
+        description="Registreras i diariet som inkommen handling.",
+        render_kw={"accept": ACCEPT},
+    )
+
+    def answer(self) -> Answer:
+        """Return what was typed."""
+        extract = upload(self.file) if self.file.data else None
+        return Answer(self.day.data, self.granted.data == "yes", self.remark.data or "", extract)

@@ -1,0 +1,121 @@
+"""The letters about a document of the year: to sign it, to read it, to answer."""
+
+from collections.abc import Iterable
+from datetime import date, timedelta
+from functools import partial
+
+from sqlalchemy.orm import Session
+
+from app.accounts import queries as accounts
+from app.annual_report import queries
+from app.annual_report.domain import life
+from app.annual_report.domain.life import DocumentState, Kind, Signatory
+from app.annual_report.models import YearDocument, YearSending
+from app.association.services import name_of
+from app.kernel.settings import full_address
+from app.kernel.words import listed
+from app.reminders.services import Awaited, Letter
+
+_DAYS_TO_SIGN = timedelta(days=7)
+_DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in the summer
+_ANSWER = (
+    "Varje medlem prövar frågan om ansvarsfrihet för styrelsen. Skicka ett protokollsutdrag med "
+    "ert beslut till förbundets kansli."
+)
+
+
+def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -> Letter:
+    """Return the letter that asks for signatures."""
+    return Letter(
+        [(one.name, accounts.person(session, one.person_id).email) for one in board],
+        f"Skriv under: {found.title}",
+        f"Styrelsen har fastställt årsredovisningen för {found.year}. Läs den och skriv under:\n\n"
+        f"{full_address(f'{found.path}/skriv-under')}\n\n"
+        "Du behöver ditt lösenord och din kodapp eller passnyckel. Vill du hellre skriva under på "
+        "papper hör du av dig till kansliet.",
+        "du är ordinarie ledamot i styrelsen",
+    )
+
+
+def covering(
+    session: Session, found: YearDocument, adopted_on: date, *, to_auditor: bool, message: str
+) -> tuple[str, str]:
+    """Return heading and text of the mail that carries the document."""
+    association = name_of(session)
+    parts = [
+        "Hej",
+        (
+            f"Här kommer {life.THE_KIND[found.kind]} för {found.year} från {association}. "
+            f"Styrelsen fastställde den i {life.decided_in(found.paragraph_label, adopted_on)}."
+        ),
+        _asked(found, to_auditor=to_auditor),
+        message,
+        f"Med vänlig hälsning\n{association}\n",
+    ]
+    both = " och revisionsberättelse" if found.audit_id else ""
+    return f"{found.title}{both}, {association}", "\n\n".join(filter(None, parts))
+
+
+def _asked(found: YearDocument, *, to_auditor: bool) -> str:
+    if found.kind is not Kind.ANNUAL:
+        return ""
+    if found.audit_id:
+        return "Revisionsberättelsen följer med." + ("" if to_auditor else f" {_ANSWER}")
+    if to_auditor:
+        link = full_address(f"{found.path}/revisionsberattelse")
+        return f"Revisionsberättelsen lämnar du här, eller till kansliet:\n{link}"
+    return "Revisionsberättelsen skickas när revisorerna är klara."
+
+
+def awaited(session: Session, _today: date) -> list[Awaited]:
+    """Return the signatures and the members' decisions that have not come (rules F22, F25)."""
+    found = []
+    for one in queries.under_way(session):
+        if one.adopted_on and (board := queries.awaited(session, one)):
+            found.append(_signatures(session, one, board, one.adopted_on))
+        if one.state is DocumentState.AUDITED:
+            answered = {None, *(answer.member_id for answer in one.discharges)}
+            latest = {sent.member_id: sent for sent in one.sendings if sent.audit_id}
+            found += [_decision(one, latest[key]) for key in latest if key not in answered]
+    return found
+
+
+def _signatures(
+    session: Session, found: YearDocument, board: list[Signatory], adopted_on: date
+) -> Awaited:
+    return Awaited(
+        subject=found,
+        title=found.title,
+        thing="underskriften",
+        who=listed(one.name for one in board),
+        since=adopted_on,
+        due_on=adopted_on + _DAYS_TO_SIGN,
+        letter=lambda _day: to_sign(session, found, board),
+        place=found.path,
+        days=(0, 7, 14),
+    )
+
+
+def _decision(found: YearDocument, sent: YearSending) -> Awaited:
+    return Awaited(
+        subject=sent,
+        title=found.title,
+        thing="beslutet om ansvarsfrihet",
+        who=sent.name,
+        since=sent.sent_on,
+        due_on=sent.sent_on + _DAYS_TO_ANSWER,
+        letter=partial(_reminder, found, sent),
+        place=f"{found.path}/ansvarsfrihet",
+        days=(0, 60),
+        filed=found,
+    )
+
+
+def _reminder(found: YearDocument, sent: YearSending, _day: date) -> Letter:
+    return Letter(
+        [(sent.name, sent.address)],
+        f"Påminnelse: ansvarsfrihet för {found.year}",
+        f"Vi skickade årsredovisningen och revisionsberättelsen för {found.year} till er "
+        f"{sent.sent_on.isoformat()} och har inte fått ert beslut. {_ANSWER}",
+        "ni är medlem i förbundet",
+    )

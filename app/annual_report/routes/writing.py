@@ -1,0 +1,201 @@
+"""Writing a document of the year: its sections, its annexes, its notes on failed checks."""
+
+from flask import jsonify, render_template, request
+
+from app.annual_report import forms, queries, services
+from app.annual_report.domain import DocumentState, outline, prose
+from app.annual_report.domain.composing import Draft, Written
+from app.annual_report.models import YearDocument
+from app.annual_report.policies import WRITE_DOCUMENT
+from app.annual_report.routes.loading import BOTH, ONE, done, load, only_in, pages
+from app.annual_report.routes.workspace import section_state
+from app.kernel import db, history, web
+from app.kernel.authz import acting, requires
+from app.kernel.forms import chosen_id
+from app.kernel.web import Answer
+
+_SECTION = f"{ONE}/avsnitt/<int:section_id>"
+
+
+def _draft(year: int, name: str) -> YearDocument:
+    """Return a document to write in; what is sent to a frozen one is refused and shown again."""
+    found = load(year, name, WRITE_DOCUMENT)
+    return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
+
+
+def _written(found: YearDocument, section_id: int) -> tuple[Draft, Written]:
+    draft = services.draft_of(db.session(), found, annexes=False)
+    return draft, next(one for one in draft.sections if one.id == section_id)
+
+
+def _told(draft: Draft, written: Written) -> dict[str, str]:
+    """Return what the page says about a text, and says anew at every save."""
+    found = prose.remarks(f"{written.heading}\n{written.text}", draft.computed.fields)
+    return {
+        "wrong": " ".join(one.text for one in found if one.stops),
+        "typed": " ".join(one.text for one in found if not one.stops),
+    }
+
+
+@pages.route(_SECTION, methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def section(year: int, name: str, section_id: int) -> Answer:
+    """Write one section, with the fields to choose from and how it will read."""
+    found = _draft(year, name)
+    row = queries.section(found, section_id)
+    form = forms.SectionForm(obj=row, data={"version": row.version_id})
+    act = request.form.get("do", "")
+    if form.validate_on_submit() and form.does(
+        services.write,
+        actor=acting(),
+        document_id=found.id,
+        section_id=section_id,
+        version=form.version.data or 0,
+        heading=form.heading.data or "",
+        text=form.text.data or "",
+        read_through=act == "next",
+    ):
+        if web.wants_json():
+            return web.saved(form, version=row.version_id, told=_told(*_written(found, section_id)))
+        return _saved(found, section_id, go_on=act == "next")
+    if form.summary_errors and web.wants_json():
+        return web.unsaved(form)
+    draft, written = _written(found, section_id)
+    return form.rendered(
+        "annual_report/section.html",
+        found=found,
+        written=written,
+        usual=outline.usual(found.kind, written.key),
+        chapter=draft.chapter(written),
+        told=_told(draft, written),
+        fields=list(draft.computed.fields.values()),
+        others=[(one, *section_state(draft, one)) for one in draft.sections],
+        entries=history.events(db.session(), row),
+    )
+
+
+def _saved(found: YearDocument, section_id: int, *, go_on: bool) -> Answer:
+    order = [one.id for one in found.sections]
+    sentence = f"Avsnittet ”{queries.section(found, section_id).heading}” är sparat."
+    if not go_on:
+        return done(sentence, found, "section", section_id=section_id, _anchor="utskrift")
+    if following := order[order.index(section_id) + 1 :]:
+        return done(sentence, found, "section", section_id=following[0])
+    return done(sentence, found)
+
+
+@pages.route(f"{ONE}/avsnitt/nytt", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def new_section(year: int, name: str) -> Answer:
+    """Add a section of one's own."""
+    found = _draft(year, name)
+    form = forms.NewSectionForm(data={"after_id": found.sections[-1].id})
+    form.after_id.choices = {one.id: one.heading for one in found.sections}
+    if form.validate_on_submit() and (
+        made := form.makes(
+            services.add_section,
+            actor=acting(),
+            document_id=found.id,
+            heading=form.heading.data or "",
+            level=form.level.data,
+            after_id=form.after_id.data,
+        )
+    ):
+        return done("Avsnittet är tillagt.", found, "section", section_id=made.id)
+    return form.rendered("annual_report/new_section.html", found=found)
+
+
+@pages.route(f"{_SECTION}/ta-bort", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def remove_section(year: int, name: str, section_id: int) -> Answer:
+    """Ask, then remove a section of one's own."""
+    found = _draft(year, name)
+    heading = queries.section(found, section_id).heading
+    if request.method != "POST":
+        told = "Texten går att läsa under Händelser efteråt."
+        return _asking(found, f"Ta bort avsnittet ”{heading}”?", told, "Ta bort avsnittet")
+    with db.transaction() as session:
+        services.remove_section(
+            session, actor=acting(), document_id=found.id, section_id=section_id
+        )
+    return done(f"Avsnittet ”{heading}” är borttaget.", found)
+
+
+@pages.route(f"{ONE}/ta-bort", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def discard(year: int, name: str) -> Answer:
+    """Ask, then remove a draft that was begun by mistake."""
+    found = _draft(year, name)
+    if request.method != "POST":
+        told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
+        return _asking(found, "Ta bort utkastet?", told, "Ta bort utkastet")
+    with db.transaction() as session:
+        services.discard(session, actor=acting(), document_id=found.id)
+    return web.see_done("Utkastet är borttaget.", "annual_report.index")
+
+
+def _asking(found: YearDocument, question: str, consequence: str, label: str) -> Answer:
+    words = {"question": question, "consequence": consequence, "label": label}
+    return render_template("annual_report/confirm.html", found=found, **words)
+
+
+@pages.post(f"{ONE}/ordning")
+@requires(WRITE_DOCUMENT)
+def order(year: int, name: str) -> Answer:
+    """Move one section ("up:5", "down:5"), or put all in the order that was dragged."""
+    found = _draft(year, name)
+    wanted = [chosen_id(part) for part in request.form.get("order", "").split(",") if part]
+    act, _, number = request.form.get("do", "").partition(":")
+    if not wanted:
+        one = queries.section(found, chosen_id(number)).id
+        wanted = outline.moved([row.id for row in found.sections], one, -1 if act == "up" else 1)
+    with db.transaction() as session:
+        services.order_sections(session, actor=acting(), document_id=found.id, order=wanted)
+    if web.wants_json():
+        return jsonify(rows={})
+    anchor = f"avsnitt-{number}" if number else None
+    return web.see_other("annual_report.document", year=year, name=name, _anchor=anchor)
+
+
+@pages.route(f"{ONE}/bilagor", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def annexes(year: int, name: str) -> Answer:
+    """Choose the annexes."""
+    found = _draft(year, name)
+    form = forms.AnnexForm(data=None if request.form else {"annexes": found.annexes})
+    form.annexes.choices = {
+        one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
+    }
+    if form.validate_on_submit() and form.does(
+        services.choose_annexes,
+        actor=acting(),
+        document_id=found.id,
+        annexes=form.annexes.data or (),
+    ):
+        return done("Bilagorna är valda.", found)
+    return form.rendered("annual_report/annexes.html", found=found)
+
+
+@pages.route(f"{ONE}/avvikelser", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def checks(year: int, name: str) -> Answer:
+    """Show the failed checks, each with where it is mended and a note to explain it in."""
+    found = _draft(year, name)
+    form = forms.ExplainForm()
+    if form.validate_on_submit() and form.does(
+        services.explain,
+        actor=acting(),
+        document_id=found.id,
+        key=form.key.data or "",
+        text=form.text.data or "",
+    ):
+        told = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
+        return done(told, found, "checks")
+    rows = []
+    for number, one in enumerate(services.draft_of(db.session(), found, annexes=False).checks):
+        stored = {"key": one.key, "text": found.explanations.get(one.key, "")}
+        own = form if form.key.data == one.key else forms.ExplainForm(formdata=None, data=stored)
+        own.key.id, own.text.id = f"key-{number}", f"text-{number}"
+        own.text.label.field_id = own.text.id
+        rows.append((one, own, bool(stored["text"])))
+    return form.rendered("annual_report/checks.html", found=found, rows=rows)

@@ -1,0 +1,240 @@
+"""A document before the board: frozen, on an agenda, adopted by an attested § (rule DEC)."""
+
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.annual_report import documents, notifications, queries
+from app.annual_report.domain import DocumentEvent, DocumentState, Kind, life
+from app.annual_report.domain.life import Meaning
+from app.annual_report.models import YearDocument
+from app.annual_report.services import signing
+from app.annual_report.services.drafts import draft_of
+from app.annual_report.services.recording import advance, locked_in, note
+from app.association import queries as association
+from app.budget import services as budget
+from app.figures.domain import keeping
+from app.figures.services import keep_as_word
+from app.kernel import clock, db
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.words import day_words
+from app.meetings import queries as meetings
+from app.meetings.services.annexes import add_stored
+from app.registry import services as registry
+from app.registry.domain import AgendaMatter, DecisionRecorded, MeetingAhead, Paper
+from app.release import services as release
+from app.reminders.services import queue_letter
+
+
+def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
+    """Keep text, figures and Word file as they are now; an agenda that has it gets the new file.
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.flawed`` while a field cannot be filled, a text is
+            missing or a check is neither mended nor explained (rule ADD); ``.holds_number`` on
+            ``release_reason`` (rule GDPR).
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    draft = draft_of(session, found)
+    if stopping := [one.text for one in draft.flaws if one.stops]:
+        raise DomainError("year_document.flawed", flaws=" ".join(stopping))
+    finds = draft.finds(found.path)
+    if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
+        raise DomainError("year_document.holds_number", field="release_reason")
+    if found.kind is Kind.PLAN:
+        found.budget_id = budget.hold(session, actor=actor, year=found.year)
+        draft = draft_of(session, found)  # the budget is no longer called a draft
+    found.case = found.case or registry.open_case(session, actor=actor, heading=found.title)
+    today = clock.today()
+    paper = documents.paper(found, draft, queries.regulars(session, today), today)
+    found.frozen = keep_as_word(
+        session, paper, actor=actor, filename=f"{found.title}.docx", after=found.frozen
+    )
+    found.chapters, found.figures_sha256 = keeping.written(paper), keeping.digest(draft.tables)
+    sentence = f"låste dokumentet som version {found.frozen.number}"
+    advance(session, actor, found, DocumentEvent.FREEZE, sentence)
+    _renew_annex(session, actor, found)
+
+
+def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
+    """Change the file of an item that is there already, and leave what is written in it."""
+    for ahead in meetings_ahead(session):
+        at = {"meeting_id": ahead.meeting_id, "case_id": db.required(found.case_id)}
+        if item := meetings.item_about(session, **at):
+            papers = [(found.title, db.required(found.frozen_id), "")]
+            add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+            _stands_on(found, ahead.held_on)
+
+
+def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
+    """Make a draft of a proposal again; the frozen file stays in the register.
+
+    Raises:
+        DomainError: ``year_document.not_proposed``.
+    """
+    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    _reopen(session, actor, found, "låste upp dokumentet")
+
+
+def _reopen(session: Session, actor: Actor | None, found: YearDocument, sentence: str) -> None:
+    if found.budget_id is not None:
+        budget.release(session, actor=actor, budget_id=found.budget_id)
+    found.budget_id = found.meeting_on = None
+    advance(session, actor, found, DocumentEvent.REOPEN, sentence)
+
+
+def meetings_ahead(session: Session) -> list[MeetingAhead]:
+    """Return the board's meetings whose agenda can still be written, the nearest first."""
+    board = association.board(session).name
+    answers = registry.meetings_ahead(session, clock.today())
+    return [one for answer in answers for one in answer if one.body_name == board]
+
+
+def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) -> None:
+    """Put a proposal on the agenda of a meeting of the board, and off any other.
+
+    Raises:
+        DomainError: ``year_document.not_proposed``; ``.no_meeting`` on ``meeting_id``.
+    """
+    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    meeting = next((one for one in meetings_ahead(session) if one.meeting_id == meeting_id), None)
+    if meeting is None:
+        raise DomainError("year_document.no_meeting", field="meeting_id")
+    matter = _matter(found)
+    if meetings.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
+        _renew_annex(session, actor, found)
+    else:
+        registry.matter_taken_off(session, actor, matter.case_id)
+        registry.matter_placed(session, actor, meeting_id, matter)
+    _stands_on(found, meeting.held_on)
+    sentence = f"satte upp ärendet på dagordningen den {day_words(meeting.held_on)}"
+    note(session, actor, found, "placed", sentence)
+
+
+def _stands_on(found: YearDocument, day: date) -> None:
+    found.meeting_on = date(day.year, day.month, day.day)
+    _forget_paragraph(found)
+
+
+def _forget_paragraph(found: YearDocument) -> None:
+    found.record_id, found.paragraph_label, found.clauses = None, "", []
+
+
+def _matter(found: YearDocument) -> AgendaMatter:
+    return AgendaMatter(
+        db.required(found.case_id),
+        found.title,
+        background=life.background(found.kind, found.year),
+        clauses=life.proposal(found.kind, found.year),
+        papers=(Paper(found.title, db.required(found.frozen_id)),),
+    )
+
+
+def _waits(found: YearDocument) -> bool:
+    return found.state is DocumentState.PROPOSED and not (found.meeting_on or found.record_id)
+
+
+def waiting(session: Session) -> tuple[AgendaMatter, ...]:
+    """Return the proposals that stand on no agenda."""
+    proposed = queries.in_state(session, DocumentState.PROPOSED)
+    return tuple(_matter(one) for one in proposed if _waits(one))
+
+
+def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
+    """Put a waiting proposal on an agenda, and say whether the case was one."""
+    found = queries.of_case(session, case_id)
+    if found is None or not _waits(found):
+        return False
+    place(session, actor=actor, document_id=found.id, meeting_id=meeting_id)
+    return True
+
+
+def _on_agenda(session: Session, case_id: int) -> YearDocument | None:
+    found = queries.of_case(session, case_id)
+    return found if found and found.meeting_on and not found.adopted_on else None
+
+
+def lost(session: Session, actor: Actor | None, case_id: int) -> None:
+    """Let a proposal wait again when its case has left the agenda."""
+    if found := _on_agenda(session, case_id):
+        found.meeting_on = None
+        note(session, actor, found, "left_agenda", "tog ärendet från dagordningen")
+
+
+def moved(session: Session, case_id: int, held_on: date) -> None:
+    """Let the day that a proposal comes up follow its meeting."""
+    if found := _on_agenda(session, case_id):
+        _stands_on(found, held_on)
+
+
+def returns_itself(session: Session, case_id: int) -> bool:
+    """Say whether a case is a document's: put off, it comes back with its newest file."""
+    found = queries.of_case(session, case_id)
+    return found is not None and found.adopted_on is None
+
+
+def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> None:
+    """Let the board's attested § adopt the file that it had before it, or send it back.
+
+    A § in other words, or about an earlier version, waits for the office to say what it means.
+    """
+    found = queries.of_case(session, came.case_id)
+    if found is None or came.body_name != association.board(session).name:
+        return
+    found = queries.document(session, found.id, locked=True)
+    if found.adopted_on is not None:
+        return
+    meant = life.meaning(found.kind, found.year, came.clauses)
+    had_it = found.meeting_on is not None and found.meeting_on == came.meeting_on
+    where = life.decided_in(came.paragraph_label, came.meeting_on)
+    if found.meeting_on is not None and not had_it:
+        note(session, None, found, "overtaken", f"tog emot {where}; ärendet tas upp på nytt")
+        return
+    found.meeting_on = None
+    if meant is Meaning.RETURNS and had_it:
+        _reopen(session, None, found, f"låste upp dokumentet, som inte fastställdes i {where}")
+    elif meant in {Meaning.RETURNS, Meaning.TABLES}:
+        note(session, None, found, "put_off", f"tog emot {where}, som inte fastställer dokumentet")
+    else:
+        found.record_id, found.paragraph_label = came.record_id, came.paragraph_label
+        found.clauses = list(came.clauses)
+        if meant is Meaning.ADOPTS and had_it:
+            _adopt(session, None, found, came)
+        else:
+            note(session, None, found, "to_read", f"tog emot {where}, som kansliet behöver läsa")
+
+
+def state_decision(session: Session, *, actor: Actor, document_id: int, adopts: bool) -> None:
+    """Say whether the attested § that waits adopts the frozen version; if not, it is reopened.
+
+    Raises:
+        DomainError: ``year_document.not_proposed``, ``.no_paragraph``.
+    """
+    found = locked_in(session, document_id, DocumentState.PROPOSED)
+    came = queries.paragraph(session, found)
+    if came is None:
+        raise DomainError("year_document.no_paragraph")
+    if adopts:
+        _adopt(session, actor, found, came)
+        return
+    _forget_paragraph(found)
+    where = life.decided_in(came.paragraph_label, came.meeting_on)
+    _reopen(session, actor, found, f"låste upp dokumentet, som inte fastställdes i {where}")
+
+
+def _adopt(
+    session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
+) -> None:
+    day = came.meeting_on
+    where = life.decided_in(came.paragraph_label, day)
+    found.adopted_on = date(day.year, day.month, day.day)
+    sentence = f"förde in att styrelsen fastställde dokumentet i {where}"
+    advance(session, actor, found, DocumentEvent.ADOPT, sentence)
+    if found.budget_id is not None:
+        budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)
+    if found.kind is Kind.ANNUAL:
+        board = queries.awaited(session, found)
+        queue_letter(session, notifications.to_sign(session, found, board), found)
+    else:
+        signing.make_final(session, actor, found)

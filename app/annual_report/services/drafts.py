@@ -1,0 +1,74 @@
+"""A document as it would be printed today, and what has changed since it was frozen."""
+
+from sqlalchemy.orm import Session
+
+from app.annual_report import documents, queries
+from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain.composing import Draft, Written
+from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex
+from app.annual_report.models import YearDocument
+from app.budget import queries as budget
+from app.figures.domain import keeping
+from app.figures.domain.exhibits import Chapter, Paper, as_annex, tables_in
+from app.indicators.services import report_chapters
+from app.kernel import clock
+from app.social_accounts import domain as social_domain
+from app.social_accounts import queries as social
+from app.statements.domain import Statements
+from app.statements.queries import statements
+
+
+def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
+    """Return the text with today's figures; a page about one section does without ``annexes``."""
+    computed = statements(session, found.kind, found.year)
+    chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
+    return Draft(
+        [
+            Written(one.id, one.key, one.heading, one.level, one.text, one.from_year)
+            for one in found.sections
+        ],
+        computed,
+        social.goals_table(session, found.year, results=found.kind is not Kind.PLAN),
+        {one: _annex(session, one, computed) for one in chosen},
+        found.explanations,
+    )
+
+
+def _annex(session: Session, annex: Annex, computed: Statements) -> tuple[Chapter, ...]:
+    heading, year = ANNEX_WORDS[annex], computed.year
+    if annex is Annex.INITIATIVES:
+        parts = computed.exhibits.get("initiatives")
+        return (Chapter(heading, parts),) if parts else ()
+    if annex is Annex.VIEWS:
+        return tuple(budget.views_chapters(session, year))
+    if annex is Annex.INDICATORS:
+        chapters = report_chapters(session, year)
+    else:
+        papers = social_domain.Document
+        which = papers.ACCOUNTS if annex is Annex.SOCIAL else papers.SCORECARD
+        chapters = social.chapters(session, year, which)
+    return as_annex(heading, chapters) if chapters else ()
+
+
+def paper_of(session: Session, found: YearDocument) -> Paper:
+    """Return a draft as it stands now, and any other document as it was frozen."""
+    if found.state is not DocumentState.DRAFTING:
+        return queries.frozen_paper(found)
+    today = clock.today()
+    board = queries.regulars(session, today)
+    return documents.paper(found, draft_of(session, found), board, today, documents.DRAFT)
+
+
+def changed_since(session: Session, found: YearDocument) -> list[str]:
+    """Return the captions of the tables that today's figures would print otherwise.
+
+    An adopted plan or delårsrapport is meant to be overtaken by the year, and is not compared.
+    """
+    watched = found.kind is Kind.ANNUAL or found.state is DocumentState.PROPOSED
+    if found.state is DocumentState.DRAFTING or not watched:
+        return []
+    now = draft_of(session, found).tables
+    if keeping.digest(now) == found.figures_sha256:
+        return []
+    frozen = queries.frozen_paper(found)
+    return keeping.changed(tables_in((*frozen.chapters, *frozen.annexes)), now)

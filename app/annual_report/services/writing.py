@@ -1,0 +1,235 @@
+"""Beginning a document of the year, and writing it."""
+
+from collections.abc import Collection, Sequence
+from datetime import timedelta
+
+from sqlalchemy import update
+from sqlalchemy.exc import IntegrityError
+from sqlalchemy.orm import Session
+
+from app.annual_report import queries
+from app.annual_report.domain import DocumentState, Kind, life, outline
+from app.annual_report.models import YearDocument, YearSection
+from app.annual_report.services.drafts import draft_of
+from app.annual_report.services.recording import locked_in, note
+from app.kernel import clock, editing, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.words import listed
+
+_LABELS = {"heading": "Rubrik", "text": "Text"}
+_SAME_SITTING = timedelta(minutes=15)
+
+
+def begin(session: Session, *, actor: Actor, kind: Kind, year: int) -> YearDocument:
+    """Begin a document from the latest one of its kind, or from the usual headings; twice is once.
+
+    Raises:
+        DomainError: ``year_document.too_early``.
+    """
+    if found := queries.find(session, kind, year):
+        return found
+    if year > life.last_year_to_begin(kind, clock.today()):
+        raise DomainError("year_document.too_early", title=life.title(kind, year).lower())
+    earlier = queries.before(session, kind, year)
+    made = YearDocument(
+        kind=kind,
+        year=year,
+        annexes=list(earlier.annexes if earlier else outline.ANNEXES[kind][:1]),
+        explanations={},
+        clauses=[],
+        sections=_carried_over(earlier) if earlier else _usual(kind),
+    )
+    try:
+        with session.begin_nested():
+            session.add(made)
+    except IntegrityError:  # two people at the same moment
+        return begin(session, actor=actor, kind=kind, year=year)
+    start = f", med texten från {earlier.year}" if earlier else ""
+    note(session, actor, made, "begun", f"började på {made.title.lower()}{start}")
+    return made
+
+
+def _usual(kind: Kind) -> list[YearSection]:
+    return [
+        YearSection(position=position, key=one.key, heading=one.heading, level=one.level)
+        for position, one in enumerate(outline.OUTLINES[kind])
+    ]
+
+
+def _carried_over(earlier: YearDocument) -> list[YearSection]:
+    return [
+        YearSection(
+            position=position,
+            key=one.key,
+            heading=one.heading,
+            level=one.level,
+            text=one.text,
+            from_year=(one.from_year or earlier.year) if one.text else None,
+        )
+        for position, one in enumerate(earlier.sections)
+    ]
+
+
+def discard(session: Session, *, actor: Actor, document_id: int) -> None:
+    """Remove a draft that has never been frozen.
+
+    Raises:
+        DomainError: ``year_document.frozen``, ``.has_case``.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    if found.case_id is not None:
+        raise DomainError("year_document.has_case")
+    for one in found.sections:
+        _note_gone(session, actor, one)
+    note(session, actor, found, "discarded", f"tog bort utkastet {found.title}", gone=True)
+    session.delete(found)
+
+
+def write(
+    session: Session,
+    *,
+    actor: Actor,
+    document_id: int,
+    section_id: int,
+    version: int,
+    heading: str,
+    text: str,
+    read_through: bool = False,
+) -> YearSection:
+    """Save a section; last year's text becomes this year's when it is changed or ``read_through``.
+
+    Raises:
+        DomainError: ``year_document.frozen``; on ``heading`` when there is none.
+        EditConflict: with both texts, when somebody else saved first.
+    """
+    section = queries.section(locked_in(session, document_id, DocumentState.DRAFTING), section_id)
+    session.refresh(section)
+    values = {"heading": _heading(heading), "text": text.strip()}
+    earlier = editing.save(session, section, values, version=version, labels=_LABELS)
+    if earlier is None and not (read_through and section.from_year):
+        return section
+    section.from_year = None
+    if earlier is None:
+        note(session, actor, section, "confirmed", "angav att texten stämmer också i år")
+    elif not _goes_on(session, actor, section) or _loses_much(earlier["before"], section.text):
+        sentence = f"skrev i avsnittet ”{section.heading}”"
+        note(session, actor, section, "written", sentence, replaced=earlier["replaced"])
+    session.flush()
+    return section
+
+
+def _goes_on(session: Session, actor: Actor, section: YearSection) -> bool:
+    """Say whether the log tells of this sitting already: a text is saved every few seconds."""
+    return any(
+        one.user_id == actor.user_id
+        and one.action == "year_document.written"
+        and clock.now() - one.at < _SAME_SITTING
+        for one in history.events(session, section, limit=1)
+    )
+
+
+def _loses_much(before: dict[str, str], text: str) -> bool:
+    return len(before.get("text", "")) > 2 * len(text)
+
+
+def _heading(heading: str) -> str:
+    if not heading.strip():
+        raise DomainError("year_document.no_heading", field="heading")
+    return heading.strip()
+
+
+def add_section(
+    session: Session, *, actor: Actor, document_id: int, heading: str, level: int, after_id: int
+) -> YearSection:
+    """Add a section of the association's own after another.
+
+    Raises:
+        DomainError: ``year_document.frozen``; on ``heading`` when there is none.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    order = [one.id for one in found.sections]
+    at = order.index(queries.section(found, after_id).id) + 1
+    made = YearSection(position=at, heading=_heading(heading), level=level)
+    found.sections.append(made)
+    note(session, actor, found, "section_added", f"lade till avsnittet ”{made.heading}”")
+    _put_in_order(session, found, [*order[:at], made.id, *order[at:]])
+    return made
+
+
+def order_sections(
+    session: Session, *, actor: Actor, document_id: int, order: Sequence[int]
+) -> None:
+    """Put the sections in another order.
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.other_order`` when these are not its sections.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    if sorted(order) != sorted(one.id for one in found.sections):
+        raise DomainError("year_document.other_order")
+    _put_in_order(session, found, order)
+    note(session, actor, found, "ordered", "ändrade avsnittens ordning")
+
+
+def _put_in_order(session: Session, found: YearDocument, order: Sequence[int]) -> None:
+    # Past the sections' versions: whoever writes in one that is moved meets no conflict.
+    for position, section_id in enumerate(order):
+        session.execute(update(YearSection).filter_by(id=section_id).values(position=position))
+    session.expire(found, ["sections"])
+
+
+def remove_section(session: Session, *, actor: Actor, document_id: int, section_id: int) -> None:
+    """Remove a section of the association's own; its text can be read in the log.
+
+    Raises:
+        DomainError: ``year_document.frozen``, ``.usual_section``.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    section = queries.section(found, section_id)
+    if section.key:
+        raise DomainError("year_document.usual_section")
+    sentence = _note_gone(session, actor, section)
+    note(session, actor, found, "section_removed", sentence, replaced=[("Text", section.text)])
+    found.sections.remove(section)
+
+
+def _note_gone(session: Session, actor: Actor, section: YearSection) -> str:
+    sentence = f"tog bort avsnittet ”{section.heading}”"
+    note(session, actor, section, "removed", sentence, gone=True)
+    return sentence
+
+
+def choose_annexes(
+    session: Session, *, actor: Actor, document_id: int, annexes: Collection[str]
+) -> None:
+    """Let these of the annexes that its kind may have follow the document.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    chosen = [one for one in outline.ANNEXES[found.kind] if one in annexes]
+    found.annexes = list(chosen)
+    names = listed(outline.ANNEX_WORDS[one] for one in chosen) or "inga"
+    note(session, actor, found, "annexes_chosen", f"valde bilagor: {names}")
+
+
+def explain(session: Session, *, actor: Actor, document_id: int, key: str, text: str) -> None:
+    """Explain a failed check in a note that is printed; no text takes the note away (rule ADD).
+
+    Raises:
+        DomainError: ``year_document.frozen``; ``.check_gone`` when the cells differ no more, or by
+            another amount.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    failed = {one.key: one for one in draft_of(session, found, annexes=False).checks}
+    if key not in failed:
+        raise DomainError("year_document.check_gone")
+    before = found.explanations.get(key, "")
+    every = {**found.explanations, key: text.strip()}
+    found.explanations = {one: said for one, said in every.items() if said}
+    did = "förklarade" if text.strip() else "tog bort förklaringen till"
+    replaced = [("Förklaring", before)] if before else []
+    sentence = f"{did} avvikelsen: {failed[key].text}"
+    note(session, actor, found, "explained", sentence, replaced=replaced)
