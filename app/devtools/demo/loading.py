@@ -4,6 +4,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.demo import earlier_years, seed_meetings
 from app.devtools.demo.afterwards import happen_afterwards
+from app.devtools.demo.annual import account_for_the_year
 from app.devtools.demo.answers import answer_the_summons
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.between import between_meetings
@@ -42,5 +43,6 @@ def load(session: Session) -> None:
     keep_books(session, cast.director, clock.today())
     compare_with_riket(session, cast.director)
     follow_goals(session, cast, clock.today())
+    account_for_the_year(player)
     show_to_everybody(session, cast.director)
     player.mail_has_left()

@@ -1,0 +1,103 @@
+"""The årsredovisning for 2024, from its first sentence to the members' answers."""
+
+from datetime import date, timedelta
+from typing import Any
+
+from app.annual_report import queries, services
+from app.annual_report.domain import Kind
+from app.annual_report.domain.outline import ANNEXES
+from app.annual_report.models import YearDocument
+from app.association import queries as association
+from app.devtools.demo import earlier_years
+from app.devtools.demo.plans import at
+from app.devtools.demo.play import ENDS, STARTS, Player
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.meetings import services as meetings
+
+YEAR = earlier_years.YEARS[-1]
+ADOPTED_ON = date(YEAR + 1, 3, 21)
+_SIGNED_ON, _AUDITED_ON = date(YEAR + 1, 3, 27), date(YEAR + 1, 4, 11)
+_DISCHARGED = {
+    "Försäkringskassan": date(YEAR + 1, 5, 14),
+    "Norsjö kommun": date(YEAR + 1, 6, 16),
+    "Skellefteå kommun": date(YEAR + 1, 6, 17),
+}
+
+
+def account_for_the_year(player: Player) -> None:
+    """Write, adopt, sign and audit it; two members have yet to answer."""
+    if not earlier_years.are_over():
+        return
+    session, office = player.session, player.cast.director
+    with at(ADOPTED_ON - timedelta(days=14)):
+        found = services.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
+        which: dict[str, Any] = {"actor": office, "document_id": found.id}
+        _write(player, found, which)
+        services.freeze(session, **which)
+    _adopt(player, which)
+    with at(_SIGNED_ON):
+        board = [one.person_id for one in queries.awaited(session, found)]
+        scan = _letter("Underskrifter")
+        services.sign_on_paper(session, person_ids=board, day=_SIGNED_ON, scan=scan, **which)
+    _audit(player, which)
+
+
+def _letter(title: str) -> services.Upload:
+    return services.Upload(f"{title} {YEAR}.pdf", one_page_pdf(f"{title} {YEAR}"))
+
+
+def _write(player: Player, found: YearDocument, which: dict[str, Any]) -> None:
+    for section in found.sections:
+        if text := earlier_years.WRITTEN["sections"].get(section.key):
+            services.write(
+                player.session,
+                section_id=section.id,
+                version=section.version_id,
+                heading=section.heading,
+                text=text,
+                **which,
+            )
+    services.choose_annexes(player.session, annexes=ANNEXES[Kind.ANNUAL], **which)
+
+
+def _adopt(player: Player, which: dict[str, Any]) -> None:
+    """Hold a meeting about it, as far as minutes that nobody can appeal any more."""
+    with at(ADOPTED_ON - timedelta(days=11)):
+        meeting = meetings.create_meeting(
+            player.session,
+            actor=player.cast.director,
+            body_id=player.cast.board.id,
+            held_on=ADOPTED_ON,
+            starts_at=STARTS,
+            ends_at=ENDS,
+            place="Kansliet, Torggatan 3, Skellefteå",
+            convener_id=player.cast.people["ingrid"].id,
+        )
+        services.place(player.session, meeting_id=meeting.id, **which)
+        player.summon(meeting)
+    with at(ADOPTED_ON, 8):
+        player.open(meeting)
+    with at(ADOPTED_ON, 14):
+        player.close(meeting)
+    player.finish(meeting, attested_on=_SIGNED_ON - timedelta(days=2))
+
+
+def _audit(player: Player, which: dict[str, Any]) -> None:
+    session, auditor = player.session, player.cast.people["margareta"]
+    members = association.members(session)
+    with at(_SIGNED_ON):
+        services.send(
+            session, recipients=[services.Recipient(auditor.name, auditor.email)], **which
+        )
+    with at(_AUDITED_ON):
+        services.take_audit(session, day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
+        recipients = [
+            services.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
+            for one in members
+        ]
+        services.send(session, recipients=recipients, **which)
+    for member in members:
+        if day := _DISCHARGED.get(member.name):
+            with at(day + timedelta(days=7)):
+                answer = services.Answer(day, granted=True, extract=_letter("Protokollsutdrag"))
+                services.note_discharge(session, member_id=member.id, answer=answer, **which)
