@@ -2,11 +2,22 @@
 
 from flask import Flask
 
-from app.books import cli, domain
-from app.kernel import errors
+from app.books import cli, domain, policies
+from app.books.routes import files, pages, typed, years
+from app.kernel import errors, menu
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(pages)
     app.cli.add_command(cli.commands)
+    menu.add_place(
+        app,
+        "Ekonomi",
+        "Bokföring",
+        "books.index",
+        order=38,
+        needed=policies.SEE_BOOKS,
+        covers=("books.",),
+    )

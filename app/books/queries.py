@@ -1,5 +1,6 @@
 """What the books say: the lines, a year's öre on them, and the key figures of many years."""
 
+import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
@@ -11,11 +12,13 @@ from sqlalchemy.orm import Session, joinedload
 
 from app.association.domain.charter import PartyType
 from app.association.models import MemberOrganisation
+from app.association.queries import get_association
 from app.books.domain import WAITING, BookState, charts, checks
 from app.books.domain.ledger import Balances
 from app.books.domain.lines import Line, Section, all_lines, member_line, own_key
 from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing
 from app.books.models import Book, OwnLine, TypedYear
+from app.economy.models import Payment, PaymentPart
 from app.followup.models import Initiative
 from app.kernel import db
 
@@ -109,11 +112,11 @@ def typed_year(session: Session, year: int) -> TypedYear | None:
     return session.scalar(asked)
 
 
-def first_year(session: Session) -> int | None:
-    """Return the earliest year that has books in use or typed figures."""
+def first_years(session: Session) -> tuple[int | None, int | None]:
+    """Return the earliest year that has books in use, and the earliest that is typed."""
     booked = session.scalar(select(func.min(Book.ends_on)).filter_by(state=BookState.IN_USE))
     typed = session.scalar(select(func.min(TypedYear.year)))
-    return min(filter(None, (booked and booked.year, typed)), default=None)
+    return booked.year if booked else None, typed
 
 
 def book(session: Session, book_id: int) -> Book:
@@ -143,6 +146,13 @@ def waiting(session: Session, year: int) -> Book | None:
     return session.scalars(asked.limit(1)).first()
 
 
+def stranger(session: Session, found: Book) -> bool:
+    """Say whether a file has another organisation number than the association."""
+    numbers = found.ledger.organisation_number, get_association(session).organisation_number
+    theirs, own = (re.sub(r"\D", "", one)[-10:] for one in numbers)
+    return bool(found.ledger.organisation_number) and theirs != own
+
+
 def earlier_places(session: Session, found: Book) -> dict[str, Place]:
     """Return the places that other books give a book's keys: the nearest one in use counts."""
     day = found.ends_on or date.max
@@ -161,12 +171,7 @@ def earlier_places(session: Session, found: Book) -> dict[str, Place]:
 
 def suggestions(session: Session, found: Book) -> dict[str, Place]:
     """Return where the accounts and objects that are new probably belong."""
-    known, ledger, year = lines(session), found.ledger, (found.ends_on or date.max).year
-    running = {
-        one.id: one.name
-        for one in _initiatives(session)
-        if one.starts_on.year <= year <= one.ends_on.year + 1  # the last bill comes afterwards
-    }
+    known, ledger, running = lines(session), found.ledger, initiatives_near(session, found)
     places = {}
     for key in found.new:
         is_cost = charts.section_of(ledger, found.chart, key) is Section.COST
@@ -189,6 +194,27 @@ class _InitiativeRow:
 def _initiatives(session: Session) -> list[_InitiativeRow]:
     asked = select(Initiative.id, Initiative.name, Initiative.starts_on, Initiative.ends_on)
     return db.read(session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on))
+
+
+def initiatives_near(session: Session, found: Book) -> dict[int, str]:
+    """Return the initiatives that can have costs in a book's year or the one before, by id."""
+    year = (found.ends_on or date.max).year
+    return {
+        one.id: one.name
+        for one in _initiatives(session)
+        if one.starts_on.year <= year <= one.ends_on.year + 2  # the last bill comes afterwards
+    }
+
+
+def paid(session: Session, until: date) -> dict[int, int]:
+    """Return what Klubba has paid to each initiative in a year, up to a day (rule PAID)."""
+    asked = (
+        select(Payment.initiative_id, func.sum(PaymentPart.ore))
+        .join(PaymentPart)
+        .where(Payment.struck_on.is_(None), Payment.paid_on.between(date(until.year, 1, 1), until))
+        .group_by(Payment.initiative_id)
+    )
+    return {key: int(ore) for key, ore in session.execute(asked)}
 
 
 @dataclass(frozen=True, slots=True)

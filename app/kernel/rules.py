@@ -168,6 +168,21 @@ APPLICATIONS: tuple[Rule, ...] = (
         "economy.services",
     ),
     Rule(
+        "BOOKS",
+        "Bokföring som inte går ihop läses inte in. Börjar året på andra belopp än det förra "
+        "slutade på visas kontona och skillnaden.",
+        "lag (2018:597) om kommunal bokföring och redovisning",
+        (E, W),
+        "books.domain",
+    ),
+    Rule(
+        "PLACE",
+        "Varje konto med belopp står på precis en rad innan bokföringen används.",
+        "god ordning",
+        (E,),
+        "books.domain",
+    ),
+    Rule(
         "MOVE",
         "Kansliet får flytta en del av ett års belopp mellan kostnader. Mer beslutar styrelsen om.",
         "delegationsordningen",

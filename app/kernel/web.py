@@ -30,7 +30,7 @@ from werkzeug.routing import IntegerConverter, Rule
 
 from app.kernel import causes, clock, partly, schema_state, ui
 from app.kernel.actor import office
-from app.kernel.authz import PUBLIC, Sender, current_actor, requires, sender
+from app.kernel.authz import PUBLIC, Sender, V, current_actor, requires, sender
 from app.kernel.conditions import worker
 from app.kernel.errors import DomainError, EditConflict, NotFound, sentences
 from app.kernel.health import stopped
@@ -318,13 +318,24 @@ def _lapsed() -> Answer:
     return render_template("errors/401_lapsed.html", **values), 401
 
 
+def says_when_too_large(sentence: str) -> Callable[[V], V]:
+    """Give a view its own words for a file that is refused before the view sees it."""
+
+    def marked(view: V) -> V:
+        vars(view)["too_large"] = sentence
+        return view
+
+    return marked
+
+
 def _too_large(_error: RequestEntityTooLarge) -> Answer:
     # Read on to the end, or the browser shows a broken connection instead of our page.
     stream = request.environ["wsgi.input"]
     left = min(request.content_length or 0, _DRAIN)
     while left > 0 and (chunk := stream.read(min(left, 1 << 20))):
         left -= len(chunk)
-    return _page(413)
+    view = current_app.view_functions.get(request.endpoint or "")
+    return _page(413, why=getattr(view, "too_large", ""))
 
 
 def _conflict(error: EditConflict) -> Answer:

@@ -73,9 +73,15 @@ class Outcome:
     def lines(self) -> dict[str, int]:
         """Return öre by the key of the line; those of equity are without the year's result."""
         found = _summed((one.line.key, one.ore) for one in self.posts)
-        # Programs move a result to equity at once, next year or never: what is left is certain.
-        unmoved = self.equity - self.result - self._booked(Section.EQUITY)
-        return found | {EQUITY_BROUGHT: found.get(EQUITY_BROUGHT, 0) + unmoved}
+        return found | {EQUITY_BROUGHT: found.get(EQUITY_BROUGHT, 0) + self.unmoved}
+
+    @property
+    def unmoved(self) -> int:
+        """Return what balanserat resultat has beyond its accounts.
+
+        Programs move a result to equity at once, next year or never; assets less debts is certain.
+        """
+        return self.equity - self.result - self._booked(Section.EQUITY)
 
     def total(self, section: Section) -> int:
         """Return the sum of a section; that of equity holds the year's result."""

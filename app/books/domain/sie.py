@@ -115,8 +115,14 @@ def read(content: bytes) -> Ledger:
     """
     text, encoding = decoded(content)
     reader = _Reader(Ledger("SIE 1", encoding=encoding), destroyed=LOST in text)
-    for row, line in enumerate(re.split(r"\r*\n|\r", text), start=1):
-        reader.take(row, line.strip(" \t\ufeff\x1a\0"))
+    lines = re.split(r"\r*\n|\r", text)
+    for row, line in enumerate(lines, start=1):
+        try:
+            reader.take(row, line.strip(" \t\ufeff\x1a\0"))
+        except DomainError as error:
+            if row == len(lines) and error.code == "books.record":
+                raise DomainError("books.cut_off", where=f"mitt i rad {row}") from error
+            raise
     return reader.finished()
 
 

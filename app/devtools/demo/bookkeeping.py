@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.books import queries, services
 from app.books.domain import Chart
+from app.books.domain.outcome import Place
 from app.devtools.demo import earlier_years
 from app.devtools.demo.plans import at
 from app.devtools.seed_files import read
@@ -21,7 +22,7 @@ from app.kernel.actor import Actor
 from app.kernel.money import to_kronor, to_ore
 
 _WRITTEN = read("books")
-_BANK, _EQUITY, _INITIATIVES = "1930", "2067", "4010"
+_BANK, _EQUITY, _INITIATIVES, _OWN_LINE = "1930", "2067", "4010", "1680"
 _MONTHS = 12
 
 
@@ -114,6 +115,8 @@ def _read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> N
     period = services.Period(ends_on, Chart.BAS, book.dimension)
     services.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
     places = queries.suggestions(session, book)
+    if _OWN_LINE in places:
+        places[_OWN_LINE] = Place(services.NEW_LINE)
     services.place(session, actor=actor, book=book, version=book.version_id, places=places)
     services.use(session, actor=actor, book=book, version=book.version_id)
 

@@ -1,0 +1,144 @@
+"""The tables of the pages about the books: lines in kronor, and accounts to the öre. Pure."""
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+
+from app.books.domain.lines import ASSETS, DEBTS, NOTES, RESULTS, SECTION_WORDS, Line, Section
+from app.books.domain.outcome import Outcome, Post, period_words, whole_kronor
+from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
+from app.kernel.money import kronor
+
+# The path of the accounts behind a line, a section or an initiative in one of the outcomes.
+Way = Callable[[Outcome, str], str]
+
+ROUNDED = "Hela kronor. Summorna är räknade i ören och kan skilja en krona från sina delar."
+_RESULT = "Årets resultat"
+
+
+def printed(ore: int, href: str = "") -> Cell:
+    """Return öre as the whole kronor that a table prints."""
+    return Cell(kronor(100 * whole_kronor(ore), unit=False), ore, Unit.ORE, href)
+
+
+def exact(ore: int) -> str:
+    """Write öre with both decimals, so that a column can be added up."""
+    return kronor(ore, unit=False) + ("" if ore % 100 else ",00")
+
+
+def _whole(ore: int) -> Cell:
+    return Cell(exact(ore), ore, Unit.ORE)
+
+
+def _columns(first: str, years: Sequence[Outcome]) -> tuple[str, ...]:
+    return (first, *(period_words(one.ends_on) for one in years))
+
+
+def by_line(years: Sequence[Outcome], lines: Mapping[str, Line], way: Way) -> list[Table]:
+    """Return resultat and balans line by line, a column for each outcome."""
+    amounts = [one.lines for one in years]
+
+    def total(label: str, ore: Callable[[Outcome], int]) -> Row:
+        return Row(label, label, tuple(printed(ore(one)) for one in years), Weight.SUM)
+
+    def rows(*sections: Section) -> Iterator[Row]:
+        for section in sections:
+            # As the resultaträkning has them, so that the column adds up to the result.
+            sign = 1 if section.is_balance else -section.sign
+            own = [
+                Row(
+                    key,
+                    line.name,
+                    tuple(
+                        printed(sign * ore.get(key, 0), way(one, key) if ore.get(key) else "")
+                        for one, ore in zip(years, amounts, strict=True)
+                    ),
+                )
+                for key, line in lines.items()
+                if line.section is section and any(ore.get(key) for ore in amounts)
+            ]
+            if section is Section.EQUITY:
+                own.append(Row("result", _RESULT, tuple(printed(one.result) for one in years)))
+            yield from own
+            if own and section in NOTES:
+                sums = tuple(printed(sign * one.total(section)) for one in years)
+                yield Row(section, f"Summa {SECTION_WORDS[section].lower()}", sums, Weight.SUM)
+
+    result = [
+        *rows(*(one for one in Section if one in RESULTS)),
+        total(_RESULT, lambda x: x.result),
+    ]
+    balance = [
+        *rows(*ASSETS),
+        total("Summa tillgångar", lambda one: one.assets),
+        *rows(Section.EQUITY, *DEBTS),
+        total("Summa eget kapital och skulder", lambda one: one.assets),
+    ]
+    return [
+        Table("result", "Resultat", _columns("Rad", years), tuple(result)),
+        Table("balance", "Balans", _columns("Rad", years), tuple(balance), ROUNDED),
+    ]
+
+
+def by_initiative(
+    year: Outcome, names: Mapping[int, str], paid: Mapping[int, int], way: Way
+) -> Table | None:
+    """Return what is booked on each initiative beside what Klubba has paid it (rule PAID)."""
+    booked, rows = year.initiatives, []
+    for key, name in names.items():
+        if booked.get(key) or paid.get(key):
+            apart = booked.get(key, 0) - paid.get(key, 0)
+            verdict = Cell("Stämmer", mark="done")
+            if abs(apart) >= 100:  # noqa: PLR2004 -- less than a krona is rounding
+                told = f"{kronor(abs(apart))} {'mer' if apart > 0 else 'mindre'} bokfört"
+                verdict = Cell(told, mark="warning")
+            amounts = printed(booked.get(key, 0), way(year, str(key))), printed(paid.get(key, 0))
+            rows.append(Row(str(key), name, (*amounts, verdict)))
+    rows += [
+        Row(name, name, (printed(ore), Cell(""), Cell("Ingen insats i Klubba")))
+        for name, ore in year.other_objects.items()
+    ]
+    columns = ("Insats eller projekt", "Bokfört", "Utbetalt", "Jämförelse")
+    return Table("initiatives", "Insatser och projekt", columns, tuple(rows)) if rows else None
+
+
+def accounts(
+    caption: str, years: Sequence[Outcome], wanted: Callable[[Post], bool], *, equity: bool = False
+) -> Table:
+    """Return the accounts behind an amount; ``equity`` adds what no account of equity shows."""
+    amounts: list[Counter[str]] = [Counter() for _ in years]
+    names: dict[str, str] = {}
+    for year, found in zip(years, amounts, strict=True):
+        for post in filter(wanted, year.posts):
+            key = f"{post.account} {post.object_name}"
+            name = f"{post.account} {post.name}".strip()
+            names.setdefault(key, ", ".join(filter(None, (name, post.object_name))))
+            found[key] += post.ore
+    names = dict(sorted(names.items()))
+    if equity and any(one.unmoved for one in years):
+        names[""] = "Justering för resultat som inte är omfört, eller som står på egen rad"
+        for year, found in zip(years, amounts, strict=True):
+            found[""] = year.unmoved
+
+    rows = [
+        Row(key, name, tuple(_whole(one[key]) for one in amounts)) for key, name in names.items()
+    ]
+    rows.append(Row("sum", "Summa", tuple(_whole(one.total()) for one in amounts), Weight.SUM))
+    return Table("accounts", caption, _columns("Konto", years), tuple(rows))
+
+
+def every_account(year: Outcome, initiatives: Mapping[int, str]) -> Table:
+    """Return every post with its place, signed as in the books: for whoever checks in Excel."""
+    rows = (
+        Row(
+            post.account,
+            f"{post.account} {post.name}".strip(),
+            (
+                Cell(post.object_name),
+                Cell(post.line.name),
+                Cell(initiatives.get(post.initiative_id or 0, "")),
+                _whole(post.ore * post.line.section.sign),
+            ),
+        )
+        for post in year.posts
+    )
+    return Table("posts", "Konton", ("Konto", "Objekt", "Rad", "Insats", "Saldo"), tuple(rows))

@@ -1,0 +1,218 @@
+"""The forms of the books: a file, its period, its places, an own line and a typed year."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from flask_wtf.file import FileField, FileRequired
+from wtforms import BooleanField, RadioField, SelectField
+from wtforms.fields.choices import SelectChoice
+from wtforms.validators import NumberRange, Optional
+
+from app.books.domain import CHART_WORDS, Chart, charts, checks
+from app.books.domain.ledger import dimension_of
+from app.books.domain.lines import NOTES, SECTION_WORDS, Section
+from app.books.domain.outcome import Place
+from app.books.models import Book
+from app.books.queries import PlaceNames
+from app.books.services import NEW_LINE, TYPED_WORDS, Period
+from app.kernel.forms import Day, Form, Money, Text, Version, Whole, chosen_id
+
+_ANY = [Optional()]
+_NOT_NEGATIVE = [Optional(), NumberRange(0, message="Skriv det utan minus.")]
+
+
+class FileForm(Form):
+    """A SIE file or a balance list."""
+
+    file = FileField(
+        "Fil från den som bokför",
+        [FileRequired("Välj en fil.")],
+        description="SIE-fil (helst typ 4) eller saldolista i Excel eller CSV, högst 25 MB.",
+    )
+
+
+class ActForm(Form):
+    """One act on a book, from a page that shows it as it is."""
+
+    version = Version()
+
+
+class PeriodForm(ActForm):
+    """Whose books, which year and how far; what the file leaves no doubt of is not asked."""
+
+    year_index = RadioField("Året i filen som ska användas", coerce=int)
+    ends_on = Day(
+        "Bokfört till och med",
+        "Skriv den sista dag som är bokförd.",
+        description="Den 31 december för ett helt år. En tidigare dag ger en del av året.",
+    )
+    chart = RadioField(
+        "Kontoplan",
+        choices={one.value: word for one, word in CHART_WORDS.items()},
+        description="Styr bara vilka rader Klubba föreslår.",
+    )
+    dimension = RadioField("Indelningen som visar insatserna")
+
+    def __init__(self, book: Book) -> None:
+        ledger = book.ledger
+        own_end = None if book.year_index else book.ends_on
+        super().__init__(
+            version=book.version_id,
+            year_index=book.year_index,
+            ends_on=own_end or checks.likely_end(ledger),
+            chart=book.chart.value,
+            dimension=book.dimension,
+        )
+        self.book = book
+        ends = {index: one.ends_on for index, one in ledger.years.items() if one.ends_on}
+        if ends.keys() == {0, -1}:
+            self.year_index.choices = {
+                "0": str(ends[0].year),
+                "-1": f"Bara hela {ends[-1].year}, ur filens jämförelsetal",
+            }
+        else:
+            del self.year_index
+        if len(used := ledger.used_dimensions()) > 1:
+            self.dimension.choices = used
+        else:
+            del self.dimension
+
+    def period(self) -> Period:
+        """Return what was answered."""
+        index = self.year_index.data if "year_index" in self else 0
+        ends_on: Any = self.book.ledger.years[index].ends_on if index else self.ends_on.data
+        dimension = self.dimension.data if "dimension" in self else self.book.dimension
+        return Period(ends_on, Chart(self.chart.data), dimension, index)
+
+
+@dataclass(frozen=True, slots=True)
+class PlaceRow:
+    """An account or an object with its amount and its fields."""
+
+    key: str
+    called: str
+    ore: int
+    new: bool
+    line: Any
+    initiative: Any
+
+    @property
+    def is_object(self) -> bool:
+        """Say whether it is an object."""
+        return bool(dimension_of(self.key))
+
+
+class PlacingForm(ActForm):
+    """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
+
+    everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
+    rows: list[PlaceRow]
+
+    def places(self) -> dict[str, Place]:
+        """Return what was chosen, by key."""
+        return {
+            row.key: Place(
+                row.line.data or None,
+                (chosen_id(row.initiative.data) or None) if row.initiative else None,
+            )
+            for row in self.rows
+            if row.line.raw_data
+        }
+
+
+def placing_form(
+    book: Book, suggested: dict[str, Place], names: PlaceNames, near: dict[int, str]
+) -> PlacingForm:
+    """Return the form of one book, with ``suggested`` where nobody has answered."""
+    places, ledger = suggested | book.places, book.ledger
+    fields: dict[str, Any] = {}
+    for key in book.to_place:
+        place, called = places[key], ledger.called(key)
+        choices = _line_choices(book, key, names)
+        fields[_field("rad", key)] = SelectField(
+            f"Rad för {called}", [Optional()], choices=choices, default=place.line or ""
+        )
+        section = names.lines[place.line].section if place.line else None
+        is_cost = Section.COST in (section, charts.section_of(ledger, book.chart, key))
+        offered = {
+            str(one): name
+            for one, name in names.initiatives.items()
+            if (is_cost and one in near) or one == place.initiative_id
+        }
+        if offered:
+            fields[_field("insats", key)] = SelectField(
+                f"Insats för {called}",
+                [Optional()],
+                choices={"": "Ingen särskild insats"} | offered,
+                default=str(place.initiative_id or ""),
+            )
+    form: PlacingForm = type("Placing", (PlacingForm,), fields)(version=book.version_id)
+    for field in form:
+        field.flags.optional = False
+    year = ledger.years[book.year_index]
+    amounts = year.amounts | {key: sum(parts.values()) for key, parts in year.parts.items()}
+    form.rows = [
+        PlaceRow(
+            key,
+            ledger.called(key),
+            amounts.get(key, 0),
+            key in suggested,
+            form[_field("rad", key)],
+            getattr(form, _field("insats", key), None),
+        )
+        for key in book.to_place
+    ]
+    return form
+
+
+def _field(kind: str, key: str) -> str:
+    """Return "rad-4010"; signs that an id cannot hold are written by their numbers."""
+    signs = (one if one.isascii() and one.isalnum() else f"_{ord(one)}_" for one in key)
+    return f"{kind}-{''.join(signs)}"
+
+
+def _line_choices(book: Book, key: str, names: PlaceNames) -> list[SelectChoice]:
+    choices = [
+        SelectChoice(line.key, line.name, optgroup=SECTION_WORDS[line.section])
+        for line in charts.fitting(book.ledger, key, names.lines)
+    ]
+    if dimension_of(key):
+        choices.insert(0, SelectChoice("", "Samma rad som kontot"))
+    elif key not in book.places:
+        choices.insert(0, SelectChoice("", "Välj en rad"))
+    name = book.ledger.names.get(key, "")
+    if book.own_line_section(key) and name not in {one.label for one in choices}:
+        choices.append(SelectChoice(NEW_LINE, f"Ny rad: {name}", optgroup="Egen rad"))
+    return choices
+
+
+class NameForm(Form):
+    """The name of an own line."""
+
+    name = Text("Radens namn", "Skriv vad raden ska heta.", limit=120)
+
+
+class LineForm(NameForm):
+    """A new own line."""
+
+    section = RadioField(
+        "Står i",
+        choices={one.value: f"Not {n}, {SECTION_WORDS[one].lower()}" for one, n in NOTES.items()},
+        default=Section.COST.value,
+    )
+
+
+class TypedYearForm(ActForm):
+    """Key figures of one year."""
+
+    income = Money(TYPED_WORDS["income"], _NOT_NEGATIVE)
+    cost = Money(TYPED_WORDS["cost"], _ANY, description="Med eller utan minustecken.")
+    result = Money(TYPED_WORDS["result"], _ANY, description="Ett underskott skrivs med minus.")
+    equity = Money(TYPED_WORDS["equity"], _ANY, description="Vid årets slut, med årets resultat.")
+    assets = Money(TYPED_WORDS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
+    staff = Whole(TYPED_WORDS["staff"], _NOT_NEGATIVE)
+
+    def figures(self) -> dict[str, int | None]:
+        """Return what was typed; reports print costs with either sign."""
+        found = {name: self[name].data for name in TYPED_WORDS if name in self}
+        return found | ({"cost": abs(cost)} if (cost := found.get("cost")) else {})

@@ -1,0 +1,40 @@
+"""Addresses of the books: a file, its year, and what stands behind a line."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from app.books.models import Book, OwnLine
+from app.followup.models import Initiative
+
+
+def _books(session: Session) -> list[dict[str, Any]]:
+    return [{"book_id": one} for one in session.scalars(select(Book.id).order_by(Book.id).limit(1))]
+
+
+def _years(session: Session) -> list[dict[str, Any]]:
+    return [{"year": session.scalars(select(Book.ends_on).order_by(Book.id)).first().year}]
+
+
+def _lines(session: Session) -> list[dict[str, Any]]:
+    return [{**_years(session)[0], "key": key} for key in ("structural", "equity")]
+
+
+def _initiatives(session: Session) -> list[dict[str, Any]]:
+    first = session.scalars(select(Initiative.id).order_by(Initiative.id)).first()
+    return [{**_years(session)[0], "initiative_id": first}]
+
+
+BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
+    **dict.fromkeys(("books.show", "books.period", "books.place"), _books),
+    **dict.fromkeys(("books.year", "books.workbook", "books.type_year"), _years),
+    "books.line": _lines,
+    "books.initiative": _initiatives,
+    "books.own_line": lambda session: [
+        {"line_id": one} for one in session.scalars(select(OwnLine.id).limit(1))
+    ],
+}

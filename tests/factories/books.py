@@ -1,0 +1,73 @@
+"""Small files of the books, and the printed tables that the two whole ones must give."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+from app.books.domain.lines import Section
+from app.books.domain.outcome import Outcome
+
+DATA = Path(__file__).parents[1] / "data" / "books"
+BUREAU, KOMMUN = "forbund-2024-typ4.se", "forbund-2018-kommunbas.se"
+
+CHART = """
+#KONTO 1930 "Företagskonto"
+#KONTO 2067 "Balanserat resultat"
+#KONTO 3980 "Driftbidrag från staten"
+#KONTO 4010 "Individinriktade insatser"
+"""
+# A year with a surplus of 300 kr.
+OPEN = """
+#IB 0 1930 100.00
+#IB 0 2067 -100.00
+#UB 0 1930 400.00
+#UB 0 2067 -100.00
+#RES 0 3980 -1000.00
+#RES 0 4010 700.00
+"""
+
+
+def sie(records: str = OPEN, *, year: int = 2016, encoding: str = "cp437") -> bytes:
+    """Return a SIE file of type 4 for a calendar year, with these records after its chart."""
+    head = f"#FLAGGA 0\n#FORMAT PC8\n#SIETYP 4\n#RAR 0 {year}0101 {year}1231"
+    return f"{head}{CHART}{records}".encode(encoding)
+
+
+def printed_rows(name: str) -> dict[str, list[int]]:
+    """Return the öre of every printed row of a whole file, this year and last."""
+    return json.loads((DATA / "rows.json").read_text())[name]
+
+
+def rows_of(years: list[Outcome], notes: dict[str, str]) -> dict[str, list[int]]:
+    """Return the same rows from outcomes; ``notes`` gives the key of each note's line."""
+    rows: dict[str, list[int]] = {}
+    for year in years:
+        total = year.total
+        found = {name: year.lines.get(key, 0) for name, key in notes.items()} | {
+            "balance_sheet.assets": year.assets,
+            "balance_sheet.cash": total(Section.CASH),
+            "balance_sheet.equity": year.equity,
+            "balance_sheet.equity_and_liabilities": year.equity + total(Section.LIABILITIES),
+            "balance_sheet.equity_brought": year.lines["equity_brought"],
+            "balance_sheet.liabilities": total(Section.LIABILITIES),
+            "balance_sheet.receivables": total(Section.RECEIVABLES),
+            "balance_sheet.result": year.result,
+            "income_statement.cost": -total(Section.COST),
+            "income_statement.fin_cost": -total(Section.FIN_COST),
+            "income_statement.fin_income": total(Section.FIN_INCOME),
+            "income_statement.income": total(Section.INCOME),
+            "income_statement.operating_result": total(Section.INCOME) - total(Section.COST),
+            "income_statement.result": year.result,
+        }
+        for name, ore in found.items():
+            rows.setdefault(name, []).append(ore)
+    end, start = years[0].total, years[0].opening.total
+    return rows | {
+        "cash_flow.change": [end(Section.CASH) - start(Section.CASH)],
+        "cash_flow.closing": [end(Section.CASH)],
+        "cash_flow.liabilities": [end(Section.LIABILITIES) - start(Section.LIABILITIES)],
+        "cash_flow.opening": [start(Section.CASH)],
+        "cash_flow.receivables": [start(Section.RECEIVABLES) - end(Section.RECEIVABLES)],
+        "cash_flow.result": [years[0].result],
+    }
