@@ -26,6 +26,7 @@ def paper(
         day,
         draft.chapters,
         draft.annexed,
+        subtitle=_period(found, draft),
         state=state,
         case_number=found.case.number if found.case else "",
         signers=tuple(Signer(one.name, _function(one)) for one in signers),
@@ -33,11 +34,20 @@ def paper(
     )
 
 
+def _period(found: YearDocument, draft: Draft) -> str:
+    """Return the line under the title: what time the document is about."""
+    if found.kind is Kind.PLAN:
+        return f"Med plan för {found.year + 1} och {found.year + 2}"
+    if found.kind is Kind.INTERIM:
+        return capfirst(draft.computed.fields["period"].value or "")
+    return f"Räkenskapsåret 1 januari–31 december {found.year}"
+
+
 def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> Paper:
     """Return the frozen paper with the decision, and with how each one signed."""
     state = f"Fastställd av styrelsen, {life.decided_in(found.paragraph_label, adopted_on)}"
     signing = (
-        "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes. "
+        "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes.\n"
         f"Den underskrivna filen har kontrollsumman (SHA-256) {sha256}."
     )
     signers = tuple(Signer(one.name, _function(one), how(one)) for one in found.signatures)

@@ -21,6 +21,7 @@ _NAMES = (
 _STRENGTHS = (1, 0.35, 0, 0.65)  # how much of the colour each series has
 _EMU = 635  # to the twip
 _BAR, _BETWEEN, _AROUND, _KEY, _LETTER, _HIGHEST = 220, 210, 100, 480, 92, 9000  # twips
+_TALL = 3500  # twips; a taller chart may end a page, and its table begin the next
 _ROOM = 0.22  # of the scale, beyond the longest bar
 _LONGEST = 95  # letters of a label; the table has all of it
 _TYPES = "[Content_Types].xml"
@@ -32,8 +33,9 @@ def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
     run.pictures += 1
     number = len(run.charts)
     said = quoteattr(clean(chart["beskrivning"]))
+    parted = '<w:keepNext w:val="0"/>' if _height(chart) > _TALL else ""
     return (
-        f"<w:p><w:pPr>{run.look.style('Diagram')}</w:pPr><w:r><w:drawing>"
+        f"<w:p><w:pPr>{run.look.style('Diagram')}{parted}</w:pPr><w:r><w:drawing>"
         f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_NAMES}>'
         f'<wp:extent cx="{run.look.width * _EMU}" cy="{_height(chart) * _EMU}"/>'
         f'<wp:docPr id="{run.pictures}" name="Diagram {number}" descr={said}/>'

@@ -14,10 +14,11 @@ from app.documents.engine.vocabulary import KEEP, Run, clean, escape
 Data = Mapping[str, Any]
 
 _LETTER = {"Tabelltext": 108, "Tabelltext liten": 90}  # twips that a digit takes
-_MARGINS, _LABELS, _ROOMY = 220, 1900, 1250  # twips: of a cell, least for labels, for a column
+_MARGINS, _LABELS, _ROOMY = 220, 1900, 1400  # twips: of a cell, least for labels, for a column
 _NARROW = " \u00a0,.fijlrt"  # half as wide
 _WORDY = 16  # letters in a cell that may be broken between words
-_TOGETHER = 30  # lines of a table that is never broken
+_LONG = 40  # letters that any column of sentences would like, so that like tables look alike
+_STATEMENT, _SHORT = 30, 10  # lines of a table that is never broken: of figures, and any other
 _ENDS = 2  # rows that stay together at each end of a longer one
 _AFTER = '<w:p><w:pPr><w:spacing w:after="0" w:line="160" w:lineRule="exact"/></w:pPr></w:p>'
 _MC = "http://schemas.openxmlformats.org/markup-compatibility/2006"
@@ -110,7 +111,8 @@ def _letters(table: Data, column: int) -> tuple[int, int]:
     words = [_length(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
     least = max(min(max(words), _WORDY), longest if head["tal"] else min(longest, _WORDY))
     spare = int(bool(column) and not head["tal"])
-    return least + spare, max(least, longest) + spare
+    liked = _LONG if longest > _LONG // 2 and not head["tal"] else longest
+    return least + spare, max(least, liked) + spare
 
 
 def _spans(row: Data) -> bool:
@@ -166,7 +168,8 @@ def _kept(table: Data, piece: _Piece) -> list[bool]:
     lines = sum(
         1 + max(letter * len(row["celler"][one]) // width for one, width in columns) for row in rows
     )
-    short = lines <= _TOGETHER // (2 if "diagram" in table else 1)
+    figures = sum(one["tal"] for one in table["kolumner"]) * 2 >= len(table["kolumner"]) - 1
+    short = lines <= (_STATEMENT if figures else _SHORT)
     kept = [
         short
         or not _ENDS - 1 <= place < len(rows) - _ENDS

@@ -72,7 +72,7 @@ class _Outline:
         place = self._place(text)
         if level <= _LISTED:
             number = ".".join(map(str, numbers))
-            number = number if not annexes else f"Bilaga {number}." if level == 1 else ""
+            number = number if not annexes else f"Bilaga {number}:" if level == 1 else ""
             self.entries.append({"niva": level, "nummer": number, "rubrik": text, **place})
         return {f"rubrik{level}": text, **place}
 

@@ -1,7 +1,7 @@
 """Tables, charts and chapters as data: made once, shown on the page, in Word and in Excel. Pure."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
@@ -152,8 +152,10 @@ class Paper:
         return len(self.chapters) == 1 and not (self.annexes or self.signers)
 
 
-def as_annex(heading: str, chapters: Iterable[Chapter]) -> tuple[Chapter, ...]:
+def as_annex(heading: str, chapters: Sequence[Chapter]) -> tuple[Chapter, ...]:
     """Return the chapters of a document of its own as one annex of another."""
+    if len(chapters) == 1:
+        return (Chapter(heading, chapters[0].parts),)
     return Chapter(heading), *(replace(one, level=one.level + 1) for one in chapters)
 
 

@@ -58,9 +58,12 @@ def test_bars_begin_at_zero_and_shares_are_drawn_against_the_whole(cells, spans)
 def test_an_annex_keeps_its_tables_one_level_down():
     plain, drawn = column(Cell("1", 1)), column(Cell("2", 2))
 
-    annex = as_annex("Bilaga", [Chapter("Del", ("Text", plain, Chart(drawn, (0,), "")))])
+    first = Chapter("Del", ("Text", plain, Chart(drawn, (0,), "")))
 
-    assert [one.level for one in annex] == [1, 2]
+    annex = as_annex("Bilaga", [first, Chapter("Mer")])
+
+    assert [one.level for one in annex] == [1, 2, 2]
+    assert as_annex("Bilaga", [first]) == (Chapter("Bilaga", first.parts),)
     assert list(tables_in(annex)) == [plain, drawn]
 
 
