@@ -9,7 +9,7 @@ from typing import Any, TypeVar, cast
 from urllib.parse import SplitResult, urlsplit
 
 from flask import Flask, Response, abort, current_app, g, redirect, request, session, url_for
-from flask_login import UserMixin, current_user
+from flask_login import AnonymousUserMixin, UserMixin, current_user
 from flask_wtf.csrf import CSRFError, CSRFProtect, generate_csrf
 from werkzeug.exceptions import Unauthorized
 
@@ -119,6 +119,15 @@ def from_outside(view: V) -> V:
     return view
 
 
+def nameless(view: V) -> V:
+    """Mark a view that never learns who asks: a login is neither read nor noted as used.
+
+    Its forms need no CSRF token, and so no cookie, since they act in nobody's name.
+    """
+    view.nameless = True  # type: ignore[attr-defined]
+    return from_outside(view)
+
+
 def authorize(needed: Permission, obj: object) -> None:
     """Refuse with 403 unless the signed-in person may do this to this very object."""
     g.authorized = True
@@ -153,6 +162,8 @@ def _gate() -> Response | tuple[str, int] | None:
     needed = getattr(view, "permission", None)
     if needed is None:
         abort(403)
+    if getattr(view, "nameless", False):
+        g._login_user = AnonymousUserMixin()  # noqa: SLF001 -- where Flask-Login looks first
     actor = current_actor()
     if not needed.allows(actor, None):
         return _not_allowed(actor)

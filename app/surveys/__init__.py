@@ -2,10 +2,26 @@
 
 from flask import Flask
 
-from app.kernel import errors
-from app.surveys import domain, services
+from app.followup.services import initiative_panels
+from app.kernel import errors, menu
+from app.kernel.hooks import tasks
+from app.surveys import domain, routes
+from app.surveys.routes import answering, links, questions
 
 
-def init_app(app: Flask) -> None:  # noqa: ARG001
+def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(answering.pages)
+    tasks.subscribe(routes.tasks)
+    initiative_panels.subscribe(links.panel)
+    menu.add_place(
+        app,
+        "Året",
+        "Enkäter",
+        "surveys.index",
+        order=52,
+        needed=domain.SEE_SURVEYS,
+        covers=("surveys.",),
+    )

@@ -6,7 +6,6 @@ from datetime import date
 from typing import Any
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
-from sqlalchemy.ext.orderinglist import ordering_list
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.db import Base, in_enum
@@ -40,7 +39,7 @@ class Survey(Base):
     version_id: Mapped[int] = mapped_column()
 
     question_rows: Mapped[list[SurveyQuestion]] = relationship(
-        order_by="SurveyQuestion.place", collection_class=ordering_list("place"), cascade=_OWNED
+        order_by="SurveyQuestion.place", cascade=_OWNED
     )
     invitations: Mapped[list[SurveyInvitation]] = relationship(
         order_by="SurveyInvitation.id", back_populates="survey", cascade=_OWNED
@@ -118,7 +117,7 @@ class SurveyInvitation(Base):
 
     @property
     def label(self) -> str:
-        """Return "Personal, Steget fram"."""
+        """Return "Personal – Steget fram"."""
         return " – ".join(filter(None, [self.survey.groups[self.group].name, self.name]))
 
 

@@ -1,10 +1,14 @@
 """Questions about surveys. Only :func:`counted` reads what has been answered (rule ANON)."""
 
 from collections.abc import Sequence
+from datetime import date
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 
+from app.applications.domain import Direction
+from app.followup.models import Initiative
+from app.followup.queries import owned_by
 from app.kernel import clock, db
 from app.surveys.domain import COUNTED, SurveyState
 from app.surveys.domain.counting import Answered, Counted, RegisterFigure, together
@@ -19,6 +23,12 @@ def every(session: Session) -> Sequence[Survey]:
 def survey(session: Session, survey_id: int) -> Survey:
     """Return a survey; raises NotFound."""
     return db.required(session.get(Survey, survey_id))
+
+
+def lock(session: Session, found: Survey) -> None:
+    """Let others who change a survey wait, and read it anew; raises NotFound when it is gone."""
+    db.required(session.scalar(select(Survey.id).where(Survey.id == found.id).with_for_update()))
+    session.refresh(found)
 
 
 def named(session: Session, year: int, title: str) -> Survey | None:
@@ -45,6 +55,29 @@ def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitatio
         .join(Survey)
         .where(SurveyInvitation.initiative_id == initiative_id, Survey.state == SurveyState.OPEN)
         .order_by(SurveyInvitation.id)
+    ).all()
+
+
+def to_hand_out(session: Session, person_id: int) -> Sequence[SurveyInvitation]:
+    """Return the open links of a person's initiatives that lack the number who were asked."""
+    return session.scalars(
+        select(SurveyInvitation)
+        .join(Survey)
+        .join(Initiative)
+        .where(Survey.state == SurveyState.OPEN, SurveyInvitation.asked.is_(None))
+        .where(owned_by(person_id))
+        .options(contains_eager(SurveyInvitation.survey))
+        .order_by(SurveyInvitation.id)
+    ).all()
+
+
+def with_participants(session: Session, year: int) -> Sequence[Initiative]:
+    """Return the initiatives that have participants in a year."""
+    return session.scalars(
+        select(Initiative)
+        .where(Initiative.direction == Direction.INDIVIDUAL)
+        .where(Initiative.starts_on <= date(year, 12, 31), Initiative.ends_on >= date(year, 1, 1))
+        .order_by(Initiative.name, Initiative.id)
     ).all()
 
 

@@ -15,6 +15,8 @@ const wanted = [
   ["[data-agreement]", "./budget.js"],
   ["[data-amounts]", "./amounts.js"],
   ["[data-counts]", "./counts.js"],
+  ["[data-tally]", "./tally.js"],
+  ["[data-print]", "./print.js"],
   ["[data-reorder]", "./reorder.js"],
   ["form[data-autosave]", "./autosave.js"],
   ["[data-room]", "./room.js"],

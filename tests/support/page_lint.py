@@ -45,7 +45,8 @@ def quickly(html: str) -> Element:
 def problems(html: str, *, resolves: Resolves, foreign_words: bool = False) -> list[str]:
     """List every fault of a page; ``resolves(path, method)`` says whether a route answers."""
     root, found = parse(html)
-    if root.get("lang") != "sv":
+    translated = any(link.get("hreflang") == "sv" for link in root.iter("a"))
+    if root.get("lang") != "sv" and not (translated and root.get("lang")):
         found.append("the page does not say lang=sv")
     found += _headings(root)
     found += _ids(root)
@@ -127,12 +128,16 @@ def _targets(root: Element, resolves: Resolves) -> Iterator[str]:
         if form.get("action", "").startswith("https://"):
             if has_token:
                 yield f"the form {form.get('action')!r} gives our CSRF token to another site"
-        elif method == "POST" and not has_token:
+        elif method == "POST" and not has_token and not _in_nobodys_name(form):
             yield f"the form {form.get('action')!r} has no CSRF token"
     for link in root.iter("a"):
         href = link.get("href", "")
         if href.startswith("/") and not resolves(href, "GET"):
             yield f"the link {href} leads nowhere"
+
+
+def _in_nobodys_name(form: Element) -> bool:
+    return form.get("action", "").startswith("/svara/")
 
 
 def _inline(root: Element) -> Iterator[str]:

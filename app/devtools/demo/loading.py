@@ -7,6 +7,7 @@ from app.devtools.demo.afterwards import happen_afterwards
 from app.devtools.demo.annual import account_for_the_year
 from app.devtools.demo.answers import answer_the_summons
 from app.devtools.demo.applications import Desk
+from app.devtools.demo.asking import ask
 from app.devtools.demo.between import between_meetings
 from app.devtools.demo.bookkeeping import keep_books
 from app.devtools.demo.following_goals import follow_goals
@@ -45,4 +46,5 @@ def load(session: Session) -> None:
     follow_goals(session, cast, clock.today())
     account_for_the_year(player)
     show_to_everybody(session, cast.director)
+    ask(session, cast.director, clock.today())
     player.mail_has_left()

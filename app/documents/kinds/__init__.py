@@ -14,7 +14,16 @@ leaves a place to write in). The engine has to be told::
 
 from collections.abc import Mapping
 
-from app.documents.kinds import applications, budget, decisions, economy, meetings, reports, year
+from app.documents.kinds import (
+    applications,
+    budget,
+    decisions,
+    economy,
+    meetings,
+    reports,
+    surveys,
+    year,
+)
 from app.documents.kinds.applications import (
     ANSOKAN,
     ANSOKNINGSBLANKETT,
@@ -49,5 +58,6 @@ KINDS: Mapping[str, DocumentKind] = {
         *economy.KINDS,
         *budget.KINDS,
         *year.KINDS,
+        *surveys.KINDS,
     )
 }

@@ -36,6 +36,21 @@ SENTENCES = {
         "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."
     ),
     "survey.register": "Skriv vad som har räknats och båda talen. Delen kan inte vara störst.",
+    "paste.nothing": "Det finns inga antal i det som klistrades in.",
+    "paste.unknown": (
+        "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel "
+        "”Fråga 3”."
+    ),
+    "paste.twice": "”{row}” står på två rader. Klistra in ett kön och en bunt i taget.",
+    "paste.rows": (
+        "Raderna med bara tal är {found}, men frågorna är {wanted}. Det ska vara en rad för varje "
+        "fråga, inte för varje blankett. Börja annars varje rad med till exempel ”Fråga 3”."
+    ),
+    "paste.heading": "Rubrikerna ovanför ”{row}” är inte frågans svarsalternativ: {answers}.",
+    "paste.columns": (
+        "Raden för ”{row}” ska ha {wanted} tal, ett för varje svarsalternativ, och ingen summa."
+    ),
+    "paste.number": "”{cell}” är inget antal. Klistra in hela tal, inte procent.",
 }
 MOST_ANSWERS = 10
 

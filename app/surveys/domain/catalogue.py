@@ -58,6 +58,7 @@ GROUPS = (
     Group("referrers", "Remittenter"),
     Group("board", "Styrelse"),
 )
+PARTICIPANTS = ("ongoing", "ended")
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import asdict
 from datetime import date
 
@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.followup import queries as followup
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError
+from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain, queries
 from app.surveys.domain import SURVEY_MACHINE, Group, Question, SurveyEvent, SurveyState, counting
 from app.surveys.domain.counting import RegisterFigure
@@ -32,7 +32,7 @@ _DONE = {
 
 def hold(session: Session, survey: Survey, *, draft: bool = False) -> None:
     """Let others wait who change the survey; refuse a published one, or all but a ``draft``."""
-    session.refresh(survey, with_for_update=True)
+    queries.lock(session, survey)
     if draft and survey.state is not SurveyState.DRAFT:
         raise DomainError("survey.not_draft")
     if survey.state is SurveyState.PUBLISHED:
@@ -52,24 +52,35 @@ def create(
     if queries.named(session, year, title):
         raise DomainError("survey.twice", field="title")
     made = Survey(year=year, title=title, group_list=[asdict(one) for one in groups])
-    made.question_rows.extend(SurveyQuestion(**asdict(one)) for one in questions)
-    made.question_rows.reorder()  # type: ignore[attr-defined]  # an OrderingList
+    made.question_rows = [
+        SurveyQuestion(place=at, **asdict(one)) for at, one in enumerate(questions)
+    ]
     session.add(made)
     note(session, actor, made, "created", f"skapade enkäten {title} för {year}")
     return made
 
 
 def copy(session: Session, *, actor: Actor, source: Survey, year: int, title: str) -> Survey:
-    """Make a draft like an earlier survey, with new links but for initiatives that have ended."""
+    """Make a draft like an earlier survey, with new links, to the initiatives of its own year."""
     groups, questions = source.groups.values(), source.questions
     made = create(session, actor=actor, year=year, title=title, groups=groups, questions=questions)
     made.intro, made.translations = source.intro, source.translations
-    over = {one.id for one in followup.every(session) if one.ends_on.year < year}
-    for link in source.invitations:
-        if link.initiative_id not in over:
-            _link(made, link.group, link.initiative_id, link.name)
-    session.flush()
+    for group in dict.fromkeys(link.group for link in source.invitations):
+        earlier = [link for link in source.invitations if link.group == group]
+        names = [link.name for link in earlier if link.initiative_id is None]
+        link_group(session, made, group, names, by_initiative=len(names) < len(earlier))
     return made
+
+
+def link_group(
+    session: Session, survey: Survey, group: str, names: Iterable[str], *, by_initiative: bool
+) -> None:
+    """Give a group of a new survey its links: some named ones, one for each initiative, or one."""
+    running = queries.with_participants(session, survey.year) if by_initiative else ()
+    parts = dict.fromkeys(names) | {one.name: one.id for one in running}
+    for name, initiative_id in (parts or {"": None}).items():
+        add_link(survey, group, initiative_id, name)
+    session.flush()
 
 
 def describe(
@@ -122,7 +133,7 @@ def invite(
         name = followup.initiative(session, initiative_id).name
     if any((one.group, one.name) == (group, name) for one in survey.invitations):
         raise DomainError("survey.link_twice")
-    link = _link(survey, group, initiative_id, name)
+    link = add_link(survey, group, initiative_id, name)
     link.asked = asked
     if survey.state is not SurveyState.DRAFT:
         _lay_out(link)
@@ -130,7 +141,8 @@ def invite(
     return link
 
 
-def _link(survey: Survey, group: str, initiative_id: int | None, name: str) -> SurveyInvitation:
+def add_link(survey: Survey, group: str, initiative_id: int | None, name: str) -> SurveyInvitation:
+    """Add a link with a code of its own, as a part of an act that is logged."""
     code = "".join(secrets.choice(_LETTERS) for _ in range(_CODE))
     link = SurveyInvitation(group=group, initiative_id=initiative_id, name=name, code=code)
     survey.invitations.append(link)
@@ -147,20 +159,19 @@ def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> No
     """Remove a link of a draft; later it may have answers, and a refusal would tell."""
     survey = link.survey
     hold(session, survey, draft=True)
+    if link not in survey.invitations:
+        raise NotFound
     note(session, actor, survey, "uninvited", f"tog bort länken {link.label}")
     survey.invitations = [one for one in survey.invitations if one is not link]
 
 
-def set_asked(
-    session: Session, *, actor: Actor, survey: Survey, asked: Mapping[int, int | None]
-) -> None:
-    """Say how many were asked by some links, known by their ids; raises ``survey.published``."""
-    hold(session, survey)
-    for link in survey.invitations:
-        if (number := asked.get(link.id, link.asked)) != link.asked:
-            before, link.asked = link.asked, number
-            told = f"angav {'inget antal' if number is None else number} tillfrågade: {link.label}"
-            note(session, actor, survey, "asked", told, before=before)
+def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
+    """Say how many were asked by a link; raises ``survey.published``."""
+    hold(session, link.survey)
+    if asked != link.asked:
+        before, link.asked = link.asked, asked
+        told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
+        note(session, actor, link.survey, "asked", told, before=before)
 
 
 def set_register(
@@ -190,7 +201,7 @@ def readiness(survey: Survey) -> domain.Readiness:
 
 def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
     """Open, close or publish a survey, or take its publishing back (rule ANON)."""
-    session.refresh(survey, with_for_update=True)
+    queries.lock(session, survey)
     history.advance(
         session,
         actor=actor,

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from app.figures.domain import Gender
 from app.kernel import clock, editing
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError
+from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain
 from app.surveys.domain import SurveyState, counting
 from app.surveys.domain.counting import Counts
@@ -52,9 +52,8 @@ def _add(session: Session, link: SurveyInvitation, counts: Counts, ticket: str) 
     return marks is not None
 
 
-def _check(session: Session, link: SurveyInvitation, counts: Counts) -> int:
+def _check(link: SurveyInvitation, counts: Counts) -> int:
     """Return how many forms some typed counts are of, when they can be right."""
-    hold(session, link.survey)
     if link.survey.state is SurveyState.DRAFT:
         raise DomainError("survey.not_opened")
     if counting.faults(counts, domain.questions_to(link.group, link.survey.questions)):
@@ -75,7 +74,8 @@ def add_bundle(
     Raises:
         DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``.
     """
-    sheets = _check(session, link, counts)
+    hold(session, link.survey)
+    sheets = _check(link, counts)
     ticket = ticket or secrets.token_hex()
     if not _add(session, link, counts if sheets == 1 else {}, ticket):
         return None
@@ -89,6 +89,15 @@ def add_bundle(
     return bundle
 
 
+def _held(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
+    """Return a bundle's link, once nobody else can remove the bundle; raises NotFound."""
+    link = bundle.invitation
+    hold(session, link.survey)
+    if bundle not in link.bundles:
+        raise NotFound
+    return link
+
+
 def correct_bundle(
     session: Session, *, actor: Actor, bundle: SurveyBundle, counts: Counts, version: int
 ) -> None:
@@ -97,8 +106,8 @@ def correct_bundle(
     Raises:
         DomainError: as :func:`add_bundle`; ``survey.single_sheet``; a conflict.
     """
-    link = bundle.invitation
-    if (sheets := _check(session, link, counts)) == 1:
+    link = _held(session, bundle)
+    if (sheets := _check(link, counts)) == 1:
         raise DomainError("survey.single_sheet")
     if counts != bundle.counts:
         both = ("counts", "Blanketter", str(sheets), str(counting.sheets_in(bundle.counts)))
@@ -110,7 +119,6 @@ def correct_bundle(
 
 def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> None:
     """Take a bundle's counts away; raises ``survey.published``."""
-    link = bundle.invitation
-    hold(session, link.survey)
+    link = _held(session, bundle)
     note(session, actor, link.survey, "untyped", f"tog bort bunt {bundle.number}: {link.label}")
     link.bundles = [one for one in link.bundles if one is not bundle]

@@ -35,6 +35,7 @@ from app.documents.kinds import (
     UPPDRAGSLISTA,
 )
 from app.documents.kinds.reports import INSATSRAPPORT, LAGET
+from app.documents.kinds.surveys import ENKAT
 from app.kernel.components import Components
 from app.kernel.ui import FILTERS
 from tests.support.page_lint import problems, text_of
@@ -58,7 +59,15 @@ PAGES = {
 }
 # Lists whose own page shows the same rows; reports, published minutes and decisions per capsulam
 # have tests of their pages elsewhere.
-LISTS = {INSATSRAPPORT, LAGET, PER_CAPSULAM, PUBLICERAT_PROTOKOLL, SAMMANTRADESPLAN, UPPDRAGSLISTA}
+LISTS = {
+    ENKAT,
+    INSATSRAPPORT,
+    LAGET,
+    PER_CAPSULAM,
+    PUBLICERAT_PROTOKOLL,
+    SAMMANTRADESPLAN,
+    UPPDRAGSLISTA,
+}
 ONLY_IN_WORD = {KINDS["rekvisition"], KINDS["medlemsbidrag"], KOMPLETTERING, TJANSTESKRIVELSE}
 EMPTY: dict[str, Any] = {"forbund": {}, "tid": {}}
 every_page = pytest.mark.parametrize(

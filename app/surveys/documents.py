@@ -1,0 +1,72 @@
+"""The paper form of a link, and the sheet that its answers are counted on."""
+
+from collections.abc import Iterable, Sequence
+from datetime import date
+from itertools import groupby
+from typing import Any
+
+from app.association.domain.charter import Letterhead, letterhead
+from app.kernel.spreadsheets import Row
+from app.surveys.domain import Group, Question
+from app.surveys.domain.pasting import SHEETS_WORD
+from app.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
+
+_SHORT = 32  # characters of a box with its words
+
+
+def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
+    """Return boxes to tick; the Swedish word stays beside another, for whoever counts them."""
+    boxes = [f"☐ {one}" if say(one) == one else f"☐ {say(one)} – {one}" for one in answers]
+    # From right to left, boxes on one line would change places with the Swedish words.
+    if say.language.direction == "rtl" or max(map(len, boxes)) > _SHORT:
+        return boxes
+    return ["     ".join(one.replace(" ", "\u00a0") for one in boxes)]
+
+
+def _said(text: str, say: Voice) -> str:
+    """Return a text; a Swedish one among those from right to left keeps its full stop last."""
+    foreign = text and say.lacks(text) and say.language.direction == "rtl"
+    return f"{text}\u200e" if foreign else say(text)
+
+
+def form_context(
+    questions: Sequence[Question],
+    group: Group,
+    say: Voice,
+    *,
+    about: str,
+    intro: str,
+    association: Letterhead,
+    today: date,
+) -> dict[str, Any]:
+    """Return the data in the vocabulary of ENKAT."""
+    asked = [
+        (f"{number}. {_said(one.text, say)}", _said(one.help, say), one.answers)
+        for number, one in enumerate(questions, 1)
+    ]
+    if group.asks_gender:  # first, since the forms are sorted by it
+        asked.insert(0, (_said(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
+    told = " ".join(_said(WORDS[name], say) for name in ("nameless", "free", "paper"))
+    return {
+        "forbund": letterhead(association),
+        "dokumenttyp": "Enkät",
+        "organ": group.name,
+        "datum": today.isoformat(),
+        "dnr": "",
+        "rubrik": _said(WORDS["heading"], say),
+        "galler": about,
+        "fran_hoger": say.language.direction == "rtl",
+        "inledning": [*filter(None, _said(intro, say).splitlines()), told],
+        "fragor": [
+            {"fraga": text, "forklaring": explained, "svar": _boxes(answers, say)}
+            for text, explained, answers in asked
+        ],
+    }
+
+
+def counting_rows(questions: Sequence[Question]) -> list[Row]:
+    """Return a sheet to count paper forms on, as the page of a bundle reads it back."""
+    rows: list[Row] = [[SHEETS_WORD]]
+    for answers, run in groupby(enumerate(questions, 1), key=lambda one: one[1].answers):
+        rows += [["Fråga", *answers], *([f"{number}. {one.text}"] for number, one in run)]
+    return rows

@@ -1,0 +1,199 @@
+"""The office's pages of surveys: the list, one survey, its steps and what is said about it."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Any
+
+from flask import Blueprint, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.kernel import clock, db, history
+from app.kernel.actor import Actor
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
+from app.kernel.hooks import Task
+from app.kernel.web import Answer, see_done, see_other
+from app.surveys import domain, forms, queries, services
+from app.surveys.domain import (
+    HANDLE_SURVEYS,
+    SEE_SURVEYS,
+    SurveyEvent,
+    SurveyState,
+    catalogue,
+    counting,
+    wording,
+)
+from app.surveys.services import designing
+
+if TYPE_CHECKING:
+    from app.surveys.models import Survey
+
+pages = Blueprint("surveys", __name__, url_prefix="/enkater")
+SURVEY = "/<int:year>/<int:survey_id>"
+BOTH = ["GET", "POST"]
+_STEPS = {
+    "oppna": (SurveyEvent.OPEN, "Enkäten är öppen. Nu kan länkarna delas ut."),
+    "stang": (SurveyEvent.CLOSE, "Enkäten är stängd."),
+    "publicera": (SurveyEvent.PUBLISH, "Enkäten är publicerad."),
+    "ta-tillbaka": (SurveyEvent.WITHDRAW, "Publiceringen är tillbakatagen."),
+}
+
+
+def found(year: int, survey_id: int) -> Survey:
+    """Return the survey at an address; raises NotFound."""
+    survey = queries.survey(db.session(), survey_id)
+    if survey.year != year:
+        raise NotFound
+    return survey
+
+
+@pages.app_template_global("survey_url")
+def address(survey: Survey, page: str = "survey", **values: Any) -> str:
+    """Return the address of a page about a survey."""
+    return url_for(f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
+
+
+def back(sentence: str, survey: Survey, page: str = "survey", **values: Any) -> Answer:
+    """Go on to a page about a survey, where the sentence says what was done."""
+    return see_done(sentence, f"surveys.{page}", year=survey.year, survey_id=survey.id, **values)
+
+
+def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return the surveys that the office has to close, or the links that an owner has to use."""
+    if actor.may(HANDLE_SURVEYS):
+        late = queries.overdue(session)
+        return [Task(f"Stäng eller förläng enkäten {one.title}", address(one)) for one in late]
+    own = queries.to_hand_out(session, actor.person_id) if actor.may(domain.HAND_OUT) else ()
+    return [
+        Task(
+            f"Dela ut enkäten och ange antalet tillfrågade: {link.label}",
+            address(link.survey, "link", link_id=link.id),
+            link.survey.last_day,
+            mine=True,
+        )
+        for link in own
+        if not domain.is_overdue(link.survey.last_day, today)
+    ]
+
+
+@pages.get("")
+@requires(SEE_SURVEYS)
+def index() -> Answer:
+    """List the surveys."""
+    return render_template(
+        "surveys/index.html", surveys=queries.every(db.session()), tags=domain.TAGS
+    )
+
+
+@pages.route("/ny", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def new() -> Answer:
+    """Make a survey from an earlier one, from the national questions, or from nothing."""
+    earlier = {str(one.id): one for one in queries.every(db.session())}
+    year = clock.today().year
+    last = next((key for key, one in earlier.items() if one.year < year), "national")
+    form = forms.NewForm(year=year, title=f"Indikatorenkät {year}", start=last)
+    form.start.choices = {
+        "national": "De nationella indikatorerna",
+        "empty": "Inga frågor, jag skriver egna",
+    } | {key: f"En kopia av {one.title}" for key, one in earlier.items()}
+    made = None
+    if form.validate_on_submit():
+        named: dict[str, Any] = {
+            "actor": acting(),
+            "year": form.year.data,
+            "title": form.title.data,
+        }
+        if source := earlier.get(form.start.data):
+            made = form.makes(services.copy, source=source, **named)
+        else:
+            made = form.makes(designing.start, national=form.start.data == "national", **named)
+    return back("Utkastet är skapat.", made) if made else form.rendered("surveys/new.html")
+
+
+@pages.get(SURVEY)
+@requires(SEE_SURVEYS)
+def survey(year: int, survey_id: int) -> Answer:
+    """Show a survey: its groups, links and languages, and nothing of its answers (rule ANON)."""
+    one, session = found(year, survey_id), db.session()
+    facts, stops = services.readiness(one), []
+    if one.state is SurveyState.DRAFT:
+        stops = domain.SURVEY_MACHINE.reasons(one.state, SurveyEvent.OPEN, facts)
+    linked = {link.initiative_id for link in one.invitations} - {None}
+    running = queries.with_participants(session, year) if linked else []
+    return render_template(
+        "surveys/survey.html",
+        survey=one,
+        tags=domain.TAGS,
+        stops=[domain.SENTENCES[code] for code in stops],
+        overdue=facts.overdue,
+        unreached=[group for key, group in one.groups.items() if key in facts.asked - facts.linked],
+        unlinked=[initiative for initiative in running if initiative.id not in linked],
+        sheets_in=counting.sheets_in,
+        languages=wording.LANGUAGES,
+        texts={*wording.page_texts(one.intro), *wording.question_texts(one.questions)},
+        links=sorted(one.invitations, key=lambda link: list(one.groups).index(link.group)),
+        register=queries.register_figure(one),
+        catalogue=catalogue,
+        events=history.events(session, one),
+    )
+
+
+@pages.route(f"{SURVEY}/uppgifter", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def details(year: int, survey_id: int) -> Answer:
+    """Change the name, the year, the introduction and the last day."""
+    one = found(year, survey_id)
+    form = forms.DetailsForm(obj=one, version=one.version_id)
+    if form.validate_on_submit() and form.does(
+        services.describe,
+        actor=acting(),
+        survey=one,
+        version=form.version.data or 0,
+        year=form.year.data or year,
+        title=form.title.data or "",
+        intro=form.intro.data or "",
+        last_day=form.last_day.data,
+    ):
+        return back("Uppgifterna är sparade.", one)
+    return form.rendered("surveys/details.html", survey=one)
+
+
+@pages.route(f"{SURVEY}/indikator-11", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def register(year: int, survey_id: int) -> Answer:
+    """Type the figure of the register study."""
+    one = found(year, survey_id)
+    form = forms.RegisterForm(obj=queries.register_figure(one))
+    if form.validate_on_submit() and form.does(
+        services.set_register, actor=acting(), survey=one, figure=form.figure()
+    ):
+        return back("Indikator 11 är sparad.", one)
+    return form.rendered("surveys/register.html", survey=one)
+
+
+@pages.route(f"{SURVEY}/steg/<name>", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def step(year: int, survey_id: int, name: str) -> Answer:
+    """Say what a step leads to, and take it."""
+    one, (event, done) = found(year, survey_id), db.required(_STEPS.get(name))
+    if event not in domain.SURVEY_MACHINE.allowed(one.state):
+        return see_other("surveys.survey", year=year, survey_id=survey_id)
+    if request.method != "POST":
+        return render_template("surveys/step.html", survey=one, event=event)
+    with db.transaction() as session:
+        services.advance(session, actor=acting(), survey=one, event=event)
+    return back(done, one)
+
+
+@pages.route(f"{SURVEY}/ta-bort", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def remove(year: int, survey_id: int) -> Answer:
+    """Remove a draft."""
+    one = found(year, survey_id)
+    if request.method != "POST":
+        return render_template("surveys/step.html", survey=one, event="remove")
+    with db.transaction() as session:
+        services.remove(session, actor=acting(), survey=one)
+    return see_done("Utkastet är borttaget.", "surveys.index")

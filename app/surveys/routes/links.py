@@ -1,0 +1,191 @@
+"""The pages of one link: its sheet with the QR code, its paper form, and bundles that come back."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from flask import request, url_for
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.documents import services as files
+from app.documents.domain import DOCX
+from app.documents.kinds.surveys import ENKAT
+from app.figures.domain import GENDERS
+from app.followup import queries as followup
+from app.followup.domain import InitiativePanel
+from app.kernel import clock, db
+from app.kernel.actor import Actor
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
+from app.kernel.notation import keys_for
+from app.kernel.settings import full_address
+from app.kernel.spreadsheets import XLSX, as_xlsx
+from app.kernel.web import Answer, download
+from app.surveys import documents, domain, forms, queries, services
+from app.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, counting, wording
+from app.surveys.routes import BOTH, SURVEY, back, found, pages
+from app.surveys.routes.answering import shown
+from app.surveys.services import answering
+
+if TYPE_CHECKING:
+    from app.followup.models import Initiative
+    from app.surveys.models import SurveyBundle, SurveyInvitation
+
+_LINK = f"{SURVEY}/lank/<int:link_id>"
+
+
+def _link(year: int, survey_id: int, link_id: int) -> SurveyInvitation:
+    """Return a link for the office, or for its initiative's owner once the survey has opened."""
+    survey = found(year, survey_id)
+    link = db.required(next((one for one in survey.invitations if one.id == link_id), None))
+    if not acting().may(HANDLE_SURVEYS):
+        if link.initiative_id is None or survey.state is SurveyState.DRAFT:
+            raise NotFound
+        followup.initiative_for(db.session(), acting(), link.initiative_id, HAND_OUT)
+    return link
+
+
+def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativePanel | None:
+    """Return an initiative's links, for those who hand them out."""
+    links = queries.open_links(session, initiative.id) if actor.may(HAND_OUT) else ()
+    if links and actor.may(HAND_OUT, followup.access(session, initiative)):
+        return InitiativePanel(55, "surveys/_links.html", {"links": links})
+    return None
+
+
+@pages.route(f"{SURVEY}/lank/ny", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def new_link(year: int, survey_id: int) -> Answer:
+    """Give a group one more link."""
+    survey = found(year, survey_id)
+    asked = {one.group for one in survey.questions}
+    form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
+    form.group.choices = {key: one.name for key, one in survey.groups.items() if key in asked}
+    recent = (one for one in followup.every(db.session()) if one.ends_on.year >= year - 1)
+    form.initiative_id.choices = {0: "Ingen särskild"} | {one.id: one.name for one in recent}
+    if form.validate_on_submit() and form.does(
+        services.invite,
+        actor=acting(),
+        survey=survey,
+        group=form.group.data,
+        initiative_id=form.initiative_id.data or None,
+        name=form.name.data or "",
+        asked=form.asked.data,
+    ):
+        return back("Länken är skapad.", survey)
+    return form.rendered("surveys/new_link.html", survey=survey)
+
+
+@pages.route(_LINK, methods=BOTH)
+@requires(HAND_OUT)
+def link(year: int, survey_id: int, link_id: int) -> Answer:
+    """Show a link as a sheet to print, and take the number that have been asked."""
+    import segno  # noqa: PLC0415 -- few pages need it, and it takes memory
+
+    one = _link(year, survey_id, link_id)
+    survey, form = one.survey, forms.AskedForm(obj=one)
+    if form.validate_on_submit() and form.does(
+        services.set_asked, actor=acting(), link=one, asked=form.asked.data
+    ):
+        return back("Antalet tillfrågade är sparat.", survey, "link", link_id=link_id)
+    target = full_address(url_for("answering.form", code=one.code))
+    return form.rendered(
+        "surveys/link.html",
+        survey=survey,
+        link=one,
+        target=target,
+        picture=segno.make(target, error="m").svg_data_uri(scale=10, light="#fff"),
+        overdue=domain.is_overdue(survey.last_day, clock.today()),
+        sheets_in=counting.sheets_in,
+        **shown(survey, one.group),
+    )
+
+
+@pages.post(f"{_LINK}/ta-bort")
+@requires(HANDLE_SURVEYS)
+def remove_link(year: int, survey_id: int, link_id: int) -> Answer:
+    """Remove a link of a draft."""
+    one = _link(year, survey_id, link_id)
+    with db.transaction() as session:
+        services.remove_link(session, actor=acting(), link=one)
+    return back("Länken är borttagen.", found(year, survey_id))
+
+
+@pages.get(f"{_LINK}/blankett.docx")
+@requires(HAND_OUT)
+def paper(year: int, survey_id: int, link_id: int) -> Answer:
+    """Give the paper form, in one of the link's languages."""
+    one, session = _link(year, survey_id, link_id), db.session()
+    page = shown(one.survey, one.group)
+    context = documents.form_context(
+        page["questions"],
+        page["group"],
+        page["say"],
+        about=f"{one.survey.title}: {one.label}",
+        intro=one.survey.intro,
+        association=association.get_association(session),
+        today=clock.today(),
+    )
+    language = page["say"].language
+    name = f"Enkät {year} {one.label} {'' if language is wording.SWEDISH else language.name}"
+    content = files.fill(session, ENKAT, context).content
+    return download(content, filename=f"{keys_for([name])[0]}.docx", media_type=DOCX)
+
+
+@pages.get(f"{_LINK}/rakneblad.xlsx")
+@requires(HANDLE_SURVEYS)
+def tally_sheet(year: int, survey_id: int, link_id: int) -> Answer:
+    """Give an empty sheet to count paper forms on."""
+    one = _link(year, survey_id, link_id)
+    rows = documents.counting_rows(domain.questions_to(one.group, one.survey.questions))
+    head = [one.label, *[""] * (max(map(len, rows)) - 1)]
+    content = as_xlsx("Räkneblad", head, rows, made_on=clock.today())
+    name = keys_for([f"Räkneblad {year} {one.label}"])[0]
+    return download(content, filename=f"{name}.xlsx", media_type=XLSX)
+
+
+@pages.route(f"{_LINK}/bunt/ny", methods=BOTH, defaults={"number": None})
+@pages.route(f"{_LINK}/bunt/<int:number>", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> Answer:
+    """Type in a bundle of paper forms, correct it, or remove it."""
+    one, actor = _link(year, survey_id, link_id), acting()
+    survey, bundles = one.survey, {kept.number: kept for kept in one.bundles}
+    kept = None if number is None else db.required(bundles.get(number))
+    form = forms.BundleForm.of(
+        survey.groups[one.group],
+        domain.questions_to(one.group, survey.questions),
+        kept.counts if kept else {},
+        kept.version_id if kept else 0,
+    )
+    pasted, done = form.take_pasted(), ""
+    if kept and request.form.get("do") == "remove":
+        if form.does(answering.remove_bundle, actor=actor, bundle=kept):
+            done = f"Bunt {number} är borttagen."
+    elif not pasted and form.validate_on_submit() and form.adds_up():
+        done = _save(form, one, kept)
+    if done:
+        return back(done, survey, "link", link_id=link_id)
+    return form.rendered(
+        "surveys/bundle.html", survey=survey, link=one, bundle=kept, pasted=pasted, names=GENDERS
+    )
+
+
+def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | None) -> str:
+    """Save the form's counts, and return what was done; nothing when it was refused."""
+    counts, actor = form.counts, acting()
+    sheets = counting.sheets_in(counts)
+    if kept:
+        version = form.version.data or 0
+        form.does(
+            answering.correct_bundle, actor=actor, bundle=kept, counts=counts, version=version
+        )
+        done = f"Bunt {kept.number} är rättad."
+    else:
+        ticket = form.ticket.data or ""
+        made = form.makes(answering.add_bundle, actor=actor, link=one, counts=counts, ticket=ticket)
+        done = "Blanketten är räknad." if sheets == 1 else "Bunten var redan sparad."
+        if made:
+            done = f"Bunt {made.number} med {sheets} blanketter är sparad. Märk den med numret."
+    return "" if form.summary_errors else done

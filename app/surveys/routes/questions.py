@@ -1,0 +1,152 @@
+"""The pages of a survey's groups, questions and languages."""
+
+from __future__ import annotations
+
+from flask import render_template, request
+
+from app.kernel import db
+from app.kernel.authz import acting, requires
+from app.kernel.web import Answer, see_other
+from app.surveys import domain, forms
+from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, Group, Question, catalogue, wording
+from app.surveys.routes import BOTH, SURVEY, back, found, pages
+from app.surveys.routes.answering import shown
+from app.surveys.services import designing
+
+_GROUP = f"{SURVEY}/grupp/<key>"
+_NEW = "ny"
+
+
+@pages.get(_GROUP)
+@requires(SEE_SURVEYS)
+def group(year: int, survey_id: int, key: str) -> Answer:
+    """List a group's questions, and say which of them are the national ones."""
+    survey = found(year, survey_id)
+    asked = domain.questions_to(key, survey.questions)
+    national = domain.questions_to(key, catalogue.QUESTIONS)
+    return render_template(
+        "surveys/group.html",
+        survey=survey,
+        group=db.required(survey.groups.get(key)),
+        questions=asked,
+        left_out=[one for one in national if one.key not in {own.key for own in asked}],
+        catalogue=catalogue,
+    )
+
+
+@pages.get(f"{_GROUP}/prova")
+@requires(SEE_SURVEYS)
+def preview(year: int, survey_id: int, key: str) -> Answer:
+    """Show the page as the group gets it, with nothing to send it by."""
+    survey = found(year, survey_id)
+    db.required(survey.groups.get(key))
+    return render_template("surveys/answer.html", survey=survey, preview=True, **shown(survey, key))
+
+
+@pages.route(f"{_GROUP}/andra", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def edit_group(year: int, survey_id: int, key: str) -> Answer:
+    """Add, change or remove a group."""
+    survey = found(year, survey_id)
+    before = Group("", "") if key == _NEW else db.required(survey.groups.get(key))
+    form, actor = forms.GroupForm(obj=before), acting()
+    if request.form.get("do") == "remove":
+        if form.does(designing.remove_group, actor=actor, survey=survey, key=key):
+            return back("Gruppen är borttagen.", survey)
+    elif form.validate_on_submit():
+        typed = Group(before.key, form.name.data or "", form.asks_gender.data)
+        if saved := form.makes(designing.save_group, actor=actor, survey=survey, group=typed):
+            return back("Gruppen är sparad.", survey, "group", key=saved.key)
+    return form.rendered("surveys/edit_group.html", survey=survey, group=before)
+
+
+@pages.post(f"{_GROUP}/ordning")
+@requires(HANDLE_SURVEYS)
+def order(year: int, survey_id: int, key: str) -> Answer:
+    """Move a question up or down, or take the order that they were dragged into."""
+    survey = found(year, survey_id)
+    keys = [one.key for one in domain.questions_to(key, survey.questions)]
+    way, _, moved = request.form.get("do", "").partition(":")
+    if moved in keys:
+        at = keys.index(moved)
+        keys.insert(max(0, at + (-1 if way == "up" else 1)), keys.pop(at))
+    else:
+        keys = request.form.get("order", "").split(",")
+    with db.transaction() as session:
+        designing.order_questions(session, actor=acting(), survey=survey, keys=keys)
+    return see_other("surveys.group", year=year, survey_id=survey_id, key=key)
+
+
+@pages.route(f"{_GROUP}/fraga/<name>", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def question(year: int, survey_id: int, key: str, name: str) -> Answer:
+    """Add, change or remove a question, or put the national one back."""
+    survey = found(year, survey_id)
+    asked = db.required(survey.groups.get(key))
+    quoted = {one.key: one for one in domain.questions_to(key, catalogue.QUESTIONS)}
+    own = {one.key: one for one in domain.questions_to(key, survey.questions)}
+    new = Question("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
+    before = db.required((quoted | own | {_NEW: new}).get(name))
+    form, actor, do = (
+        forms.QuestionForm.of(before, survey.version_id),
+        acting(),
+        request.form.get("do"),
+    )
+    if do == "remove":
+        if form.does(designing.remove_question, actor=actor, survey=survey, key=name):
+            return back("Frågan är borttagen.", survey, "group", key=key)
+    elif do == "national" or form.validate_on_submit():
+        restores = do == "national"
+        if form.does(
+            designing.save_question,
+            actor=actor,
+            survey=survey,
+            question=db.required(quoted.get(name)) if restores else form.question(before),
+            version=survey.version_id if restores else form.version.data or 0,
+        ):
+            return back("Frågan är sparad.", survey, "group", key=key)
+    return form.rendered(
+        "surveys/question.html",
+        survey=survey,
+        group=asked,
+        question=own.get(name),
+        quoted=quoted.get(name),
+        catalogue=catalogue,
+    )
+
+
+@pages.route(f"{SURVEY}/sprak", methods=BOTH)
+@requires(HANDLE_SURVEYS)
+def language(year: int, survey_id: int) -> Answer:
+    """Choose a language, and translate what people read into it."""
+    survey = found(year, survey_id)
+    chosen = wording.LANGUAGES.get(request.args.get("sprak", ""))
+    if chosen is None:
+        return render_template("surveys/languages.html", survey=survey, languages=wording.LANGUAGES)
+    parts, seen = {}, set[str]()
+    for heading, texts in {
+        "Runt frågorna": wording.page_texts(survey.intro),
+        **{
+            one.name: wording.question_texts(domain.questions_to(key, survey.questions))
+            for key, one in survey.groups.items()
+        },
+    }.items():
+        parts[heading] = {text: wording.field_of(text) for text in texts if text not in seen}
+        seen.update(texts)
+    before = survey.translations.get(chosen.code, {})
+    form = forms.translation_form(seen, before, survey.version_id)
+    if form.validate_on_submit() and form.does(
+        designing.translate,
+        actor=acting(),
+        survey=survey,
+        language=chosen,
+        texts={
+            text: form[name].data or "" for part in parts.values() for text, name in part.items()
+        },
+        version=form.version.data,
+    ):
+        return back(f"Översättningen till {chosen.name} är sparad.", survey)
+    page: Answer = form.rendered(
+        "surveys/language.html", survey=survey, language=chosen, parts=parts
+    )
+    return page
