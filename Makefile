@@ -37,6 +37,7 @@ sure-static: dev  ## The gates that run no tests
 
 bench: dev  ## Measure pages and documents against their floors (docs/benchmarks.md)
 	$(BIN)/klubba bench
+	$(BIN)/python -m tests.crowd
 
 kills: dev  ## Kill web, worker, backup and PDF making while people work, and look for losses
 	$(BIN)/python -m tests.kills

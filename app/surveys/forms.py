@@ -79,9 +79,9 @@ class QuestionForm(Form):
         [Optional()],
         coerce=chosen_id,
         default=0,
-        choices={0: "Ingen"}
+        choices={"0": "Ingen"}
         | {
-            number: f"{number}. {text}"
+            str(number): f"{number}. {text}"
             for number, text in catalogue.INDICATORS.items()
             if number != catalogue.REGISTER_STUDY
         },

@@ -28,7 +28,8 @@ def survey(session: Session, survey_id: int) -> Survey:
 def lock(session: Session, found: Survey) -> None:
     """Let others who change a survey wait, and read it anew; raises NotFound when it is gone."""
     db.required(session.scalar(select(Survey.id).where(Survey.id == found.id).with_for_update()))
-    session.refresh(found)
+    session.flush()
+    session.expire_all()
 
 
 def named(session: Session, year: int, title: str) -> Survey | None:
@@ -99,7 +100,7 @@ def counted(session: Session, *years: int) -> list[Counted]:
     asked = select(SurveyInvitation.id, SurveyInvitation.counts).where(
         SurveyInvitation.survey_id.in_([one.id for one in found])
     )
-    by_link = dict(session.execute(asked).all()) if found else {}
+    by_link = {row.id: row.counts for row in session.execute(asked)} if found else {}
     return [
         Counted(
             one.id,

@@ -22,6 +22,7 @@ from tests.browser import (
     samples_review,
     samples_sealing,
     samples_signing,
+    samples_surveys,
     samples_year,
     samples_year_documents,
 )
@@ -41,6 +42,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **samples_review.BY_ENDPOINT,
     **samples_sealing.BY_ENDPOINT,
     **samples_signing.BY_ENDPOINT,
+    **samples_surveys.BY_ENDPOINT,
     **samples_year.BY_ENDPOINT,
     **samples_year_documents.BY_ENDPOINT,
     # The demonstration has not moved in; test_earlier_minutes looks at the page.

@@ -26,7 +26,7 @@ FRAME = """
 pid {folder}/pid; error_log {folder}/log; daemon off; worker_processes 1;
 events {{}}
 http {{
-  access_log off;
+  access_log {folder}/access;
   client_body_temp_path {folder}/a; proxy_temp_path {folder}/b; fastcgi_temp_path {folder}/c;
   uwsgi_temp_path {folder}/d; scgi_temp_path {folder}/e;
   {server}
@@ -87,14 +87,14 @@ def wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
         time.sleep(0.05)
 
 
-def test_people_log_in_through_nginx_as_the_manual_configures_it(front):
+def test_people_log_in_through_nginx_as_the_manual_configures_it(front, tmp_path):
     plain, secure, trust = front
 
-    def ask(method, body=None, **headers):
+    def ask(method, body=None, path="/logga-in", **headers):
         raw = socket.create_connection(("127.0.0.1", secure), timeout=30)
         connection = http.client.HTTPConnection(NAME, secure)
         connection.sock = trust.wrap_socket(raw, server_hostname=NAME)
-        connection.request(method, "/logga-in", body, headers)
+        connection.request(method, path, body, headers)
         answer = connection.getresponse()
         page = answer.read().decode()
         connection.close()
@@ -116,3 +116,12 @@ def test_people_log_in_through_nginx_as_the_manual_configures_it(front):
     redirect.request("GET", "/protokoll", headers={"Host": NAME})
     assert redirect.getresponse().headers["Location"] == f"https://{NAME}/protokoll"
     redirect.close()
+
+    # Rule ANON: of all this only what is not about answering a survey is logged.
+    for path in ("/svara/abc", "/Svara/abc/tack", "/static/css/surveys.css", "/halsa"):
+        ask("GET", path=path)
+    ask("POST", "ticket=1", path="/svara/abc", **form)
+    ask("GET", path="/halsa")
+    logged = (tmp_path / "access").read_text()
+    assert "/halsa" in logged
+    assert not re.search("svara|static", logged, re.IGNORECASE)

@@ -15,7 +15,7 @@ from app.surveys.models import SurveyInvitation
 from app.surveys.services import answering, designing
 
 # Group and part; then for each year how many were asked, and how many answered by gender.
-_LINKS = {
+_LINKS: dict[tuple[str, str], dict[int, tuple[int, tuple[int, ...]]]] = {
     ("ongoing", "Samkraft"): {2023: (58, (10, 10, 3)), 2024: (66, (17, 4, 3))},
     ("ongoing", "Steget framåt"): {2023: (41, (9, 8, 2)), 2024: (44, (9, 7, 0))},
     ("ongoing", "Växthuset"): {2023: (47, (7, 8, 4)), 2024: (71, (17, 9, 1))},

@@ -63,7 +63,7 @@ def new_link(year: int, survey_id: int) -> Answer:
     form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
     form.group.choices = {key: one.name for key, one in survey.groups.items() if key in asked}
     recent = (one for one in followup.every(db.session()) if one.ends_on.year >= year - 1)
-    form.initiative_id.choices = {0: "Ingen särskild"} | {one.id: one.name for one in recent}
+    form.initiative_id.choices = {"0": "Ingen särskild"} | {str(one.id): one.name for one in recent}
     if form.validate_on_submit() and form.does(
         services.invite,
         actor=acting(),

@@ -112,7 +112,9 @@ def order_questions(session: Session, *, actor: Actor, survey: Survey, keys: Seq
     """Put some questions in this order; raises ``survey.not_draft``."""
     hold(session, survey, draft=True)
     rows = survey.question_rows
-    moved = iter(sorted((one for one in rows if one.key in keys), key=lambda one: keys.index(one.key)))
+    moved = iter(
+        sorted((one for one in rows if one.key in keys), key=lambda one: keys.index(one.key))
+    )
     _keep(survey, [next(moved) if one.key in keys else one for one in rows])
     note(session, actor, survey, "ordered", "ändrade frågornas ordning")
 

@@ -1,0 +1,53 @@
+"""A survey with one link, as far in its life as a test wants it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.kernel.actor import Actor
+from app.surveys import domain, queries, services
+from app.surveys.domain import SurveyEvent, catalogue
+from app.surveys.domain.counting import Answered
+from app.surveys.models import SurveyInvitation
+
+QUESTIONS = domain.questions_to("ongoing", catalogue.QUESTIONS)
+FIRST, YES_OR_NO = QUESTIONS[0], QUESTIONS[3]
+
+
+def drafted(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
+    """Return the participants' link of a draft with the national questions."""
+    survey = services.create(
+        session,
+        actor=actor,
+        year=year,
+        title=f"Enkät {year}",
+        groups=catalogue.GROUPS,
+        questions=catalogue.QUESTIONS,
+    )
+    return services.invite(session, actor=actor, survey=survey, group="ongoing", **link)
+
+
+def opened(session: Session, actor: Actor, year: int = 2017, **link: Any) -> SurveyInvitation:
+    """Return the same of a survey that is open."""
+    made = drafted(session, actor, year, **link)
+    services.advance(session, actor=actor, survey=made.survey, event=SurveyEvent.OPEN)
+    return made
+
+
+def closed(session: Session, actor: Actor, link: SurveyInvitation) -> Answered:
+    """Close a link's survey, and return what has come by the link."""
+    services.advance(session, actor=actor, survey=link.survey, event=SurveyEvent.CLOSE)
+    (survey,) = queries.counted(session, link.survey.year)
+    return next(one for one in survey.links if (one.group, one.name) == (link.group, link.name))
+
+
+def page_of(link: SurveyInvitation) -> str:
+    """Return the address of the link's own page."""
+    return f"{survey_page(link)}/lank/{link.id}"
+
+
+def survey_page(link: SurveyInvitation) -> str:
+    """Return the address of the link's survey."""
+    return f"/enkater/{link.survey.year}/{link.survey_id}"
