@@ -147,5 +147,7 @@ def _chart(chart: Chart) -> Block:
     }
 
 
-def _value(cell: Cell) -> int | None:
+def _value(cell: Cell) -> float | None:
+    if cell.value and cell.unit is Unit.PER_MILLE:
+        return cell.value / 10
     return round(cell.value / 100) if cell.value and cell.unit is Unit.ORE else cell.value

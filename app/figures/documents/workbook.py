@@ -12,8 +12,13 @@ from app.figures.domain.exhibits import Cell, Table, Unit, Weight
 from app.kernel.finding import without_numbers
 from app.kernel.spreadsheets import new_book
 
-_FORMATS = {Unit.ORE: "#,##0", Unit.COUNT: "#,##0", Unit.PER_CENT: "0\\ %"}
-_PARTS = {Unit.ORE: 100, Unit.COUNT: 1, Unit.PER_CENT: 100}
+_FORMATS = {
+    Unit.ORE: "#,##0",
+    Unit.COUNT: "#,##0",
+    Unit.PER_CENT: "0\\ %",
+    Unit.PER_MILLE: "0.0\\ %",
+}
+_PARTS = {Unit.ORE: 100, Unit.COUNT: 1, Unit.PER_CENT: 100, Unit.PER_MILLE: 1000}
 _LOOKS: dict[Weight, dict[str, object]] = {
     Weight.PLAIN: {},
     Weight.HEADING: {"bold": True},

@@ -15,6 +15,7 @@ class Unit(StrEnum):
     ORE = "ore"
     COUNT = "count"
     PER_CENT = "per_cent"  # whole: 30 is 30 %
+    PER_MILLE = "per_mille"  # 125 is 12,5 %; its bars are not drawn against the whole
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,13 +1,15 @@
 """Styrkort and socialt bokslut as chapters: the same goals and figures, told twice. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight
 from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict
+from app.kernel.words import counted
 from app.social_accounts.domain import gender
 from app.social_accounts.domain.examples import PARTS
 from app.social_accounts.domain.gender import Compared
-from app.social_accounts.domain.goals import Area, goals_in
+from app.social_accounts.domain.goals import ASKED, NOTHING, Area, goals_in
 
 _MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected"}
 _EQUIVALENTS = (
@@ -27,11 +29,12 @@ def light(goal: Outcome) -> Cell:
 def summary(goals: Sequence[Outcome]) -> str:
     """Count the goals, so that no text has to: "3 av 5 mål är uppnådda."."""
     reached = sum(one.verdict is Verdict.REACHED for one in goals)
-    judged = sum(one.verdict is not Verdict.OPEN for one in goals)
-    if not judged:
+    left = sum(one.verdict is Verdict.OPEN for one in goals)
+    if left == len(goals):
         return "Inget mål är bedömt."
-    rest = f" {len(goals) - judged} mål går inte att bedöma." if judged < len(goals) else ""
-    return f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}.{rest}"
+    said = f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}."
+    rest = counted(left, "Ett mål är inte bedömt.", "mål är inte bedömda.")
+    return f"{said} {rest}" if left else said
 
 
 def _row(key: str, goal: Outcome) -> Row:
@@ -72,22 +75,28 @@ def scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
     return [Chapter(table.caption, (summary(goals), table, *comments(goals)))] if goals else []
 
 
+def _measured(goal: Outcome) -> tuple[str, str]:
+    """Know a goal from year to year: a computed one by its measure, a typed one by its text."""
+    return goal.measure, "" if goal.indicator else goal.text
+
+
+def _area_table(area: Area, before: Sequence[Outcome], year: int) -> Table:
+    earlier = {_measured(one): one.result for one in before if one.result != NOTHING.words}
+    columns = ["Mål", "Målvärde", "Resultat", "Läge"]
+    rows = [_row(str(n), goal) for n, goal in enumerate(area.goals)]
+    if any(_measured(one) in earlier for one in area.goals):
+        columns.append(f"Resultat {year - 1}")
+        last = (Cell(earlier.get(_measured(one), "–")) for one in area.goals)
+        rows = [replace(row, cells=(*row.cells, one)) for row, one in zip(rows, last, strict=True)]
+    asked = [one.indicator for one in area.goals if one.measure.startswith(ASKED)]
+    remark = f"Andel höga svar i enkät. {' '.join(asked)}" if asked else ""
+    return Table(area.name, area.name, tuple(columns), tuple(rows), remark)
+
+
 def _area(area: Area, before: Sequence[Outcome], year: int) -> Chapter:
-    parts: list[str | Table] = [area.text] if area.text else []
-    if area.goals:
-        # A computed measure is the same whatever the goal is called; a typed one is its text.
-        earlier = {(one.measure, one.indicator or one.text): one.result for one in before}
-        last = [earlier.get((one.measure, one.indicator or one.text), "–") for one in area.goals]
-        compared = any(one != "–" for one in last)
-        rows = []
-        for n, (goal, then) in enumerate(zip(area.goals, last, strict=True)):
-            target, result, state = _row(str(n), goal).cells
-            cells = (target, result, state, Cell(then)) if compared else (target, result, state)
-            rows.append(Row(str(n), goal.text, cells))
-        columns = ("Mål", "Målvärde", "Resultat", "Läge", f"Resultat {year - 1}")
-        table = Table(area.name, area.name, columns if compared else columns[:-1], tuple(rows))
-        parts += [table, *comments(area.goals, every=True)]
-    return Chapter(area.name, tuple(parts), level=2)
+    text = [area.text] if area.text else []
+    table = [_area_table(area, before, year)] if area.goals else []
+    return Chapter(area.name, (*text, *table, *comments(area.goals, every=True)), level=2)
 
 
 def example(texts: Mapping[str, str]) -> Chapter:

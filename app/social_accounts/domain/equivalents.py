@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.figures.domain import Gender
-from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
+from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit, Weight
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import day_words, listed
@@ -17,6 +17,7 @@ Key = tuple[str, Gender, int, int]  # region, gender, year, month
 Figures = Mapping[Key, tuple[int, int]]  # helårsekvivalenter and inhabitants
 _BOTH = (Gender.WOMEN, Gender.MEN)
 _WHOM = {Gender.WOMEN: "kvinnor", Gender.MEN: "män", Gender.ALL: "totalt"}
+_COLUMNS = ("Helårsekvivalenter", "Invånare 20–64 år", "Andel", "Av kvinnor", "Av män")
 _SOURCE = "Källa: SCB."
 
 
@@ -26,8 +27,8 @@ def place_of(member: str) -> str:
 
 
 def among(regions: Iterable[str], places: Collection[str]) -> list[str]:
-    """Return the regions that are members: SCB's "Boden" is "Bodens kommun"."""
-    known = {one.casefold().replace("falu", "falun") for one in places}
+    """Return the regions that are members: Boden is "Bodens kommun", Falun "Falu kommun"."""
+    known = {one.casefold() + end for one in places for end in ("", "n")}
     return [one for one in regions if {one.casefold(), f"{one.casefold()}s"} & known]
 
 
@@ -101,8 +102,13 @@ def _tenths(value: int) -> str:
 
 
 def _share(found: Mean | None) -> Cell:
-    # No value: a cell's per cent are whole, and these would be rounded to nothing.
-    return Cell(f"{_tenths(found.tenths)}{HARD_SPACE}%" if found else "–")
+    if found is None:
+        return Cell("–")
+    return Cell(f"{_tenths(found.tenths)}{HARD_SPACE}%", found.tenths, Unit.PER_MILLE)
+
+
+def _counts(found: Mean | None) -> list[Cell]:
+    return [Cell(number(one), one) for one in found.monthly] if found else [Cell("–")] * 2
 
 
 def _change(now: Mean | None, before: Mean | None) -> Cell:
@@ -129,10 +135,9 @@ def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Tabl
     for name, regions in _groups(figures, places).items():
         now, before = (mean(figures, regions, one, months) for one in (year, year - 1))
         genders = [mean(figures, regions, year, months, one) for one in _BOTH]
-        shares.append(Row(name, name, (_drawn(now), _drawn(before), _change(now, before))))
-        sums = [Cell(number(one), one) for one in now.monthly] if now else [Cell("–")] * 2
+        shares.append(Row(name, name, (_share(now), _share(before), _change(now, before))))
         weight = Weight.SUM if name == OURS else Weight.PLAIN
-        counts.append(Row(name, name, (*sums, _share(now), *map(_share, genders)), weight))
+        counts.append(Row(name, name, (*_counts(now), _share(now), *map(_share, genders)), weight))
     when = months_words(year, months)
     return (
         Chart(
@@ -149,15 +154,11 @@ def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Tabl
         Table(
             "equivalents_counted",
             f"Antal, kvinnor och män, {when}",
-            ("Kommun", "Helårsekvivalenter", "Invånare 20–64 år", "Alla", "Kvinnor", "Män"),
+            ("Kommun", *_COLUMNS),
             tuple(counts),
             f"Medeltal för månaderna. {_SOURCE}",
         ),
     )
-
-
-def _drawn(found: Mean | None) -> Cell:
-    return Cell(_share(found).text, found.tenths if found else None)
 
 
 def by_month(figures: Figures, year: int) -> list[Table]:
@@ -167,11 +168,9 @@ def by_month(figures: Figures, year: int) -> list[Table]:
         rows = []
         for month in months_of(figures, year):
             found = [mean(figures, [region], year, [month], one) for one in (Gender.ALL, *_BOTH)]
-            sums = [Cell(number(n), n) for n in found[0].monthly] if found[0] else [Cell("–")] * 2
             label = months_words(year, [month]).capitalize()
-            rows.append(Row(str(month), label, (*sums, *map(_share, found))))
-        columns = ("Månad", "Helårsekvivalenter", "Invånare 20–64 år", "Alla", "Kvinnor", "Män")
-        tables += [Table(region, region, columns, tuple(rows))] if rows else []
+            rows.append(Row(str(month), label, (*_counts(found[0]), *map(_share, found))))
+        tables += [Table(region, region, ("Månad", *_COLUMNS), tuple(rows))] if rows else []
     return tables
 
 

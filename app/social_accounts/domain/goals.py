@@ -178,7 +178,8 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> Outcome:
     """Hold a goal's result against its target, as both are printed."""
     by_hand = goal.yardstick.origin == TYPED
     found = typed(goal, least) if by_hand else readings.get(goal.measure, NOTHING)
-    if found.value is None or found.early:
+    early = found.early and found.value is not None
+    if found.value is None or early:
         met = None
     elif goal.bound is Bound.YES:
         met = bool(found.value)
@@ -190,7 +191,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> Outcome:
         indicator=goal.indicator,
         target=goal.target_words,
         measure=goal.measure,
-        result=f"Hittills: {found.words}" if found.early else found.words,
+        result=f"Hittills: {found.words}" if early else found.words,
         value=shown.value,
         whole=shown.whole,
         verdict={True: Verdict.REACHED, False: Verdict.MISSED, None: Verdict.OPEN}[met],

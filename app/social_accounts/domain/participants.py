@@ -19,6 +19,7 @@ _ROWS = {
     "new": "varav nya",
     "ended": "Avslutade",
     **{one.value: f"varav {word.lower()}" for one, word in COMMON_WORDS.items()},
+    **{one.value: f"varav till {COMMON_WORDS[one].lower()}" for one in domain.WORK_OR_STUDIES},
 }
 _ENDS = {
     "work": domain.WORK_OR_STUDIES,

@@ -73,6 +73,7 @@ class Sources:
     def __init__(self, session: Session, plan: GoalYear) -> None:
         self.session, self.plan, self.year = session, plan, plan.year
         self.least = association.charter(session).smallest_group
+        self.runs = self.year >= clock.today().year
 
     @cached_property
     def schedules(self) -> list[Schedule]:
@@ -147,11 +148,8 @@ class Sources:
         return found
 
     def _of_reports(self) -> dict[str, Reading]:
-        early = self.year >= clock.today().year
         found = self.participants.readings() if self.participants else {}
-        return {
-            key: replace(one, early=early and one.value is not None) for key, one in found.items()
-        }
+        return {key: replace(one, early=self.runs) for key, one in found.items()}
 
     def _of_surveys(self) -> dict[str, Reading]:
         shares = {key: one.share for key, one in self.key_figures.items() if one.genders}
@@ -189,9 +187,9 @@ class Sources:
         return {key: replace(one, early=not booked.whole_year) for key, one in found.items()}
 
     def _own(self) -> dict[str, Reading]:
-        passed = len(self.examples)
+        passed, unjudged = len(self.examples), any(one.even is None for one in self.measures)
         return {
-            "index": gender.index(self.measures),
-            "examples": Reading(str(passed), passed),
+            "index": replace(gender.index(self.measures), early=self.runs and unjudged),
+            "examples": Reading(str(passed), passed, early=self.runs),
             "equivalents": equivalents.reading(self.equivalents, places(self.session), self.year),
         }

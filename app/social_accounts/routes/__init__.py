@@ -86,7 +86,7 @@ def _lacks(plan: GoalYear, areas: list[Area]) -> Iterator[dict[str, str]]:
 
 
 def _warnings(sources: Sources) -> Iterator[str]:
-    if sources.year >= clock.today().year:
+    if sources.runs:
         yield f"År {sources.year} är inte slut."
     if sources.awaited:
         yield f"Alla rapporter för året har inte kommit in från {listed(sources.awaited)}."
@@ -117,7 +117,8 @@ def year(year: int) -> Answer:
         light=chapters.light,
         lack=goals.lack,
         outdated=values["office"] and plan.final_at and queries.is_outdated(session, plan),
-        events=history.events(session, plan),
+        # The log keeps earlier results as they were typed, small groups too.
+        events=history.events(session, plan) if values["office"] else (),
         **values,
     )
 

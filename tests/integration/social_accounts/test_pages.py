@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import zipfile
+from datetime import date
 
 import pytest
 from sqlalchemy import select
@@ -12,6 +13,8 @@ from app.applications.domain.tailoring import Rhythm
 from app.books import queries as books
 from app.books import services as bookkeeping
 from app.books.domain import Chart
+from app.budget.domain.plan import Item
+from app.budget.services import adopting, drafting
 from app.indicators import services as indicators
 from app.kernel.actor import Role
 from app.kernel.history import AuditEntry
@@ -55,7 +58,9 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert "Skriv en kommentar" in send(f"{plan}/resultat", result="77 av 104 deltagare").words
     send(f"{plan}/resultat", result="77 av 104 deltagare", comment="Kön var lång.")
     send(f"{group}/resultat", result="Ja")
-    send(f"{YEAR}/inledning", text="Året i korthet.")
+    for _twice in range(2):
+        send(f"{YEAR}/inledning", text="Året i korthet.")
+    send(f"{group}/resultat")
     send(f"{YEAR}/jamstalldhet/nytt", name="Styrelsen", source="seats", women="3", men="2")
     final = send(f"{YEAR}/gor-slutligt").words
 
@@ -101,6 +106,8 @@ def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_
     assert "Styrelsen – –" in client.get("/mal/2017/jamstalldhet").words
     assert "Resultat 2016" in client.get("/mal/2017/socialt-bokslut").words
     assert "redan påbörjade" in client.post("/mal/2017/borja", data={"start": "bokslut"}).words
+    assert "Fyra möten" in client.get("/mal", follow_redirects=True).words
+    assert "2017 är inte slut" in client.get("/mal/2017/gor-slutligt").words
     assert "Välj vad året" in client.post("/mal/2018/borja").words
     assert queries.chapters(db_session, 2018, Document.ACCOUNTS) == []
 
@@ -156,12 +163,24 @@ def book(session, office):
     )
     row = bookkeeping.add(session, actor=office, brought=bookkeeping.read("a.se", sie.encode()))
     which = {"actor": office, "book": row}
-    period = bookkeeping.Period(row.ends_on, Chart.BAS, row.dimension)
+    period = bookkeeping.Period(date(2016, 12, 31), Chart.BAS, row.dimension)
     bookkeeping.confirm(session, version=row.version_id, period=period, **which)
     bookkeeping.place(
         session, version=row.version_id, places=books.suggestions(session, row), **which
     )
     bookkeeping.use(session, version=row.version_id, **which)
+
+
+def adopt_budget(session, office):
+    row = drafting.begin(session, actor=office, year=2016)
+    which = {"actor": office, "row": row}
+    year = drafting.locked(session, 2016)
+    drafting.write(
+        session, amounts={Item("rent"): (80_000, 0, 0)}, version=year.version_id, **which
+    )
+    session.flush()
+    decided = {"day": date(2015, 11, 20), "reference": "§ 45"}
+    adopting.enter_decision(session, version=year.version_id, **decided, **which)
 
 
 def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
@@ -179,6 +198,8 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
     assert client.get(YEAR).words.count("Uppgift saknas") == 4
     report(db_session, director)
     book(db_session, director)
+    adopt_budget(db_session, director)
+    add(send, db_session, "Budgeten hålls", "budget")
     send(f"{last}/resultat", comment="Enkäten är inte klar.")
     assert "2 mått räknas inte" in client.get(f"{YEAR}/gor-slutligt").words
     send(f"{YEAR}/gor-slutligt")
@@ -195,6 +216,7 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
         "14 av 30 avslutade (47 %) Uppnått",
         "600 av 800 kr i kostnader (75 %) Uppnått",
         "200 av 1 000 kr i medlemsbidrag (20 %) Uppnått",
+        "800 kr mot budgetens 800 kr Uppnått",
         "23 av 30 svarande (77 %) Uppnått",
         "Deltagare under året 30 25 55",
         "5 av 14 personer (36 %) 9 av 14 personer (64 %) 40–60 % Inte jämställt",
@@ -235,6 +257,8 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     read = chair.get(path).form()
     answer(chair, "ja", "Åldern.")
     assert "Skriv om ett gott exempel" in client.get("/oversikt").words
+    assert "gott exempel" not in chair.get("/oversikt").words
+    assert "Ett gott exempel är inte godkänt" in client.get(f"{YEAR}/gor-slutligt").words
     send(f"{path}/andra", situation="Någon hade kontakt med tre myndigheter.")
     client.post(f"{path}/be-om-lasning")
     assert "har ändrats" in chair.post(path, data=read | {"recognisable": "nej"}).words

@@ -274,7 +274,7 @@ def test_rule_small_the_one_woman_who_ended_in_bjurholm_is_not_told_of():
 
     assert rows["Bjurholm"][3:] == alone["Bjurholm"][3:] == ["dolt", "dolt"]
     assert alone["Avslutade"][0] == "dolt"
-    assert "varav arbete" not in alone
+    assert "varav till arbete" not in alone
     assert found.readings()["work"] == goals.TOO_FEW
 
 

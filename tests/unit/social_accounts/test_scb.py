@@ -171,6 +171,8 @@ def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed()
         ["Förbundets kommuner", "10,3\xa0%", "10,4\xa0%", "−0,1"],
     ]
     assert chart.table.caption.endswith("januari–februari 2020")
+    first, _ = equivalents.exhibits(figures, OURS, 2019)
+    assert [cell.text for cell in first.table.rows[0].cells[1:]] == ["–", "–"]
     assert equivalents.reading(figures, OURS, 2020).value == 1
     assert equivalents.reading(figures, OURS, 2019).value is None
     assert equivalents.exhibits(figures, OURS, 2021) == ()
