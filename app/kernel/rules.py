@@ -197,6 +197,35 @@ APPLICATIONS: tuple[Rule, ...] = (
         "economy.domain",
     ),
     Rule(
+        "ADD",
+        "Varje summa är lika med sina delar, och samma sak har samma belopp i alla tabeller. En "
+        "halv krona per term är avrundning. Mer ska rättas eller förklaras i en not.",
+        "god redovisningssed",
+        (E,),
+        "statements.domain",
+    ),
+    Rule(
+        "LAST",
+        "Jämförelsetalen är de som står i förra årets underskrivna årsredovisning.",
+        "god redovisningssed",
+        (W,),
+        "statements.domain",
+    ),
+    Rule(
+        "PAID",
+        "Det som är utbetalt till en insats för ett år är det som är bokfört på den.",
+        "intern kontroll",
+        (W,),
+        "statements.domain",
+    ),
+    Rule(
+        "EQ",
+        "Ett eget kapital över en viss del av årets medlemsbidrag påpekas.",
+        "förbundets val",
+        (W, S),
+        "statements.domain",
+    ),
+    Rule(
         "F3",
         "Varje insats tjänar något av ändamålen i 7 § lagen om finansiell samordning.",
         "lag (2003:1210) 7 §",

@@ -2,6 +2,9 @@
 
 from flask import Flask
 
+from app.statements import routes
+
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
+    app.register_blueprint(routes.pages)

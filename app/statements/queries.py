@@ -149,6 +149,10 @@ def _faults(
 ) -> Iterator[Fault]:
     year = booked.year
     yield from checks.added(tables)
+    if waiting := books.waiting(session, year):
+        yield checks.unplaced([*map(waiting.ledger.called, waiting.unplaced)], waiting.place)
+    if not booked.compared:
+        yield from checks.broken(year, books.breaks(session, year))
     yield from checks.changed(tables, signed, year)
     if not booked.compared:  # the comparison figures of a file seldom have projects
         yield from checks.unbooked(booked, _paid(session, booked), names)

@@ -2,6 +2,22 @@
 
 from flask import Flask
 
+from app.kernel import menu
+from app.year.domain import SEE_YEAR
+from app.year.routes import audit, workspace
+
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
+    app.register_blueprint(workspace.pages)
+    app.register_blueprint(audit.pages)
+    menu.add_place(
+        app,
+        "Året",
+        "Årets gång",
+        "year.index",
+        order=49,
+        needed=SEE_YEAR,
+        lists=("year.show",),
+        covers=("year.", "audit.", "statements.", "exports."),
+    )

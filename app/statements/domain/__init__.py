@@ -85,6 +85,16 @@ class Statements:
     lacks: tuple[Lack, ...] = ()
 
     @property
+    def remarks(self) -> tuple[Fault | Lack, ...]:
+        """Return all that is wrong or lacking."""
+        return (*self.faults, *self.lacks)
+
+    @property
+    def disagrees(self) -> bool:
+        """Say whether a check stops the tables."""
+        return any(one.stops for one in self.faults)
+
+    @property
     def tables(self) -> tuple[Table, ...]:
         """Return every table, also those of charts: what next year's rule LAST is given."""
         return tuple(

@@ -45,7 +45,7 @@ def period(booked: Outcome) -> str:
 
 def links(booked: Outcome) -> dict[str, str]:
     """Return where the accounts behind each line, section and initiative are."""
-    keys = (*booked.lines, *Section)
+    keys = {*booked.lines, *Section} - {Section.CLOSING}
     return {key: f"/bokforing/{booked.year}/rader/{key}" for key in keys} | {
         initiative_key(one): f"/bokforing/{booked.year}/insatser/{one}"
         for one in booked.initiatives

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from app.books.domain.checks import Break
 from app.books.domain.outcome import Outcome, whole_kronor
 from app.budget.domain.plan import is_contribution
 from app.figures.domain.exhibits import Table, Weight
@@ -172,9 +173,10 @@ def _deviations(cells: Cells, table: Table) -> Iterator[Fault]:
     if place is None or budget is None:
         return
     outcome = cells.column(table.key, "Prognos") or 0
+    more, less = (budget, outcome) if table.key == "costs" else (outcome, budget)
     for name in (f"{table.key}.{row.key}" for row in table.rows):
         yield from _compared(
-            cells.at(name, place), cells.at(name, outcome), cells.at(f"-{name}", budget)
+            cells.at(name, place), cells.at(name, more), cells.at(f"-{name}", less)
         )
 
 
@@ -265,7 +267,7 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
         spot = here or there
         if spot and abs(ore - was) > 2 * _HALF_A_KRONA:
             text = (
-                f"”{spot.label}” ({spot.where}) är nu {_kr(ore)}, men i den undertecknade "
+                f"”{spot.label}” ({spot.where}) är nu {_kr(ore)}, men i den underskrivna "
                 f"årsredovisningen för {year - 1} står {_kr(was)}. "
                 f"Skillnaden är {_kr(abs(ore - was))}."
             )
@@ -295,14 +297,11 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
             yield Fault(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
 
 
-def broken(year: int, accounts: Iterable[tuple[str, str, int, int]]) -> Iterator[Fault]:
-    """Yield a fault for each (account, name, closed, opened) that differ (rule BOOKS)."""
-    for account, name, closed, opened in accounts:
-        text = (
-            f"Konto {f'{account} {name}'.strip()} slutade {year - 1} på {kronor(closed)}, men "
-            f"börjar {year} på {kronor(opened)}. Skillnaden är {kronor(abs(opened - closed))}."
-        )
-        yield Fault(f"BOOKS:{account}:{opened - closed}", "BOOKS", text, f"/bokforing/{year}")
+def broken(year: int, breaks: Iterable[Break]) -> Iterator[Fault]:
+    """Yield the accounts that begin the year otherwise than they ended the last (rule BOOKS)."""
+    for one in breaks:
+        key = f"BOOKS:{one.account or one.name}:{one.opened - one.closed}"
+        yield Fault(key, "BOOKS", one.words, f"/bokforing/{year}")
 
 
 def unplaced(accounts: Sequence[str], href: str) -> Fault:

@@ -118,22 +118,21 @@ def _operations(
 
 
 def _beside(
-    books: Books, own: Sequence[Column], budget: Column | None, forecast: Column | None
-) -> list[Column]:
-    """Return outcome, budget, forecast and last year; a part of a year is no deviation."""
+    own: Sequence[Column], budget: Column | None, forecast: Column | None, books: Books, sign: int
+) -> tuple[list[Column], str]:
+    """Return outcome, budget, forecast, deviation and last year, and how the deviation is read.
+
+    ``sign`` is that of a cost in the table. A part of a year is not set against a whole budget.
+    """
     now, before = own
-    columns = [replace(now, heading=f"Utfall {period(books.now)}")]
+    columns, remark = [replace(now, heading=f"Utfall {period(books.now)}")], ""
     columns += [one for one in (budget, forecast) if one]
     whole = forecast or (now if books.now.whole_year else None)
     if budget and whole:
-        columns.append(whole.less(budget, DEVIATION))
-    return [*columns, replace(before, heading=f"Utfall {books.now.year - 1}")]
-
-
-def _deviation_remark(columns: Iterable[Column], forecast: Expected | None) -> str:
-    if all(one.heading != DEVIATION for one in columns):
-        return ""
-    return f"Avvikelsen är {'prognosen' if forecast else 'utfallet'} minus budgeten."
+        columns.append(whole.less(budget, DEVIATION) if sign < 0 else budget.less(whole, DEVIATION))
+        what = "prognosen" if forecast else "utfallet"
+        remark = f"En avvikelse med minustecken betyder att {what} är sämre än budgeten."
+    return [*columns, replace(before, heading=f"Utfall {books.now.year - 1}")], remark
 
 
 def operating(books: Books, budget: Expected | None, forecast: Expected | None) -> Table:
@@ -166,8 +165,7 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
         replace(one, links={key: one.links.get(key, "") for key in ("equity", "cash")})
         for one in books.columns(booked)
     ]
-    columns = _beside(books, own, expected(budget), expected(forecast))
-    remark = _deviation_remark(columns, forecast)
+    columns, remark = _beside(own, expected(budget), expected(forecast), books, -1)
     return table("operating", HEADINGS["operating"], items, columns, remark)
 
 
@@ -216,8 +214,8 @@ def costs(
         for one in (budget, forecast)
     ]
     own = rows.filled(now), rows.filled(before) if books.before else before
-    columns = _beside(books, own, *(rows.filled(one) if one else None for one in expected))
-    remark = _deviation_remark(columns, forecast)
+    budgeted, foreseen = (rows.filled(one) if one else None for one in expected)
+    columns, remark = _beside(own, budgeted, foreseen, books, 1)
     made = table("costs", HEADINGS["costs"], rows.items, columns, remark)
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
     return Chart(made, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")

@@ -1,0 +1,135 @@
+"""What there is of a year, and what has happened to it."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any
+
+from sqlalchemy import ColumnElement, and_, func, or_, select, union
+from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload, selectinload
+
+from app.annual_report import queries as documents
+from app.annual_report.models import YearDocument
+from app.association import queries as association
+from app.books.domain import BookState
+from app.books.models import Book
+from app.budget import queries as budget
+from app.budget.models import Budget, BudgetYear, Consultation, ContributionYear
+from app.earlier.models import EarlierMinutes
+from app.economy.models import Payment, PaymentPart, PaymentRequest
+from app.kernel import clock
+from app.kernel.history import AuditEntry
+from app.meetings import queries as meetings
+from app.meetings.domain import MeetingState
+from app.meetings.models import Meeting
+from app.planning import queries as planning
+from app.planning.domain import DutyKind
+from app.planning.models import DutyDone
+from app.statements.domain import Kind
+from app.year.domain.steps import Facts, Written, duty_year
+
+_EVENTS = 100
+
+
+@dataclass(frozen=True, slots=True)
+class Year:
+    """A year's facts, and the rows that they were read from."""
+
+    facts: Facts
+    documents: Mapping[Kind, YearDocument]
+    budgets: Sequence[Budget]  # the newest first
+    consultation: Consultation | None
+
+
+def _during(day: InstrumentedAttribute[Any], year: int) -> ColumnElement[bool]:
+    return day.between(date(year, 1, 1), date(year, 12, 31))
+
+
+def of_year(session: Session, year: int) -> Year:
+    """Return how far a year has come, without computing its tables."""
+    written, budgets = documents.of_year(session, year), budget.versions(session, year)
+    consultation = budget.consultation(session, year)
+    in_use = _during(Book.ends_on, year), Book.state == BookState.IN_USE
+    facts = Facts(
+        year,
+        clock.today(),
+        duties={
+            one.kind: one
+            for during in (year - 1, year + 1)
+            for one in planning.asked(session, during)
+            if duty_year(year, one.kind) == during
+        },
+        documents={
+            kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on)
+            for kind, one in written.items()
+        },
+        wants_interim=association.charter(session).interim_report,
+        has_budget=bool(budgets),
+        budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
+        consulting=consultation is not None,
+        booked_to=session.scalar(select(func.max(Book.ends_on)).where(*in_use)),
+    )
+    return Year(facts, written, budgets, consultation)
+
+
+def years(session: Session, *also: int) -> list[int]:
+    """Return the years that have something, and those around this one; the latest first."""
+    this = clock.today().year
+    begun = session.scalars(union(select(YearDocument.year), select(Budget.year)))
+    booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
+    return sorted({*begun, *booked, this - 1, this, this + 1, *also}, reverse=True)
+
+
+def events(session: Session, year: int) -> Sequence[AuditEntry]:
+    """Return the log of the year's budget, books, documents and duties, the newest first."""
+    duties = (and_(DutyDone.kind == one, DutyDone.year == duty_year(year, one)) for one in DutyKind)
+    own = [
+        (Book, _during(Book.ends_on, year)),
+        (DutyDone, or_(*duties)),
+        *(
+            (one, one.year == year)
+            for one in (YearDocument, BudgetYear, ContributionYear, Consultation)
+        ),
+    ]
+    about = (
+        (AuditEntry.subject_type == model.__tablename__)
+        & AuditEntry.subject_id.in_(select(model.id).where(wanted))
+        for model, wanted in own
+    )
+    asked = select(AuditEntry).where(or_(*about))
+    newest = asked.order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
+    return session.scalars(newest.limit(_EVENTS)).all()
+
+
+def payments(session: Session, year: int) -> Sequence[Payment]:
+    """Return what was paid during a year, and what was paid at another time of its grants."""
+    of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
+    request = joinedload(Payment.request)
+    asked = (
+        select(Payment)
+        .where(_during(Payment.paid_on, year) | of_grants)
+        .order_by(Payment.paid_on, Payment.id)
+        .options(
+            joinedload(Payment.initiative),
+            request.joinedload(PaymentRequest.checked_by),
+            request.joinedload(PaymentRequest.approved_by),
+            selectinload(Payment.parts).joinedload(PaymentPart.application),
+        )
+    )
+    return session.scalars(asked).all()
+
+
+def held(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:
+    """Return the meetings that have been held in a year, and those of one more day."""
+    return meetings.meetings(
+        session,
+        _during(Meeting.held_on, year) | (Meeting.held_on == also),
+        Meeting.held_on <= clock.today(),
+        Meeting.state != MeetingState.CANCELLED,
+    )
+
+
+def held_before(session: Session, year: int) -> Sequence[EarlierMinutes]:
+    """Return a year's minutes from before the association had its meetings here."""
+    asked = select(EarlierMinutes).where(_during(EarlierMinutes.held_on, year))
+    return session.scalars(asked.options(joinedload(EarlierMinutes.body))).all()

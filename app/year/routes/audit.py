@@ -1,0 +1,77 @@
+"""Revision: all that an auditor reads about a year, on one page."""
+
+from collections.abc import Iterator
+from datetime import date
+
+from flask import Blueprint, render_template
+
+from app.annual_report import queries as documents
+from app.annual_report.domain.life import DocumentState
+from app.books import queries as books
+from app.budget.queries import known_year
+from app.figures.services import as_workbook
+from app.kernel import db
+from app.kernel.authz import acting, requires, way
+from app.kernel.errors import NotFound
+from app.kernel.spreadsheets import XLSX
+from app.kernel.web import Answer, download
+from app.kernel.words import day_words
+from app.minutes.domain.terms import ATTESTED
+from app.registry.services import places_of
+from app.statements import queries as statements
+from app.statements.domain import Kind
+from app.year import queries
+from app.year.domain import AUDIT_YEAR
+from app.year.domain.audit import balances
+from app.year.routes import document_link, other_years
+
+pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
+
+
+def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, str]]:
+    """Yield day, body and address of the year's minutes, and of those that adopt its report."""
+    for one in queries.held(db.session(), year, also=adopted_on):
+        href = way("minutes.read", one, day=one.day) if one.state in ATTESTED else ""
+        yield one.held_on, one.body.name, href
+    for old in queries.held_before(db.session(), year):
+        yield old.held_on, old.body.name, way("earlier.read", old, minutes_id=old.id)
+
+
+@pages.get("")
+@requires(AUDIT_YEAR)
+def show(year: int) -> Answer:
+    """Show the frozen report, the balances, the payments with both persons, and the minutes."""
+    session = db.session()
+    written = documents.of_year(session, known_year(year))
+    frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
+    report = frozen.get(Kind.ANNUAL)
+    booked, payments = books.outcome(session, year), queries.payments(session, year)
+    cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
+    places = places_of(session, acting(), set(cited.values()))
+    return render_template(
+        "year/audit.html",
+        year=year,
+        years=other_years("audit.show", year),
+        report=report,
+        papers=[document_link(frozen[kind]) for kind in Kind if kind in frozen],
+        found=statements.closing(session, year) if booked else None,
+        balances=balances(booked) if booked else None,
+        payments=payments,
+        places={key: places.get(one, "") for key, one in cited.items()},
+        minutes=[
+            {"text": f"{body} den {day_words(day)}", "href": href}
+            for day, body, href in sorted(_minutes(year, report.adopted_on if report else None))
+        ],
+    )
+
+
+@pages.get("/saldon.xlsx")
+@requires(AUDIT_YEAR)
+def workbook(year: int) -> Answer:
+    """Give the balances."""
+    booked = books.outcome(db.session(), known_year(year))
+    if booked is None:
+        raise NotFound(f"Bokföringen för {year} är inte inläst.")
+    table = balances(booked)
+    content = as_workbook(table.caption, [table])
+    return download(content, filename=f"saldon-{year}.xlsx", media_type=XLSX)

@@ -1,0 +1,79 @@
+"""Books and their tables without a database."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date
+
+from app.books.domain.lines import Line, Section, all_lines, member_line
+from app.books.domain.outcome import Outcome, Post
+from app.figures.domain.exhibits import Chart, Table, Unit
+from app.statements.domain import accounts, operations
+
+KR = 100
+MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun", "Älvsbyns kommun")
+LINES = all_lines(
+    [
+        *(member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
+        Line("own-vat", "Momsfordran förra året", Section.RECEIVABLES),
+        Line("own-salaries", "Upplupna löner", Section.LIABILITIES),
+        Line("own-10", "Arena Ungdom", Section.COST),
+        Line("own-20", "Rehab Team 30+", Section.COST),
+        Line("own-30", "På rätt väg", Section.COST),
+    ]
+)
+
+
+def booked(year, *posts, month=12, opening=None, **kronor) -> Outcome:
+    """Return books with kronor on some lines."""
+    own = (
+        Post(f"{n}", key, LINES[key], value * KR) for n, (key, value) in enumerate(kronor.items())
+    )
+    return Outcome(year, date(year, month, 31), 1, False, (*own, *posts), opening)
+
+
+def on_initiative(number, kronor) -> Post:
+    return Post("4010", "Insatser", LINES["individual"], kronor * KR, number)
+
+
+def tables(now, before=None, *, budget=None, forecast=None, years=(), names=None) -> list[Table]:
+    books = accounts.Books(now, before, LINES)
+    parts = [
+        *([operations.overview(years)] if years else []),
+        operations.operating(books, budget, forecast),
+        accounts.investments(books),
+        accounts.income_statement(books),
+        accounts.balance_sheet(books),
+        accounts.cash_flow(books),
+        *accounts.notes(books),
+        operations.costs(books, budget, forecast, names or {}),
+    ]
+    return [
+        one.table if isinstance(one, Chart) else one for one in parts if not isinstance(one, str)
+    ]
+
+
+def put_in(every, figures) -> list[Table]:
+    """Return the tables with other figures in some cells: {("table.row", column): kronor}."""
+
+    def cell(name, place, old):
+        if (name, place) not in figures:
+            return old
+        return replace(old, value=figures[name, place] * (KR if old.unit is Unit.ORE else 1))
+
+    def changed(table, row):
+        cells = (cell(f"{table.key}.{row.key}", *one) for one in enumerate(row.cells))
+        return replace(row, cells=tuple(cells))
+
+    return [replace(one, rows=tuple(changed(one, row) for row in one.rows)) for one in every]
+
+
+def plain(text: str) -> str:
+    return text.replace("\u00a0", " ")
+
+
+def printed(every, name) -> list[str]:
+    """Return the texts of one row."""
+    key, _, row = name.partition(".")
+    table = next(one for one in every if one.key == key)
+    return [plain(cell.text) for one in table.rows if one.key == row for cell in one.cells]

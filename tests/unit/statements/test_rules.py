@@ -1,0 +1,207 @@
+"""The tables of years unlike the printed ones, the other checks, the annex and the fields."""
+
+from __future__ import annotations
+
+from datetime import date
+
+from app.books.domain.checks import Break
+from app.books.domain.outcome import KeyFigures
+from app.budget.domain.plan import Item
+from app.figures.domain import Count, Gender, Measure, with_usual
+from app.figures.domain.goals import Outcome as Goal
+from app.figures.domain.goals import Verdict
+from app.reports.domain.results import results
+from app.statements.domain import Kind, Statements, accounts, checks, fields, operations
+from app.statements.domain.initiatives import Participation, Reported, annex
+from app.statements.domain.operations import Expected
+from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
+
+LAST = booked(2023, state=900, rent=800, cash=500)
+NOW = booked(2024, on_initiative(1, 600), state=1000, rent=100, cash=900, suppliers=100)
+NAMES = {1: "Växthuset", 2: "Samkraft"}
+
+
+def expected(heading, **named):
+    ore = {Item("individual", name): kronor * KR for name, kronor in named.items()}
+    return Expected(heading, {Item("state"): 1000 * KR, **ore})
+
+
+def texts(faults):
+    return [plain(one.text) for one in faults]
+
+
+def values(found):
+    return {one.name: one.value and plain(one.value) for one in found}
+
+
+def test_what_is_owned_and_borrowed_stands_in_cash_flow_and_investments():
+    before = booked(2023, fixed_assets=100, cash=500, provisions=10)
+    now = booked(
+        2024, state=1000, depreciation=30, fixed_assets=270, cash=1470, provisions=30, long_debt=50
+    )
+    made = tables(now, before)
+    rows = ("non_cash", "investing", "financing", "direct", "change")
+    assert [printed(made, f"cash_flow.{row}")[0] for row in rows] == [
+        "50",
+        "−200",
+        "50",
+        "100",
+        "970",
+    ]
+    assert printed(made, "investments.invested") == ["200", "–"]
+    assert printed(made, "note_5.direct") == ["100", "0"]
+    assert checks.added(made) == []
+
+
+def test_without_investments_there_is_one_sentence():
+    said = accounts.investments(accounts.Books(NOW, None, LINES))
+    assert said == "Förbundet har inte gjort några investeringar under 2024."
+
+
+def test_a_first_year_has_dashes_for_last_year_and_says_what_cannot_be_counted():
+    made = tables(NOW, names=NAMES)
+    assert printed(made, "income_statement.result") == ["300", "–"]
+    assert printed(made, "costs.initiative-1") == ["600", "–"]
+    assert "ingående balanser saknas" in checks.Cells(made).tables["cash_flow"].remark
+    assert checks.added(made) == []
+
+
+def test_a_part_of_a_year_is_set_against_the_budget_by_its_forecast():
+    part = booked(2024, on_initiative(1, 300), month=8, state=500, cash=700)
+    budget, forecast = (
+        expected("Budget 2024", växthuset=650, Ny=50),
+        expected("Prognos 2024", Växthuset=690),
+    )
+    made = tables(part, LAST, budget=budget, forecast=forecast, names=NAMES)
+    assert made[0].columns[1:] == (
+        "Utfall jan–aug 2024",
+        "Budget 2024",
+        "Prognos 2024",
+        "Avvikelse",
+        "Utfall 2023",
+    )
+    assert printed(made, "operating.result") == ["200", "300", "310", "10", "100"]
+    assert printed(made, "costs.initiative-1") == ["300", "650", "690", "−40", "0"]
+    assert printed(made, "costs.named-ny") == ["0", "50", "0", "50", "0"]
+    assert printed(made, "costs.initiative-2") == []
+    assert checks.added(made) == []
+
+
+def test_amounts_lead_to_their_accounts():
+    cells = checks.Cells(tables(NOW, LAST, names=NAMES))
+    assert cells.at("note_2.rent", 1).href == "/bokforing/2023/rader/rent"
+    assert cells.at("income_statement.cost").href == "/bokforing/2024/rader/cost"
+    assert cells.at("costs.initiative-1").href == "/bokforing/2024/insatser/1"
+    assert cells.at("income_statement.depreciation").href == ""
+
+
+def test_rule_add_stops_a_year_that_begins_with_other_cash_than_the_last_ended_with():
+    now = booked(2024, state=1000, cash=1400, opening=booked(2023, cash=400))
+    assert texts(checks.added(tables(now, LAST)))[0] == (
+        "”Likvida medel vid årets början” (Kassaflödesanalys, 2024) är 400 kr, men "
+        "”Kassa och bank” (Balansräkning, 2023-12-31) är 500 kr. Skillnaden är 100 kr."
+    )
+
+
+def test_typed_equity_that_does_not_follow_from_the_year_before_is_a_warning():
+    years = [KeyFigures(2022, result=-50 * KR, equity=400 * KR), KeyFigures(2021, equity=500 * KR)]
+    table = operations.overview([*years, KeyFigures(2020)])
+    (fault,) = checks.added([table])
+    assert table.columns[1:] == ("2022", "2021")
+    assert (fault.stops, fault.href) == (False, "/bokforing/nyckeltal")
+    assert plain(fault.text).endswith("blir 450 kr. Skillnaden är 50 kr.")
+
+
+def test_rule_last_tells_each_change_from_the_signed_report_once():
+    signed = tables(booked(2023, state=900, audit=40, rent=760, cash=500))
+    assert texts(checks.changed(tables(NOW, LAST, names=NAMES), signed, 2024)) == [
+        f"”{row}” (Not 2. Verksamhetens kostnader, 2023) är nu {now} kr, men i den underskrivna "
+        f"årsredovisningen för 2023 står {then} kr. Skillnaden är 40 kr."
+        for row, now, then in (("Lokalhyra", 800, 760), ("Revisionsarvoden", 0, 40))
+    ]
+    assert not [*checks.changed(tables(NOW, LAST, names=NAMES), tables(LAST), 2024)]
+    assert not [*checks.changed(tables(NOW, LAST, names=NAMES), [], 2024)]
+    assert not [*checks.changed(tables(NOW, names=NAMES), signed, 2024)]
+
+
+def test_rule_paid_sets_what_is_paid_against_what_is_booked():
+    assert not [*checks.unbooked(NOW, {1: 600 * KR + 40, 2: 0}, NAMES)]
+    assert not [*checks.unbooked(NOW, {2: 0}, NAMES)]  # nobody knows what the first was paid
+    assert texts(checks.unbooked(NOW, {1: 600 * KR, 2: 75 * KR}, NAMES)) == [
+        "Samkraft: 0 kr är bokfört, men i Klubba är 75 kr utbetalt för 2024. Skillnaden är 75 kr."
+    ]
+    (fault,) = checks.unbooked(LAST, {1: KR, 2: KR}, NAMES)
+    assert "kan därför inte stämmas av" in fault.text
+
+
+def test_rule_books_and_rule_place_name_the_accounts():
+    (fault,) = checks.broken(2024, [Break("1930", "Bank", 500 * KR, 400 * KR)])
+    assert (fault.rule, fault.stops, "1930 Bank" in fault.text) == ("BOOKS", False, True)
+    many = checks.unplaced([*"abcdefg"], "/fil")
+    assert many.stops
+    assert many.text.endswith("a, b, c, d, e och 2 till.")
+    assert not checks.unplaced([], "/fil").stops
+
+
+def test_rule_eq_points_out_equity_over_its_share_of_the_contributions():
+    made = tables(NOW, LAST, names=NAMES)
+    assert not [*checks.large_equity(made, 80)]
+    assert texts(checks.large_equity(made, 20))[0].endswith("600 kr över förbundets gräns på 20 %.")
+    assert not [*checks.large_equity(tables(booked(2024, cash=5)), 20)]
+
+
+def test_fields_say_what_the_tables_say():
+    made = tables(NOW, LAST, budget=expected("Budget 2024", Växthuset=650), names=NAMES)
+    said = values([*fields.of_books(made), *fields.of_whole_year(made), *fields.of_year(2024)])
+    assert (
+        said.items()
+        >= {
+            "kostnader": "700 kr",
+            "resultat.i_fjol": "100 kr",
+            "soliditet": "89 %",
+            "andel.insatser": "86 % av verksamhetens kostnader",
+            "avvikelse": "−50 kr",
+            "anstallda": None,
+            "ar.nasta": "2025",
+        }.items()
+    )
+    assert set(values(fields.of_books([])).values()) == {None}
+
+
+def reported(women, men):
+    day = date(2024, 12, 31)
+    counts = [
+        Count(Measure.NEW, day, day, women, Gender.WOMEN),
+        Count(Measure.NEW, day, day, men, Gender.MEN),
+        Count(Measure.ENDED, day, day, 10, Gender.WOMEN, "work"),
+    ]
+    goals = [Goal("Fler i arbete", "Andel", "40 %", "", "10 av 10", 10, 10, Verdict.REACHED, "")]
+    initiatives = [
+        Reported(1, "Växthuset", "", goals, True),
+        Reported(2, "Samkraft", "", (), False),
+    ]
+    return Participation(
+        2024, initiatives, results({1: counts}, with_usual([]), year=2024, least=5), "", ()
+    )
+
+
+def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_reported():
+    parts = annex(reported(20, 8))
+    made = Statements(Kind.ANNUAL, 2024, {"initiatives": parts}).tables
+    assert parts[0] == "Utan rapport för året: Samkraft."
+    assert printed(made, "participants.total") == ["28", "20", "8", "10", "10", "18"]
+    assert printed(made, "reasons.Arbete") == ["10"]
+    assert printed(made, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10", "Uppnått"]
+    assert (
+        values(fields.of_reports(reported(20, 8)))["andel.kvinnor"] == "20 av 28 deltagare (71 %)"
+    )
+
+
+def test_rule_small_holds_in_the_annex_and_in_the_fields():
+    made = Statements(Kind.ANNUAL, 2024, {"initiatives": annex(reported(20, 3))}).tables
+    assert printed(made, "participants.total")[:3] == ["23", "dolt", "dolt"]
+    assert checks.Cells(made).value("participants.total", 2) is None
+    said = values(fields.of_reports(reported(20, 3)))
+    assert [said[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
+        None
+    ] * 3
