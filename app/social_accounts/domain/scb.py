@@ -6,13 +6,14 @@ written only where they change.
 """
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import lru_cache
 
 from app.figures.domain import GENDERS, Gender
 from app.figures.domain.showing import number
-from app.kernel import texts
 from app.kernel.errors import DomainError
+from app.kernel.texts import folded, one_line
 from app.social_accounts.domain.equivalents import (
     NATION,
     Figures,
@@ -55,11 +56,14 @@ _MONTH = re.compile(
     r"(?<!\w)(20\d\d) ?[m-](0[1-9]|1[0-2])(?:-01(?: 00:00(?::00)?)?)?(?![\w-])", re.IGNORECASE
 )
 _VARIABLE = re.compile("region|kommun|kön|ålder(?:sgrupp)?|månad|tid|tabellinnehåll", re.IGNORECASE)
+_TOTAL = re.compile("total|summa|s:a", re.IGNORECASE)  # a row that somebody has added
 _NOT_A_NAME = re.compile(r"^[\d+ -]+|[ ,]*(?:\(?\d\)|\*+)?[ ,]*$")  # codes, marks of footnotes
 _MISSING = re.compile(r"\.+|…|-")
 _WHOLE = re.compile(r"(\d{1,3}(?:[ .,']\d{3})+|\d+)(?:[.,](\d{1,2}|\d{4,}))?")
 _VALUE = re.compile(r"[-+]?\d[\d .,']*%?|\.+|…|-")
+_HEAD_ROWS = 50
 _Labels = dict[str, str]
+_Rows = Sequence[Sequence[str]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,6 +74,7 @@ class Understood:
     remarks: tuple[str, ...]
 
 
+@lru_cache(maxsize=1024)
 def _labels(cell: str) -> _Labels:
     """Return the values of variables that a cell names; what is left of it is a region."""
     found = {}
@@ -82,55 +87,93 @@ def _labels(cell: str) -> _Labels:
             found.setdefault(variable, value)
             cell = pattern.sub("", cell)
     name = place_of(_NOT_A_NAME.sub("", " ".join(cell.split())))
-    if name[:1].isalpha() and not _VARIABLE.fullmatch(name):
+    if name[:1].isalpha() and not (_VARIABLE.fullmatch(name) or _TOTAL.fullmatch(name)):
         found["region"] = name if name not in {name.upper(), name.lower()} else name.title()
     return found
 
 
-def _first_value(row: Sequence[str]) -> int | None:
-    """Return where a row's numbers begin: after its names, among which codes may stand."""
-    names = [at for at, cell in enumerate(row) if cell and not _VALUE.fullmatch(cell)]
-    known = [at for at in names if _labels(row[at]).keys() - {"region"}] or names[:1]
-    after = range(known[-1] + 1, len(row)) if known else ()
-    return next((at for at in after if _VALUE.fullmatch(row[at])), None)
+def _is_known(cell: str) -> bool:
+    """Say whether a cell names a month, an age, a gender or what is counted."""
+    return bool(_labels(cell).keys() - {"region"})
 
 
-def _is_head(row: Sequence[str]) -> bool:
-    named = (_labels(cell).keys() - {"region"} or _VARIABLE.fullmatch(cell) for cell in row[1:])
-    return any(named)
+def _is_text(cell: str) -> bool:
+    return bool(cell) and not _VALUE.fullmatch(cell)
 
 
-def _heads(rows: Sequence[Sequence[str]], first: int, width: int) -> list[_Labels]:
-    """Return what stands over each column of numbers; a heading holds until the next one."""
-    heads: list[_Labels] = [{} for _ in range(first, width)]
+def _first_row(rows: _Rows) -> int | None:
+    """Return the first row that has names and numbers, and headings somewhere above it."""
+    headed = False
+    for n, row in enumerate(rows[:_HEAD_ROWS]):
+        if headed and any(map(_is_text, row)) and any(map(_VALUE.fullmatch, row)):
+            return n
+        headed = headed or any(_is_known(one) or _VARIABLE.fullmatch(one) for one in row[1:])
+    return None
+
+
+def _heads(rows: _Rows, columns: Iterable[int]) -> dict[int, _Labels]:
+    """Return what stands over some columns; a heading holds until the next one."""
+    heads: dict[int, _Labels] = {at: {} for at in columns}
     for row in rows:
         last: _Labels = {}
-        for at in range(first, width):
-            last = _labels(row[at]) if row[at:] and row[at] else last
-            heads[at - first] |= last
+        for at in heads:
+            last = _labels(row[at]) if row[at] else last
+            heads[at] |= last
     return heads
 
 
-def _cells(rows: Sequence[Sequence[str]]) -> Iterator[tuple[int, _Labels, str]]:
+@dataclass(frozen=True, slots=True)
+class _Layout:
+    """The columns that name a row, and what stands over each column of numbers."""
+
+    names: Sequence[int]
+    region: int | None
+    heads: Mapping[int, _Labels]
+
+
+def _layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
+    first = body[0]
+    texts = [at for at, cell in enumerate(first) if _is_text(cell)]
+    above = [row for row in above if any(row[texts[0] + 1 :])]  # a title heads no column
+    names = [at for at in texts if _is_known(first[at])]
+    rest = [at for at in texts if at not in names and not any(_is_known(r[at]) for r in above)]
+
+    def is_ours(at: int) -> bool:
+        found = {_labels(row[at]).get("region", "") for row in body}
+        return NATION in found or bool(among(found, places))
+
+    # Beside the regions there may be somebody's own column of remarks, and SCB's codes.
+    region = max(rest, key=is_ours, default=None)
+    heads = _heads(above, (at for at in range(len(first)) if at not in {*names, *rest}))
+    numbers = {at: head for at, head in heads.items() if head.keys() - {"region"}}
+    if region is None or not numbers:
+        numbers = {at: head for at, head in heads.items() if head}
+    return _Layout(names, region, numbers)
+
+
+def _cells(rows: _Rows, places: Collection[str]) -> Iterator[tuple[int, _Labels, str]]:
     """Yield every cell of the table's body with its row's number and all that names it."""
-    top = next((n for n, row in enumerate(rows) if _is_head(row)), len(rows))
-    starts = ((n, _first_value(rows[n])) for n in range(top + 1, min(len(rows), top + 50)))
-    body, first = next(((n, at) for n, at in starts if at), (0, 0))
-    if not body:
+    start = _first_row(rows)
+    if start is None:
         return
-    heads = _heads(rows[:body], first, max(map(len, rows[: body + 1])))
-    known: dict[str, _Labels] = {}
+    width = max(map(len, rows[: start + 1]))
+    rows = [[*row[:width], *[""] * (width - len(row))] for row in rows]
+    layout = _layout(rows[:start], rows[start:], places)
     before: _Labels = {}
-    for n, row in enumerate(rows[top:], top + 1):
-        for cell in filter(None, row[:first]):
-            before |= known[cell] if cell in known else known.setdefault(cell, _labels(cell))
-        if n > body and any(map(_VALUE.fullmatch, row[first:])):  # else a heading or a footnote
-            for head, cell in zip(heads, row[first:], strict=False):
-                yield n, head | before, cell
+    for n, row in enumerate(rows[start:], start + 1):
+        own = [_labels(row[at]) for at in layout.names]
+        for labels in own:
+            before |= {key: value for key, value in labels.items() if key != "region"}
+        if layout.region is not None and row[layout.region]:
+            before["region"] = _labels(row[layout.region]).get("region", "")
+        cells = {at: row[at] for at in layout.heads if row[at]}
+        named = len(own) > 1 and all(_is_known(row[at]) for at in layout.names)
+        if named or any(map(_VALUE.fullmatch, cells.values())):  # else a heading or a footnote
+            yield from ((n, layout.heads[at] | before, cell) for at, cell in cells.items())
 
 
 def _count(row: int, cell: str) -> int | None:
-    if not cell or _MISSING.fullmatch(cell):
+    if _MISSING.fullmatch(cell):
         return None
     found = _WHOLE.fullmatch(cell)
     if found is None or len(digits := re.sub(r"\D", "", found[1])) > 9:  # noqa: PLR2004
@@ -147,13 +190,13 @@ def _lacks(what: str) -> DomainError:
     return DomainError("equivalents.lacks", field="file", what=what)
 
 
-def _by_month(rows: Sequence[Sequence[str]]) -> dict[Key, dict[str, int | None]]:
+def _by_month(rows: _Rows, places: Collection[str]) -> dict[Key, dict[str, int | None]]:
     found: dict[Key, dict[str, int | None]] = {}
     seen: set[str] = set()
-    for n, labels, cell in _cells(rows):
+    for n, labels, cell in _cells(rows, places):
         seen |= labels.keys()
         content = labels.get("content", "share")
-        if {"month", "region"} - labels.keys() or labels.get("age", _AGES) != _AGES:
+        if not (labels.get("month") and labels.get("region")) or labels.get("age", _AGES) != _AGES:
             continue
         year, month = map(int, labels["month"].split("-"))
         key = labels["region"], Gender(labels.get("gender", Gender.ALL)), year, month
@@ -173,13 +216,13 @@ def _sum(contents: dict[str, int | None]) -> int | None:
     return contents.get(_SUM, sum(benefits) if len(benefits) == len(_BENEFITS) else None)
 
 
-def read(rows: Sequence[Sequence[str]], places: Collection[str]) -> Understood:
+def read(rows: _Rows, places: Collection[str]) -> Understood:
     """Read the rows of a file; ``places`` are the association's kommuner.
 
     Raises:
         DomainError: on ``file``, naming what is missing or cannot be right.
     """
-    months = _by_month([[texts.one_line(texts.folded(cell)) for cell in row] for row in rows])
+    months = _by_month([[one_line(folded(cell)) for cell in row] for row in rows], places)
     regions = list(dict.fromkeys(key[0] for key in months))
     ours, remarks = among(regions, places), []
     if len(regions) > MOST_REGIONS:

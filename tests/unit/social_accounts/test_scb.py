@@ -77,8 +77,13 @@ LAYOUTS = {
     "commas": WIDE.encode("cp1252"),
     "commas under a title": f'"{TITLE}"\r\n\r\n{WIDE}'.encode("utf-8-sig"),
     "tabs": WIDE.replace(",", "\t").replace("-6", "–6").encode("utf-16"),
+    "a sum of one's own": f"{WIDE}Summa,,,1,2,3,4,\n".encode(),
     "a number a row": LONG.encode(),
     "excel": workbook([["Om tabellen"]], SHEET),
+    "a column of one's own": workbook([["", "Kollad" if row[4:] else "", *row] for row in SHEET]),
+    "columns the other way": "\n".join(
+        ";".join(reversed(line.split(";"))) + ";" for line in LONG.splitlines()
+    ).encode(),
     "regions as columns": REGIONS_OVER.encode(),
 }
 
@@ -136,6 +141,7 @@ def test_of_the_whole_country_only_the_members_are_kept():
         (WIDE.replace("900,", "9000,"), "over_whole", "Boden, män, januari 2020"),
         (WIDE.replace("900,", "9oo,"), "unreadable", "9oo"),
         (WIDE.replace("M01", "").replace("M02", ""), "no_table", ""),
+        (LONG.replace(";910", ";#SAKNAS!"), "unreadable", "#SAKNAS!"),
         ("", "no_table", ""),
         (MANY, "too_many", "30"),
         ("%PDF-1.7", "not_read", "ingen tabell"),
