@@ -3,14 +3,37 @@
 from flask import Flask
 
 from app.applications.queries.deciding import budgeted
-from app.budget import domain, queries
+from app.budget import domain, policies, queries
+from app.budget.routes import consulting, contributions, outlook, versions
 from app.budget.services import adopting
-from app.kernel import errors
-from app.registry.services import decision_recorded
+from app.kernel import errors, menu
+from app.kernel.hooks import tasks
+from app.registry.services import case_panels, decision_recorded
+
+_PLACES = (
+    ("Läget", "outlook", 36, ()),
+    ("Budget", "budget", 37, ("consultation.",)),
+    ("Bidrag", "contributions", 38, ()),
+)
 
 
-def init_app(app: Flask) -> None:  # noqa: ARG001
+def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
+    for part in (outlook, versions, contributions, consulting):
+        app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
+    tasks.subscribe(versions.tasks)
+    case_panels.subscribe(versions.case_panel)
+    for label, name, order, more in _PLACES:
+        menu.add_place(
+            app,
+            "Ekonomi",
+            label,
+            f"{name}.index",
+            order=order,
+            needed=policies.FOLLOW_BUDGET,
+            lists=(f"{name}.year",),
+            covers=(f"{name}.", *more),
+        )

@@ -24,7 +24,7 @@ from app.budget.domain.plan import (
     is_contribution,
     shown_sign,
 )
-from app.figures.domain.exhibits import Row, Table, Weight
+from app.figures.domain.exhibits import Cell, Row, Table, Weight
 from app.figures.domain.showing import percent
 from app.kernel.money import HARD_SPACE, kronor
 from app.kernel.words import day_words
@@ -166,6 +166,15 @@ class Outlook:
     entries: Sequence[Entry]
     booked_to: date | None
     closed: bool  # the books of the whole year are in
+    budget: str = ""  # which version
+
+    @property
+    def sources(self) -> str:
+        """Say which budget it is, and how far the books go."""
+        budget = f"Budgeten är {self.budget}." if self.budget else "Året har ingen budget."
+        if self.booked_to is None:
+            return f"{budget} Ingen bokföring är inläst."
+        return f"{budget} Bokfört till och med {self.booked_to}."
 
     def by_line(self, column: Column = Column.FORECAST) -> dict[str, int]:
         """Return a column by the key of the line."""
@@ -204,6 +213,22 @@ class Outlook:
         whole = (Column.BUDGET, Column.BOOKED, Column.FORECAST)
         return [*found, Sum(RESULT, "Resultat", every, columns=whole)]
 
+    @property
+    def grounds(self) -> Table:
+        """Return every post of the four columns that are facts, for whoever checks the table."""
+        facts = [Column.BUDGET, Column.GRANTED, Column.PAID, Column.BOOKED]
+        rows = tuple(
+            Row(
+                entry.key,
+                entry.label,
+                (Cell(COLUMN_WORDS[column]), Cell(one.text), Cell(str(one.day or "")), amount(one.ore)),
+            )
+            for entry in self.entries
+            for column in facts
+            for one in entry.of(column)
+        )
+        return Table("grounds", "Underlag", ("Post", "Kolumn", "Vad", "Datum", "Kronor"), rows)
+
     def table(self, href: Callable[[str, Column], str] = lambda _row, _column: "") -> Table:
         """Return the table; ``href`` gives the address of the posts behind a cell."""
         rows = tuple(
@@ -228,15 +253,14 @@ class Outlook:
 
 
 def outlook(
-    year: int, posts: Iterable[Post], lines: Mapping[str, Line], booked_to: date | None = None
+    year: int, posts: Iterable[Post], lines: Mapping[str, Line], booked_to: date | None = None, budget: str = ""
 ) -> Outlook:
     """Return a year's rows with forecast and remainder; no remainder without a budget."""
     entries = _entries(posts, lines)
     closed = booked_to == date(year, 12, 31)
-    has_budget = any(one.of(Column.BUDGET) for one in entries)
     for entry in entries:
-        entry.posts += [_forecast(entry, closed=closed), *(_left(entry) if has_budget else ())]
-    return Outlook(year, entries, booked_to, closed)
+        entry.posts += [_forecast(entry, closed=closed), *(_left(entry) if budget else ())]
+    return Outlook(year, entries, booked_to, closed, budget)
 
 
 def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, Line], day: date) -> str:

@@ -19,7 +19,7 @@ K = TypeVar("K")
 YEARS = range(3)  # the year of the budget, and its two plan years
 FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
 MOST_ROWS = 200
-NOTHING = (0, 0, 0)
+NOTHING: tuple[int, ...] = (0, 0, 0)
 
 
 class BudgetState(StrEnum):
@@ -114,6 +114,29 @@ def in_order(items: Iterable[Item], lines: Mapping[str, Line]) -> list[Item]:
     """Return rows as they are printed: by line, named parts before the rest of it."""
     order = list(lines)
     return sorted(items, key=lambda one: (order.index(one.line), not one.name, folded(one.name)))
+
+
+def grouped(items: Iterable[Item], lines: Mapping[str, Line]) -> dict[Group, list[Item]]:
+    """Return the same under their headings."""
+    every = in_order(items, lines)
+    return {one: [item for item in every if group_of(lines[item.line]) is one] for one in Group}
+
+
+def to_write(amounts: Amounts, granted: Iterable[Item], lines: Mapping[str, Line]) -> Amounts:
+    """Return a draft with an empty row for every line, and for each initiative that it lacks."""
+    found = dict.fromkeys(map(Item, lines), NOTHING) | dict(amounts)
+    lacking = [item for item in granted if not any(one.is_same(item) for one in found)]
+    return dict.fromkeys(lacking, NOTHING) | found
+
+
+def sums(lines: Mapping[str, Line]) -> dict[str, dict[str, int]]:
+    """Return the sums that are watched while a budget is written, each with its lines' signs."""
+    return {
+        "Intäkter": {key: 1 for key, one in lines.items() if one.section is Section.INCOME},
+        "Kostnader": {key: 1 for key, one in lines.items() if one.section is Section.COST},
+        "Varav insatser": dict.fromkeys(FRAME_LINES, 1),
+        "Resultat": {key: -one.section.sign for key, one in lines.items()},
+    }
 
 
 def check(amounts: Amounts, lines: Mapping[str, Line]) -> None:
@@ -221,12 +244,11 @@ class Plan:
     def table(self) -> Table:
         """Return it as it is printed."""
         rows: list[Row] = []
-        items = in_order(self.amounts, self.lines)
-        for group, heading in GROUP_WORDS.items():
+        for group, items in grouped(self.amounts, self.lines).items():
+            heading = GROUP_WORDS[group]
             own = {
                 item: [ore * shown_sign(self.lines[item.line]) for ore in self.amounts[item]]
                 for item in items
-                if group_of(self.lines[item.line]) is group
             }
             if own:
                 rows.append(Row(f"{group}-rubrik", heading, weight=Weight.HEADING))

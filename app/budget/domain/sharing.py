@@ -14,6 +14,7 @@ from app.books.domain.lines import STATE, member_key
 from app.budget.domain import amount
 from app.figures.domain.exhibits import Cell, Row, Table, Weight
 from app.figures.domain.showing import number
+from app.kernel import reading
 from app.kernel.errors import DomainError
 from app.kernel.money import HARD_SPACE, kronor
 
@@ -115,10 +116,16 @@ def _weights(group: Sequence[Member], basis: Basis, keys: Mapping[int, int]) -> 
     return weights
 
 
-def read_per_cent(text: str) -> int | None:
-    """Read "52", "16,75 %" or "5.5" as millionths; None for anything else."""
+def read_key(text: str, basis: Basis) -> int:
+    """Read "74 402" as inhabitants, or "16,75 %" as millionths; raises UnreadableError."""
+    if basis is Basis.INHABITANTS:
+        return reading.whole(text.casefold().removesuffix("invånare"))
     found = _PER_CENT.fullmatch(" ".join(text.casefold().split()))
-    return int(Decimal(found[1].replace(",", ".")) * WHOLE / 100) if found else None
+    if found is None:
+        raise reading.UnreadableError(
+            "Skriv andelen i procent med högst fyra decimaler, eller välj Antal invånare."
+        )
+    return int(Decimal(found[1].replace(",", ".")) * WHOLE / 100)
 
 
 def key_words(key: int, basis: Basis, *, unit: bool = True) -> str:

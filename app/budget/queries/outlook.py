@@ -175,9 +175,10 @@ def _own_posts(session: Session, year: int, known: _Initiatives) -> list[Post]:
 def _whole(
     session: Session, year: int, known: _Initiatives, own: Sequence[Post], lines: Mapping[str, Line]
 ) -> Outlook:
-    outcome = books.outcome(session, year)
-    posts = [*_budgeted(queries.plan(session, year), known), *own, *_booked(outcome, known)]
-    return rules.outlook(year, posts, lines, outcome.ends_on if outcome else None)
+    outcome, plan = books.outcome(session, year), queries.plan(session, year)
+    posts = [*_budgeted(plan, known), *own, *_booked(outcome, known)]
+    booked_to = outcome.ends_on if outcome else None
+    return rules.outlook(year, posts, lines, booked_to, plan.words if plan else "")
 
 
 def outlook(session: Session, year: int) -> Outlook:

@@ -1,0 +1,293 @@
+"""Forms of the budget, the contributions and samråd; most get their fields from rows or members."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, TypeAlias, TypeVar
+
+from werkzeug.datastructures import MultiDict
+from wtforms import BooleanField, Field, RadioField, SelectField
+from wtforms.validators import InputRequired
+
+from app.books.domain.lines import Line
+from app.budget.domain import pasting, sharing
+from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
+from app.budget.domain.plan import MOST_ROWS, YEARS, Amounts, Item, folded
+from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, Request, Standing
+from app.economy.domain import GIROS
+from app.kernel import clock, reading
+from app.kernel.errors import DomainError
+from app.kernel.forms import (
+    Day,
+    EmailAddress,
+    Form,
+    LongText,
+    Money,
+    Text,
+    ValidationError,
+    Version,
+    chosen_id,
+)
+from app.kernel.money import kronor
+
+F = TypeVar("F", bound=Form)
+Sent: TypeAlias = "MultiDict[str, str] | None"
+_MESSAGE, _VIEW = 2000, 10_000  # characters
+_NAME = 120
+
+
+def _with(kind: type[F], fields: Mapping[str, Field], *args: Any, **data: Any) -> F:
+    """Return a form with more fields than its class has."""
+    made: type[F] = type(kind.__name__, (kind,), dict(fields))
+    return made(*args, **data)
+
+
+class ActForm(Form):
+    """Something done to what the page showed."""
+
+    version = Version()
+
+    @property
+    def seen(self) -> int:
+        """Return the version that the page showed."""
+        return self.version.data or 0
+
+
+class BudgetForm(ActForm):
+    """The amounts of a draft: its rows, and some empty ones to name."""
+
+    comment = LongText(
+        "Kommentar till styrelsen",
+        limit=_VIEW,
+        description="Vad budgeten bygger på, eller varför den revideras. Står i dokumentet.",
+    )
+    pasted = LongText(
+        "Rader från Excel",
+        description="Kopiera tabellen med namnen och rubrikraden. Summarader hoppas över.",
+    )
+    whole = BooleanField("Tabellen är hela budgeten: töm de rader som inte finns med", default=True)
+
+    items: Sequence[Item]
+    lines: Mapping[str, Line]
+    extra: range
+
+    def _years(self, names: Iterable[str]) -> tuple[int, ...]:
+        return tuple(self[name].data or 0 for name in names)
+
+    def amounts(self) -> Amounts:
+        """Return what is typed; raises DomainError on a new row that cannot be told apart."""
+        found = {item: self._years(map(item.field, YEARS)) for item in self.items}
+        for row in (f"new-{number}" for number in self.extra):
+            years = self._years(f"{row}-{at}" for at in YEARS)
+            item = Item(self[f"{row}-line"].data or "", self[f"{row}-name"].data or "")
+            if not any(years):
+                continue
+            if not item.name:
+                raise DomainError("budget.no_name", field=f"{row}-name")
+            if not item.line:
+                raise DomainError("budget.no_line", field=f"{row}-line", row=item.name)
+            if any(one == item or one.is_same(item) for one in found):
+                raise DomainError("budget.twice", field=f"{row}-name", row=item.name)
+            found[item] = years
+        return found
+
+    def with_pasted(self, sent: MultiDict[str, str], rows: Mapping[str, Mapping[int, int]]) -> Any:
+        """Return what was sent with pasted rows in their places; unknown ones become new rows."""
+        typed, known = MultiDict(sent), pasting.names(self.items, self.lines)
+        typed["pasted"], years = "", {at for one in rows.values() for at in one}
+        if self.whole.data:
+            for name in (item.field(at) for item in self.items for at in years):
+                typed[name] = ""
+        free = max((at + 1 for at in self.extra if typed.get(f"new-{at}-name")), default=0)
+        sums: dict[str, int] = {}
+        for label, amounts in rows.items():
+            if (item := known.get(folded(label))) is None:
+                typed[f"new-{free}-name"], free = label, free + 1
+            for at, ore in amounts.items():
+                name = item.field(at) if item else f"new-{free - 1}-{at}"
+                sums[name] = sums.get(name, 0) + ore
+                typed[name] = kronor(sums[name], unit=False) if sums[name] else ""
+        return typed
+
+
+def _whole_kronor(_form: Form, field: Field) -> None:
+    if field.data and (field.data < 0 or field.data % 100):
+        raise ValidationError("Skriv hela kronor utan minustecken, också för en kostnad.")
+
+
+class _Amount(Money):
+    """A cell of a table: what is wrong with it is said above the form, so it names itself."""
+
+    def post_validate(self, form: Form, validation_stopped: bool) -> None:  # noqa: ARG002, FBT001
+        """Put the row and the year before each sentence."""
+        self.errors = [f"{self.label.text}: {one}" for one in self.errors]
+
+
+def _cell(label: str, ore: int = 0) -> Field:
+    return _Amount(label, [_whole_kronor], default=ore or None)
+
+
+def budget_form(
+    year: int,
+    amounts: Amounts,
+    lines: Mapping[str, Line],
+    sent: Sent,
+    more: int,
+    **data: Any,
+) -> BudgetForm:
+    """Return the form with a row for each of ``amounts``, and at least ``more`` new rows."""
+    numbers = [chosen_id(name.split("-")[1]) for name in sent or () if name.startswith("new-")]
+    extra = range(min(max(numbers, default=-1) + 1 + more, MOST_ROWS))
+    fields = {
+        item.field(at): _cell(f"{item.label(lines)} {year + at}", years[at])
+        for item, years in amounts.items()
+        for at in YEARS
+    }
+    choices = {"": "Välj rad"} | {key: one.name for key, one in lines.items()}
+    for number in extra:
+        fields[f"new-{number}-name"] = Text(f"Namn på ny rad {number + 1}", limit=_NAME)
+        fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
+        fields |= {
+            f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in YEARS
+        }
+    form = _with(BudgetForm, fields, sent, **data)
+    form.items, form.lines, form.extra = list(amounts), lines, extra
+    return form
+
+
+class ProposeForm(ActForm):
+    """Which meeting decides."""
+
+    meeting = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=chosen_id)
+
+
+class DecisionForm(ActForm):
+    """A decision that was taken outside Klubba."""
+
+    day = Day("Beslutsdag", "Ange dagen då styrelsen beslutade.")
+    reference = Text("Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME)
+
+
+class KeyForm(ActForm):
+    """A year's total, and the key of those who share a part."""
+
+    total = Money(
+        "Bidragen sammanlagt",
+        [InputRequired("Skriv vad medlemmarna bidrar med sammanlagt.")],
+        description="Från alla medlemmar för hela året, alltså dubbelt så mycket som statens del.",
+    )
+    basis = RadioField("Nyckeln anges i", choices=BASIS_WORDS, default=Basis.PER_CENT)
+    members: Sequence[Member]
+
+    def keys(self) -> dict[int, int]:
+        """Return the keys that are typed; what cannot be read is told beside its field."""
+        found = {}
+        for member in (one for one in self.members if self[f"key-{one.id}"].data):
+            field = self[f"key-{member.id}"]
+            try:
+                found[member.id] = sharing.read_key(field.data, Basis(self.basis.data))
+            except reading.UnreadableError as error:
+                field.errors = [f"{member.name}: {error}"]
+        return found
+
+
+def key_form(members: Sequence[Member], typed: Mapping[int, str], **data: Any) -> KeyForm:
+    """Return the form with a field for each member that needs a key."""
+    fields = {
+        f"key-{one.id}": Text(
+            one.name, f"Skriv nyckeltalet för {one.name}.", default=typed.get(one.id)
+        )
+        for one in members
+    }
+    form = _with(KeyForm, fields, **data)
+    form.members = members
+    return form
+
+
+class RequestForm(ActForm):
+    """What is asked of each member, by when and to which account."""
+
+    due_on = Day("Sista dag att betala", "Ange sista dag att betala.")
+    giro_kind = RadioField("Förbundets konto", choices={one: one for one in GIROS})
+    giro = Text("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
+    message = LongText("Egna ord i brevet", limit=_MESSAGE)
+
+    def asking(self, standings: Iterable[Standing]) -> Request:
+        """Return the request; a member without an amount is not asked."""
+        asked = {
+            one.member_id: (ore, self[f"email-{one.member_id}"].data or "")
+            for one in standings
+            if (ore := self[f"ore-{one.member_id}"].data)
+        }
+        account = self.giro_kind.data, self.giro.data or ""
+        return Request(asked, self.due_on.data, *account, self.message.data or "")
+
+
+def request_form(
+    standings: Iterable[Standing], emails: Mapping[int, str], parts: int, **data: Any
+) -> RequestForm:
+    """Return the form filled with the next of some equal parts of each contribution."""
+    fields: dict[str, Field] = {}
+    for one in standings:
+        fields[f"ore-{one.member_id}"] = Money("Belopp", default=one.part(parts) or None)
+        fields[f"email-{one.member_id}"] = EmailAddress("E-post", default=emails.get(one.member_id))
+    return _with(RequestForm, fields, **data)
+
+
+class ReceiveForm(ActForm):
+    """Money that has come."""
+
+    ore = Money("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
+    day = Day("Betalningsdag", "Ange dagen då pengarna kom in.")
+
+
+class DecidedForm(ActForm):
+    """What a member has decided itself."""
+
+    decided = Money("Beslutat belopp", [InputRequired("Skriv vad medlemmen bidrar med.")])
+    reference = Text("Medlemmens beslut", description="Till exempel Kommunfullmäktige § 112.")
+
+
+class SendOutForm(Form):
+    """The proposal to every member."""
+
+    due_on = Day("Sista dag att svara", "Ange sista dag att svara.")
+    message = LongText(
+        "Egna ord till medlemmarna",
+        limit=_MESSAGE,
+        description="Till exempel tid och plats, om ni också träffas.",
+    )
+
+
+def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: Any) -> SendOutForm:
+    """Return the form with an address for each member."""
+    fields = {f"email-{m.id}": EmailAddress(m.name, default=emails.get(m.id)) for m in members}
+    return _with(SendOutForm, fields, **data)
+
+
+class LinkForm(ActForm):
+    """Where a new link goes."""
+
+    email = EmailAddress("E-post", "Skriv adressen som länken ska gå till.")
+
+
+class AnswerForm(ActForm):
+    """A member's view, by its link."""
+
+    stance = RadioField("Svar", [InputRequired("Välj ett svar.")], choices=STANCE_WORDS)
+    text = LongText(
+        "Synpunkter", limit=_VIEW, description="Svaret går till styrelsen och är allmän handling."
+    )
+    answered_by = Text("Namn och befattning", "Skriv vem som svarar för medlemmen.", limit=_NAME)
+
+    @property
+    def answer(self) -> Answer:
+        """Return what is said."""
+        day = self["answered_on"].data if "answered_on" in self else clock.today()
+        return Answer(Stance(self.stance.data), self.text.data or "", self.answered_by.data or "", day)
+
+
+class TypedAnswerForm(AnswerForm):
+    """The same when it came by letter, or was said at a meeting."""
+
+    answered_on = Day("Dag då svaret kom", "Ange dagen då svaret kom.")

@@ -1,0 +1,183 @@
+"""Pages of medlemssamråd: the office's, and the one that a member's link opens."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import timedelta
+
+from flask import Blueprint, render_template, request
+
+from app.budget import documents, forms, queries
+from app.budget.domain.consulting import STANCE_WORDS, summary
+from app.budget.models import Consultation, MemberView
+from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
+from app.budget.routes import BOTH, press
+from app.budget.services import consulting
+from app.documents.domain import DOCX
+from app.figures.services import as_word
+from app.kernel import clock, db, history
+from app.kernel.actor import Actor
+from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.web import Answer, download, download_stored, see_done, see_other
+
+pages = Blueprint("consultation", __name__, url_prefix="/samrad")
+_MEMBER = "/<int:year>/medlemmar/<int:member_id>"
+_TO_ANSWER = timedelta(days=21)
+
+
+def _found(year: int) -> Consultation:
+    return db.required(queries.consultation(db.session(), queries.known_year(year)))
+
+
+@pages.get("/<int:year>")
+@requires(SEE_BUDGET)
+def year(year: int) -> Answer:
+    """Show what the members have answered, or how the proposal is sent to them."""
+    session = db.session()
+    found = queries.consultation(session, queries.known_year(year))
+    if found is None:
+        return _send_page(year, _send_form(year))
+    now = queries.plan(session, year, newest=True)
+    sent = queries.consulted_plan(session, found)
+    return render_template(
+        "budget/consultation.html",
+        year=year,
+        found=found,
+        summary=summary([one.answer for one in found.views]),
+        words=STANCE_WORDS,
+        changed=now and now.id == sent.id and now.amounts != sent.amounts,
+        decided=queries.adopted(session, year),
+        day=clock.today(),
+        handles=acting().may(HANDLE_BUDGET),
+        events=history.events(session, found),
+    )
+
+
+def _send_form(year: int) -> forms.SendOutForm:
+    session = db.session()
+    members, emails = queries.members(session, year), queries.addresses(session)
+    return forms.send_out_form(members, emails, due_on=clock.today() + _TO_ANSWER)
+
+
+def _send_page(year: int, form: forms.SendOutForm) -> Answer:
+    return form.rendered(
+        "budget/send_out.html",
+        year=year,
+        draft=queries.open_version(db.session(), year),
+        members=queries.members(db.session(), year),
+        handles=acting().may(HANDLE_BUDGET),
+    )
+
+
+@pages.post("/<int:year>")
+@requires(HANDLE_BUDGET)
+def send_out(year: int) -> Answer:
+    """Send the proposal to the members."""
+    form = _send_form(queries.known_year(year))
+    if form.validate_on_submit():
+        members = queries.members(db.session(), year)
+        emails = {one.id: form[f"email-{one.id}"].data or "" for one in members}
+        if form.does(
+            consulting.send_out,
+            actor=acting(),
+            year=year,
+            due_on=form.due_on.data,
+            message=form.message.data or "",
+            emails=emails,
+        ):
+            mailed = f"{sum(map(bool, emails.values()))} av {len(emails)} medlemmar"
+            return see_done(f"Förslaget är diariefört och mejlas till {mailed}.", ".year", year=year)
+    return _send_page(year, form)
+
+
+_ACTS: dict[str, tuple[str, Callable[..., None]]] = {
+    "avsluta": ("Samrådet är avslutat, och svaren är samlade i en bilaga.", consulting.close),
+    "oppna": ("Samrådet är öppet igen.", consulting.reopen),
+    "ta-tillbaka": ("Samrådet är tillbakataget, och länkarna gäller inte.", consulting.call_off),
+}
+
+
+@pages.post("/<int:year>/andra")
+@requires(HANDLE_BUDGET)
+def act(year: int) -> Answer:
+    """Close the samråd, open it again, or take it back."""
+    done, service = db.required(_ACTS.get(request.form.get("do", "")))
+    press(done, service, versioned=False, found=_found(year))
+    return see_other(".year", year=year)
+
+
+@pages.get("/<int:year>/forslag.docx")
+@requires(SEE_BUDGET)
+def proposal(year: int) -> Answer:
+    """Give the proposal as it was sent."""
+    return download_stored(_found(year).proposal)
+
+
+@pages.get("/<int:year>/svar.docx")
+@requires(SEE_BUDGET)
+def annex(year: int) -> Answer:
+    """Give the answers: as they were registered, or as they stand while more may come."""
+    found = _found(year)
+    if found.closed_on and found.annex:
+        return download_stored(found.annex)
+    paper = documents.views_paper(db.session(), year)
+    return download(as_word(db.session(), paper), filename=f"{paper.title}.docx", media_type=DOCX)
+
+
+def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> bool:
+    """Keep what was sent; a form that was outdated has been told so, and can be sent again."""
+    kept = form.validate_on_submit() and form.does(
+        consulting.answer, actor=actor, view=view, version=form.seen, said=form.answer
+    )
+    form.version.data = view.version_id
+    return kept
+
+
+@pages.route(_MEMBER, methods=BOTH)
+@requires(HANDLE_BUDGET)
+def type_answer(year: int, member_id: int) -> Answer:
+    """Enter an answer that came by letter, or at a meeting."""
+    view = queries.view(_found(year), member_id)
+    form = forms.TypedAnswerForm(obj=view.answer, answered_on=clock.today())
+    if _answers(form, view, acting()):
+        return see_done(f"Svaret från {view.member.name} är infört.", ".year", year=year)
+    return form.rendered("budget/type_answer.html", year=year, view=view)
+
+
+@pages.route(f"{_MEMBER}/lank", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def send_again(year: int, member_id: int) -> Answer:
+    """Mail one member a new link."""
+    view = queries.view(_found(year), member_id)
+    form = forms.LinkForm(email=view.email, version=view.version_id)
+    if form.validate_on_submit() and form.does(
+        consulting.send_again,
+        actor=acting(),
+        view=view,
+        version=form.seen,
+        email=form.email.data or "",
+    ):
+        return see_done(f"En ny länk mejlas till {view.member.name}.", ".year", year=year)
+    form.version.data = view.version_id
+    return form.rendered("budget/send_again.html", year=year, view=view)
+
+
+@pages.route("/svar/<token>", methods=BOTH)
+@requires(PUBLIC)
+def by_link(token: str) -> Answer:
+    """Let a member read the proposal and answer, without a login."""
+    view = queries.view_by_link(db.session(), token)
+    form = forms.AnswerForm(obj=view.answer)
+    if _answers(form, view, None):
+        return see_done("Tack, svaret har kommit fram till förbundet.", ".by_link", token=token)
+    plan = queries.consulted_plan(db.session(), view.consultation)
+    return form.rendered(
+        "budget/answer.html", view=view, plan=plan, token=token, words=STANCE_WORDS
+    )
+
+
+@pages.get("/svar/<token>/forslag.docx")
+@requires(PUBLIC)
+def proposal_by_link(token: str) -> Answer:
+    """Give a member the proposal."""
+    return download_stored(queries.view_by_link(db.session(), token).consultation.proposal)

@@ -1,0 +1,207 @@
+"""Pages of the members' contributions: the key, the requests, and what has come."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from flask import Blueprint, render_template, request
+
+from app.budget import forms, queries
+from app.budget.domain import sharing
+from app.budget.domain.sharing import Basis
+from app.budget.models import ContributionYear
+from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
+from app.budget.routes import BOTH, as_excel, of_year, press
+from app.budget.services import contributing
+from app.economy import queries as economy
+from app.economy.domain import GIROS
+from app.kernel import clock, db, history
+from app.kernel.authz import acting, requires
+from app.kernel.web import Answer, download_stored, see_done, see_other
+from app.kernel.words import counted
+
+pages = Blueprint("contributions", __name__, url_prefix="/bidrag")
+_MEMBER = "/<int:year>/medlemmar/<int:member_id>"
+_TO_PAY = timedelta(days=30)
+_PARTS = {1: "Allt som återstår", 2: "Ett halvår", 3: "Ett tertial", 4: "Ett kvartal"}
+
+
+def _found(year: int) -> ContributionYear:
+    return db.required(queries.contribution_year(db.session(), queries.known_year(year)))
+
+
+@pages.get("")
+@requires(SEE_BUDGET)
+def index() -> Answer:
+    """Show this year."""
+    return _page(clock.today().year)
+
+
+@pages.get("/<int:year>")
+@requires(SEE_BUDGET)
+def year(year: int) -> Answer:
+    """Show how far each member's contribution has come."""
+    return _page(year)
+
+
+def _page(year: int) -> Answer:
+    session, around = db.session(), of_year("contributions.year", year)
+    found = queries.contribution_year(session, year)
+    return render_template(
+        "budget/contributions.html",
+        found=found,
+        standings=queries.standings(found),
+        day=clock.today(),
+        events=history.events(session, found) if found else (),
+        **around,
+    )
+
+
+@pages.get("/<int:year>/bidrag.xlsx")
+@requires(SEE_BUDGET)
+def workbook(year: int) -> Answer:
+    """Give the same for Excel."""
+    return as_excel(f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year))))
+
+
+@pages.route("/<int:year>/nyckel", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def share_out(year: int) -> Answer:
+    """Share a total out by the key, which begins as the nearest year's."""
+    session = db.session()
+    members = sharing.keyed(queries.members(session, queries.known_year(year)))
+    before, keys, known = queries.nearest_contributions(session, year), {}, {}
+    if before:
+        keys = {
+            one.member_id: sharing.key_words(one.key, before.basis, unit=False)
+            for one in before.contributions
+        }
+        version = before.version_id if before.year == year else 0
+        known = {"total": before.ore, "basis": before.basis, "version": version}
+    form = forms.key_form(members, keys, **known)
+    if form.validate_on_submit():
+        typed = form.keys()
+        if not form.summary_errors and form.does(
+            contributing.share_out,
+            actor=acting(),
+            year=year,
+            version=form.seen,
+            ore=form.total.data or 0,
+            basis=Basis(form.basis.data),
+            keys=typed,
+        ):
+            return see_done("Bidragen är fördelade.", ".year", year=year)
+    return _again(form, year, "budget/key.html", before=before)
+
+
+def _again(form: forms.ActForm, year: int, template: str, **values: object) -> Answer:
+    """Show a form; one that was outdated has been told so, and can be sent again as it stands."""
+    found = queries.contribution_year(db.session(), year)
+    form.version.data = found.version_id if found else 0
+    return form.rendered(template, year=year, **values)
+
+
+@pages.route("/<int:year>/begar", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def ask(year: int) -> Answer:
+    """Ask the members for their contributions, or for a part of them."""
+    found, parts = _found(year), request.args.get("delar", 1, type=int)
+    standings = [one for one in queries.standings(found) if one.to_request]
+    if not standings:
+        return see_other(".year", year=year)
+    kind, _, giro = (found.giro or economy.own_giro(db.session())).partition(" ")
+    form = forms.request_form(
+        standings,
+        {one.member_id: one.email for one in found.contributions},
+        parts if parts in _PARTS else 1,
+        due_on=clock.today() + _TO_PAY,
+        giro_kind=kind or next(iter(GIROS)),
+        giro=giro,
+    )
+    if form.validate_on_submit():
+        asking = form.asking(standings)
+        if form.does(
+            contributing.request, actor=acting(), year=year, version=form.seen, asking=asking
+        ):
+            by_hand = sum(not email for _, email in asking.asked.values())
+            done = f"Begäran är diarieförd för {counted(len(asking.asked), 'medlem', 'medlemmar')}"
+            rest = f". {by_hand} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
+            return see_done(done + (rest if by_hand else " och mejlas nu."), ".year", year=year)
+    return _again(form, year, "budget/request.html", standings=standings, parts=_PARTS, chosen=parts)
+
+
+@pages.get(_MEMBER)
+@requires(SEE_BUDGET)
+def member(year: int, member_id: int) -> Answer:
+    """Show one member's requests and payments."""
+    return _member_page(year, member_id)
+
+
+def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = None) -> Answer:
+    found = _found(year)
+    row = queries.contribution(found, member_id)
+    standing = queries.standing(found, row)
+    awaited = max(standing.requested - standing.received, 0) or standing.to_receive
+    return _again(
+        form or forms.ReceiveForm(ore=awaited, day=clock.today()),
+        year,
+        "budget/member.html",
+        row=row,
+        standing=standing,
+        day=clock.today(),
+        handles=acting().may(HANDLE_BUDGET),
+    )
+
+
+@pages.post(_MEMBER)
+@requires(HANDLE_BUDGET)
+def receive(year: int, member_id: int) -> Answer:
+    """Enter money that has come."""
+    form = forms.ReceiveForm()
+    if form.validate_on_submit() and form.does(
+        contributing.receive,
+        actor=acting(),
+        year=year,
+        version=form.seen,
+        member_id=member_id,
+        ore=form.ore.data or 0,
+        day=form.day.data,
+    ):
+        return see_done("Inbetalningen är antecknad.", ".year", year=year)
+    return _member_page(year, member_id, form)
+
+
+@pages.route(f"{_MEMBER}/beslut", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def decide(year: int, member_id: int) -> Answer:
+    """Note a member's own decision, and its amount."""
+    row = queries.contribution(_found(year), member_id)
+    form = forms.DecidedForm(decided=row.ore, reference=row.reference)
+    if form.validate_on_submit() and form.does(
+        contributing.decide,
+        actor=acting(),
+        year=year,
+        version=form.seen,
+        member_id=member_id,
+        ore=form.decided.data or 0,
+        reference=form.reference.data or "",
+    ):
+        return see_done("Beslutet är antecknat.", ".member", year=year, member_id=member_id)
+    return _again(form, year, "budget/decide.html", row=row)
+
+
+@pages.post(f"{_MEMBER}/poster/<int:entry_id>")
+@requires(HANDLE_BUDGET)
+def strike(year: int, member_id: int, entry_id: int) -> Answer:
+    """Strike a request or a payment."""
+    press("Posten är struken.", contributing.strike, year=year, member_id=member_id, entry_id=entry_id)
+    return see_other(".member", year=year, member_id=member_id)
+
+
+@pages.get(f"{_MEMBER}/poster/<int:entry_id>/begaran.docx")
+@requires(SEE_BUDGET)
+def letter(year: int, member_id: int, entry_id: int) -> Answer:
+    """Give a request as it was sent."""
+    entries = queries.contribution(_found(year), member_id).entries
+    files = (one.file_version for one in entries if one.id == entry_id)
+    return download_stored(db.required(next(files, None)))

@@ -1,0 +1,274 @@
+"""Pages of a year's budget: its versions, writing one, and its way to a decision."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from datetime import date, timedelta
+from functools import partial
+from typing import TYPE_CHECKING
+
+from flask import Blueprint, render_template, request, url_for
+from sqlalchemy.orm import Session
+
+from app.budget import documents, forms, queries
+from app.budget.domain import pasting
+from app.budget.domain import plan as rules
+from app.budget.domain.plan import BudgetState, Plan
+from app.budget.models import Budget
+from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
+from app.budget.queries import outlook
+from app.budget.routes import BOTH, as_excel, of_year, press
+from app.budget.services import adopting, drafting
+from app.documents.domain import DOCX
+from app.figures.services import as_word
+from app.kernel import clock, db, history
+from app.kernel.actor import Actor
+from app.kernel.authz import acting, requires
+from app.kernel.hooks import PanelLink, Task
+from app.kernel.money import kronor
+from app.kernel.texts import clean
+from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.words import counted, day_words
+from app.registry import services as registry
+from app.registry.domain import CasePanel
+
+if TYPE_CHECKING:
+    from app.registry.models import Case
+
+pages = Blueprint("budget", __name__, url_prefix="/budget")
+_ONE = "/<int:year>/<int:number>"
+_PLANNING_FROM = 9  # the month from which it is next year's budget that one comes for
+_MORE_ROWS = 3
+
+
+@pages.get("")
+@requires(SEE_BUDGET)
+def index() -> Answer:
+    """Show the budget that is in hand at this time of year."""
+    today = clock.today()
+    return _page(today.year + (today.month >= _PLANNING_FROM))
+
+
+@pages.get("/<int:year>")
+@requires(SEE_BUDGET)
+def year(year: int) -> Answer:
+    """Show a year's latest version."""
+    return _page(year)
+
+
+@pages.get(_ONE)
+@requires(SEE_BUDGET)
+def show(year: int, number: int) -> Answer:
+    """Show one version."""
+    return _page(year, _version(year, number))
+
+
+def _version(year: int, number: int) -> Budget:
+    return queries.version(db.session(), year, number)
+
+
+def _seen(year: int) -> int:
+    return db.required(queries.budget_year(db.session(), year)).version_id
+
+
+def _page(year: int, row: Budget | None = None) -> Answer:
+    session, around = db.session(), of_year("budget.year", year)
+    every, found = queries.versions(session, year), queries.budget_year(session, year)
+    if found is None or not every:
+        return render_template("budget/no_budget.html", **around)
+    row = row or every[0]
+    plan = queries.plan_of(session, row)
+    standing = registry.matter_meetings(session, found.case_id or 0) if row.clause else ()
+    holding = next((one for one in every if one.state is BudgetState.ADOPTED), None)
+    since = holding.decided_on + timedelta(days=1) if holding and holding.decided_on else date.min
+    return render_template(
+        "budget/version.html",
+        row=row,
+        plan=plan,
+        found=found,
+        versions=every,
+        holding=holding,
+        this_year=clock.today().year,
+        meetings=[one for answer in standing for one in answer if one.held_on >= since],
+        consulted=queries.consultation(session, year),
+        cautions=list(_cautions(session, plan)) if row is every[0] else [],
+        places=registry.places_of(session, acting(), {v.cited for v in every if v.adopted_by_id}),
+        events=history.events(session, found),
+        **around,
+    )
+
+
+def _cautions(session: Session, plan: Plan) -> Iterator[dict[str, str]]:
+    """Yield where a version differs from what is decided elsewhere."""
+    granted = outlook.granted(session, plan.year).values()
+    for at, year in enumerate(plan.years):
+        if (taken := sum(one[at] for one in granted)) > plan.frame(year):
+            text = (
+                f"{kronor(taken)} är redan beviljat för {year}, men budgeten har "
+                f"{kronor(plan.frame(year))} till insatser."
+            )
+            yield {"text": text, "href": url_for("outlook.year", year=year), "kind": "warning"}
+    decided = sum(one.decided for one in queries.contributions(session, plan.year))
+    if decided != plan.contributions() and (decided or not plan.adopted):
+        text = (
+            f"Medlemmarnas bidrag är {kronor(decided)}, men budgeten har "
+            f"{kronor(plan.contributions())}."
+            if decided
+            else f"Medlemmarnas bidrag för {plan.year} är inte fördelade."
+        )
+        href = url_for("contributions.year", year=plan.year)
+        yield {"text": text, "href": href, "kind": "warning"}
+
+
+@pages.post("/<int:year>")
+@requires(HANDLE_BUDGET)
+def begin(year: int) -> Answer:
+    """Begin a version, and go on to write it."""
+    done = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
+    press(done, drafting.begin, versioned=False, year=year)
+    row = db.required(queries.open_version(db.session(), year))
+    return see_other(".write", year=year, number=row.number)
+
+
+@pages.route(f"{_ONE}/andra", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def write(year: int, number: int) -> Answer:
+    """Type or paste the amounts of a draft."""
+    session, row = db.session(), _version(year, number)
+    posted, act = request.method == "POST", request.form.get("do", "save")
+    if row.state is not BudgetState.DRAFT and not posted:
+        return see_other(".show", year=year, number=number)
+    plan, granted = queries.plan_of(session, row), outlook.granted(session, year)
+    lines = rules.budgeted(plan.lines)
+    amounts = rules.to_write(plan.amounts, granted, lines)
+
+    def filled(sent: forms.Sent, more: int) -> forms.BudgetForm:
+        return forms.budget_form(
+            year, amounts, lines, sent, more, version=_seen(year), comment=row.comment
+        )
+
+    form = filled(request.form, _MORE_ROWS * (act == "add")) if posted else filled(None, 1)
+    told = ""
+    if posted and act == "paste":
+        form.pasted.errors = []
+        with form.refusals():
+            text = request.form.get("pasted", "").splitlines()
+            rows = pasting.read([list(map(clean, one.split("\t"))) for one in text], year)
+            form = filled(form.with_pasted(request.form, rows), 0)
+            told = f"{counted(len(rows), 'rad', 'rader')} från Excel står nu i tabellen."
+    elif posted and act == "save" and form.validate_on_submit():
+        with form.refusals():
+            typed = {"amounts": form.amounts(), "comment": form.comment.data or ""}
+            if form.does(drafting.write, actor=acting(), row=row, version=form.seen, **typed):
+                return see_done("Budgeten är sparad.", ".show", year=year, number=number)
+    return form.rendered(
+        "budget/write.html",
+        row=row,
+        plan=plan,
+        groups=rules.grouped(amounts, lines),
+        granted={one: years for one in amounts for g, years in granted.items() if one.is_same(g)},
+        group_words=rules.GROUP_WORDS,
+        sums=rules.sums(lines),
+        told=told,
+        added=act == "add",
+    )
+
+
+@pages.route(f"{_ONE}/styrelsen", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def propose(year: int, number: int) -> Answer:
+    """Put a version on the agenda of one of the board's meetings."""
+    session, row = db.session(), _version(year, number)
+    if row.state is BudgetState.ADOPTED:
+        return see_other(".show", year=year, number=number)
+    form = forms.ProposeForm(version=_seen(year))
+    form.meeting.choices = {
+        one.meeting_id: day_words(one.held_on) + (" (kallelsen är skickad)" if one.summoned else "")
+        for one in queries.meetings(session)
+    }
+    if form.validate_on_submit() and form.does(
+        adopting.propose, actor=acting(), row=row, version=form.seen, meeting_id=form.meeting.data
+    ):
+        return see_done("Budgeten står på dagordningen.", ".show", year=year, number=number)
+    plan = queries.plan_of(session, row)
+    return form.rendered(
+        "budget/propose.html", row=row, plan=plan, consulted=queries.consultation(session, year)
+    )
+
+
+@pages.route(f"{_ONE}/beslut", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def enter(year: int, number: int) -> Answer:
+    """Enter a decision that was taken outside Klubba."""
+    row, form = _version(year, number), forms.DecisionForm(version=_seen(year))
+    if form.validate_on_submit() and form.does(
+        adopting.enter_decision,
+        actor=acting(),
+        row=row,
+        version=form.seen,
+        day=form.day.data,
+        reference=form.reference.data or "",
+    ):
+        done = f"Budgeten är införd som fastställd, och ramen för {year} följer den."
+        return see_done(done, ".show", year=year, number=number)
+    return form.rendered("budget/enter.html", row=row, plan=queries.plan_of(db.session(), row))
+
+
+_ACTS: dict[str, tuple[str, Callable[..., None]]] = {
+    "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw),
+    "ta-tillbaka": ("Versionen är ett utkast igen.", adopting.take_back),
+    "ta-bort": ("Utkastet är borttaget.", drafting.discard),
+    "faststall": ("Budgeten är fastställd.", partial(adopting.interpret, adopts=True)),
+    "faststall-inte": ("Budgeten är inte fastställd.", partial(adopting.interpret, adopts=False)),
+}
+
+
+@pages.post(_ONE)
+@requires(HANDLE_BUDGET)
+def act(year: int, number: int) -> Answer:
+    """Do what one of the buttons of a version says."""
+    done, service = db.required(_ACTS.get(request.form.get("do", "")))
+    press(done, service, row=_version(year, number))
+    return see_other(".year", year=year)
+
+
+@pages.get(f"{_ONE}/budget.xlsx")
+@requires(SEE_BUDGET)
+def workbook(year: int, number: int) -> Answer:
+    """Give a version for Excel; it can be pasted back."""
+    plan = queries.plan_of(db.session(), _version(year, number))
+    return as_excel(f"Budget {year}, version {number}", plan.table)
+
+
+@pages.get(f"{_ONE}/budget.docx")
+@requires(SEE_BUDGET)
+def word(year: int, number: int) -> Answer:
+    """Give a version as a Word document."""
+    content = as_word(db.session(), documents.budget_paper(db.session(), _version(year, number)))
+    return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
+
+
+def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
+    """Ask the office what a § means that has other words than the proposal."""
+    return [
+        Task(
+            f"Ange om {one.heard['reference']} fastställer budgeten för {one.year}",
+            url_for("budget.year", year=one.year),
+        )
+        for one in (queries.undecided(session) if actor.may(HANDLE_BUDGET) else ())
+    ]
+
+
+def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
+    """Return the way from a case to the budget that it is about."""
+    found = queries.year_of_case(session, case.id) if actor.may(SEE_BUDGET) else None
+    links = [
+        PanelLink(
+            f"Budget {one.year}, version {one.number}",
+            url_for("budget.show", year=one.year, number=one.number),
+            one.reference,
+            *reversed(one.tag),
+        )
+        for one in (queries.versions(session, found.year) if found else ())
+    ]
+    return CasePanel("Budget", tuple(links))
