@@ -3,6 +3,7 @@
 from flask import Flask
 
 from app.applications.queries.deciding import budgeted
+from app.books.services import line_users
 from app.budget import domain, policies, queries
 from app.budget.routes import consulting, contributions, outlook, versions
 from app.budget.services import adopting
@@ -24,6 +25,7 @@ def init_app(app: Flask) -> None:
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
+    line_users.subscribe(queries.line_used)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

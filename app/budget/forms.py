@@ -147,9 +147,7 @@ def budget_form(
     for number in extra:
         fields[f"new-{number}-name"] = Text(f"Namn på ny rad {number + 1}", limit=_NAME)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
-        fields |= {
-            f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in YEARS
-        }
+        fields |= {f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in YEARS}
     form = _with(BudgetForm, fields, sent, **data)
     form.items, form.lines, form.extra = list(amounts), lines, extra
     return form
@@ -284,7 +282,9 @@ class AnswerForm(ActForm):
     def answer(self) -> Answer:
         """Return what is said."""
         day = self["answered_on"].data if "answered_on" in self else clock.today()
-        return Answer(Stance(self.stance.data), self.text.data or "", self.answered_by.data or "", day)
+        return Answer(
+            Stance(self.stance.data), self.text.data or "", self.answered_by.data or "", day
+        )
 
 
 class TypedAnswerForm(AnswerForm):

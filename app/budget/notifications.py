@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.budget.models import ContributionEntry, ContributionYear, MemberView
+from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.settings import full_address
 from app.kernel.words import day_words
@@ -52,12 +53,14 @@ def mail_withdrawn(
 def mail_proposal(session: Session, view: MemberView, token: str) -> None:
     """Mail a member the proposal, and the link by which it answers."""
     found = view.consultation
+    late = found.due_on < clock.today()
+    when = "så snart ni kan" if late else f"senast den {day_words(found.due_on)}"
     letter = _to_member(
         view.member.name,
         view.email,
         f"Samråd om budgeten för {found.year}",
         f"Inför styrelsens beslut vill förbundet veta vad ni anser om förslaget till budget för "
-        f"{found.year}. Förslaget är bifogat. Svara senast den {day_words(found.due_on)}.",
+        f"{found.year}. Förslaget är bifogat. Svara {when}.",
         found.message,
         f"Läs förslaget och svara här, utan att logga in: {full_address(f'/samrad/svar/{token}')}",
         f"Länken gäller bara {view.member.name}. Skicka den vidare till den som ska svara för er.",

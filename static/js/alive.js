@@ -14,6 +14,7 @@ const wanted = [
   ["[data-clauses]:has(tbody[data-rows]), .form-rows[data-clauses]", "./cells.js"],
   ["[data-agreement]", "./budget.js"],
   ["[data-amounts]", "./amounts.js"],
+  ["[data-sums]", "./sums.js"],
   ["[data-counts]", "./counts.js"],
   ["[data-tally]", "./tally.js"],
   ["[data-print]", "./print.js"],

@@ -18,7 +18,7 @@ export function start(place) {
       const own = rows.filter((row) => row.line in signs);
       sum.querySelectorAll("td").forEach((cell, at) => {
         const total = own.reduce((before, row) => before + signs[row.line] * row.years[at], 0);
-        cell.textContent = Number.isNaN(total) ? "?" : kronor(total).replace(/\skr$/, "");
+        cell.textContent = Number.isNaN(total) ? "?" : (total < 0 ? "−" : "") + kronor(Math.abs(total)).replace(/\skr$/, "");
       });
     }
   };

@@ -127,14 +127,14 @@ def _forecast(entry: Entry, *, closed: bool) -> Post:
 
 def _left(entry: Entry) -> Iterator[Post]:
     """Yield the budget, less what is spoken for: granted, paid and booked are the same kronor."""
-    income = entry.line.section is Section.INCOME
-    words = {Column.PAID: "Inbetalt"} if income else {Column.GRANTED: "Beviljat"}
-    words[Column.BOOKED] = "Bokfört"
+    words = {Column.GRANTED: "beviljat", Column.BOOKED: "bokfört"}
+    if entry.line.section is Section.INCOME:  # the books spread a contribution over the months
+        words = {Column.PAID: "inbetalt"} if entry.of(Column.PAID) else {Column.BOOKED: "bokfört"}
     yield Post(entry.item, Column.LEFT, "Budget", entry.sum(Column.BUDGET) or 0)
     known = {column: ore for column in words if (ore := entry.sum(column)) is not None}
     if known:
         most = max(known, key=known.__getitem__)
-        yield Post(entry.item, Column.LEFT, f"Minus {words[most].lower()}", -known[most])
+        yield Post(entry.item, Column.LEFT, f"Minus {words[most]}", -known[most])
 
 
 @dataclass(frozen=True, slots=True)
@@ -221,7 +221,12 @@ class Outlook:
             Row(
                 entry.key,
                 entry.label,
-                (Cell(COLUMN_WORDS[column]), Cell(one.text), Cell(str(one.day or "")), amount(one.ore)),
+                (
+                    Cell(COLUMN_WORDS[column]),
+                    Cell(one.text),
+                    Cell(str(one.day or "")),
+                    amount(one.ore),
+                ),
             )
             for entry in self.entries
             for column in facts
@@ -253,7 +258,11 @@ class Outlook:
 
 
 def outlook(
-    year: int, posts: Iterable[Post], lines: Mapping[str, Line], booked_to: date | None = None, budget: str = ""
+    year: int,
+    posts: Iterable[Post],
+    lines: Mapping[str, Line],
+    booked_to: date | None = None,
+    budget: str = "",
 ) -> Outlook:
     """Return a year's rows with forecast and remainder; no remainder without a budget."""
     entries = _entries(posts, lines)
@@ -278,7 +287,7 @@ def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, Line], da
     way = f"{percent(off, abs(outcome))}{HARD_SPACE}% för {'hög' if expected > outcome else 'låg'}"
     verdict = f"Prognosen var {_kronor(off)} eller {way}." if off else "Prognosen stämde."
     return (
-        f"Med det som var känt den {day_words(day)} var prognosen för {what} {now.year} "
+        f"Med det som var känt den {day_words(day)} beräknades {what} det året bli "
         f"{_kronor(expected)}. {came} blev {_kronor(outcome)}. {verdict}"
     )
 

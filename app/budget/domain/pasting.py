@@ -66,9 +66,10 @@ def read(rows: Sequence[Sequence[str]], year: int) -> dict[str, dict[int, int]]:
             if not columns and filled[-1] - named > len(YEARS):
                 raise DomainError("budget.paste_columns", field="pasted", row=label)
             own = found.setdefault(label, {})
-            for at, column in (columns or {at: named + 1 + at for at in YEARS}).items():
-                if column < len(cells):
-                    own[at] = own.get(at, 0) + _ore(label, cells[column], thousands=thousands)
+            places = columns or dict(enumerate(range(named + 1, len(cells))[: len(YEARS)]))
+            for at, column in places.items():
+                text = "".join(cells[column : column + 1])  # empty cells at the end are not copied
+                own[at] = own.get(at, 0) + _ore(label, text, thousands=thousands)
     if not found:
         raise DomainError("budget.paste_nothing", field="pasted")
     if len(found) > MOST_ROWS:

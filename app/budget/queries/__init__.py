@@ -9,7 +9,8 @@ from sqlalchemy import func, select, union
 from sqlalchemy.orm import Session, lazyload
 
 from app.accounts.domain import hash_token
-from app.applications.models import GrantLine
+from app.applications.models import ApplicationDecision, GrantLine
+from app.applications.queries.deciding import IN_EFFECT
 from app.association import queries as association
 from app.books import queries as books
 from app.books.domain.lines import Line
@@ -19,6 +20,7 @@ from app.budget.domain.plan import BudgetState, Item, Plan
 from app.budget.domain.sharing import EntryKind, Member, Standing
 from app.budget.models import (
     Budget,
+    BudgetLine,
     BudgetYear,
     Consultation,
     Contribution,
@@ -42,7 +44,8 @@ def known_year(year: int) -> int:
 def years(session: Session, *also: int) -> list[int]:
     """Return the years that have something to show, and those around this one; latest first."""
     this = clock.today().year
-    asked = union(select(Budget.year), select(ContributionYear.year), select(GrantLine.year))
+    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
+    asked = union(select(Budget.year), select(ContributionYear.year), granted)
     booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
     found = {*session.scalars(asked), *booked, this - 1, this, this + 1, *also}
     return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
@@ -111,6 +114,19 @@ def adopted_words(session: Session, year: int) -> str:
     """Return which adopted budget gives a year its frame, or nothing (rule FRAME)."""
     row = adopted(session, year)
     return f"{row.reference}, {row.decided_on}" if row else ""
+
+
+def line_used(session: Session, key: str) -> str:
+    """Return which budget has a line of the books, so that it is not removed; or nothing."""
+    year = session.scalar(select(func.max(Budget.year)).join(BudgetLine).filter_by(line=key))
+    sent = (
+        one
+        for one in session.scalars(select(Consultation))
+        for line, *_ in one.amounts
+        if line == key
+    )
+    year = year or next((one.year for one in sent), None)
+    return f"budgeten för {year}" if year else ""
 
 
 def meetings(session: Session) -> list[MeetingAhead]:

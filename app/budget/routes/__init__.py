@@ -27,7 +27,9 @@ def of_year(endpoint: str, year: int) -> dict[str, Any]:
     return {"year": year, "years": tabs, "handles": acting().may(HANDLE_BUDGET)}
 
 
-def press(done: str, service: Callable[..., object], *, versioned: bool = True, **given: Any) -> None:
+def press(
+    done: str, service: Callable[..., object], *, versioned: bool = True, **given: Any
+) -> None:
     """Do what a button asks for, and have the next page say how it went."""
     form = ActForm()
     version = {"version": form.seen} if versioned else {}

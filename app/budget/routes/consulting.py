@@ -86,7 +86,9 @@ def send_out(year: int) -> Answer:
             emails=emails,
         ):
             mailed = f"{sum(map(bool, emails.values()))} av {len(emails)} medlemmar"
-            return see_done(f"Förslaget är diariefört och mejlas till {mailed}.", ".year", year=year)
+            return see_done(
+                f"Förslaget är diariefört och mejlas till {mailed}.", ".year", year=year
+            )
     return _send_page(year, form)
 
 

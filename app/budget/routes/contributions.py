@@ -125,9 +125,13 @@ def ask(year: int) -> Answer:
         ):
             by_hand = sum(not email for _, email in asking.asked.values())
             done = f"Begäran är diarieförd för {counted(len(asking.asked), 'medlem', 'medlemmar')}"
-            rest = f". {by_hand} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
+            rest = (
+                f". {by_hand} saknar e-post: hämta brevet på medlemmens sida och skicka det själv."
+            )
             return see_done(done + (rest if by_hand else " och mejlas nu."), ".year", year=year)
-    return _again(form, year, "budget/request.html", standings=standings, parts=_PARTS, chosen=parts)
+    return _again(
+        form, year, "budget/request.html", standings=standings, parts=_PARTS, chosen=parts
+    )
 
 
 @pages.get(_MEMBER)
@@ -194,7 +198,9 @@ def decide(year: int, member_id: int) -> Answer:
 @requires(HANDLE_BUDGET)
 def strike(year: int, member_id: int, entry_id: int) -> Answer:
     """Strike a request or a payment."""
-    press("Posten är struken.", contributing.strike, year=year, member_id=member_id, entry_id=entry_id)
+    press(
+        "Posten är struken.", contributing.strike, year=year, member_id=member_id, entry_id=entry_id
+    )
     return see_other(".member", year=year, member_id=member_id)
 
 

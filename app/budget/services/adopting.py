@@ -13,6 +13,7 @@ from app.budget import documents, queries
 from app.budget.domain import consulting
 from app.budget.domain.plan import BudgetState, Plan
 from app.budget.models import Budget, BudgetYear
+from app.budget.services.consulting import close
 from app.budget.services.drafting import case_of, locked, log
 from app.figures.services import keep_as_word
 from app.kernel import clock
@@ -175,10 +176,13 @@ def _adopt(
 ) -> None:
     row.state, row.reference, row.decided_on = BudgetState.ADOPTED, reference, day
     row.adopted_by_id, row.heard, row.held = record_id, {}, False
-    did = f"förde in att version {row.number} av budgeten är fastställd: {reference}, {day}"
+    did = f"antecknade att version {row.number} fastställdes {day}, {reference}"
     log(session, actor, year, "adopted", did)
     for one in queries.plan_of(session, row).years:
         _set_frame(session, actor, one, row.year)
+    consulted = queries.consultation(session, row.year)
+    if consulted and not consulted.closed_on:
+        close(session, actor=actor, found=consulted)
     if row.number == 1:  # rule F18
         planning.mark_duty(
             session,

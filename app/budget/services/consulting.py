@@ -95,19 +95,18 @@ def _open(session: Session, found: Consultation) -> BudgetYear:
     return year
 
 
-def _take_turn(session: Session, view: MemberView, version: int) -> BudgetYear:
-    year = _open(session, view.consultation)
+def _take_turn(view: MemberView, version: int) -> None:
     if version != view.version_id:
         raise DomainError("consultation.changed")
     view.version_id += 1
-    return year
 
 
 def send_again(
     session: Session, *, actor: Actor | None, view: MemberView, version: int, email: str
 ) -> None:
     """Mail one member a new link, as a reminder or to another address; the old one stops."""
-    _take_turn(session, view, version)
+    _open(session, view.consultation)
+    _take_turn(view, version)
     _invite(session, view, email)
     _note(session, actor, view.consultation, "sent", f"skickade en ny länk till {view.member.name}")
 
@@ -120,7 +119,10 @@ def answer(
     Raises:
         DomainError: on ``text`` or ``answered_on``; when the samråd is closed.
     """
-    year, found = _take_turn(session, view, version), view.consultation
+    year, found = _open(session, view.consultation), view.consultation
+    if said == view.answer:  # sent twice
+        return
+    _take_turn(view, version)
     if said.stance in NEEDS_TEXT and not said.text:
         raise DomainError("consultation.no_text", field="text")
     if said.answered_on > clock.today():

@@ -10,6 +10,7 @@ from app.devtools.demo.applications import Desk
 from app.devtools.demo.asking import ask
 from app.devtools.demo.between import between_meetings
 from app.devtools.demo.bookkeeping import keep_books
+from app.devtools.demo.budgeting import keep_budgets
 from app.devtools.demo.following_goals import follow_goals
 from app.devtools.demo.paying import pay
 from app.devtools.demo.people import FOUNDED, load_association
@@ -43,6 +44,7 @@ def load(session: Session) -> None:
     pay(session, cast, clock.today())
     keep_books(session, cast.director, clock.today())
     ask(session, cast.director, clock.today())
+    keep_budgets(session, cast.director, clock.today())
     compare_with_riket(session, cast.director)
     follow_goals(session, cast, clock.today())
     account_for_the_year(player)

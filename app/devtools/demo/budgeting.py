@@ -1,0 +1,173 @@
+"""The demonstration's budgets and contributions: 2023 and 2024, the years around now, a samråd."""
+
+from dataclasses import dataclass
+from datetime import date, timedelta
+from typing import Any
+
+from sqlalchemy.orm import Session
+
+from app.books.domain.lines import INDIVIDUAL, STATE
+from app.budget import queries
+from app.budget.domain import plan as rules
+from app.budget.domain.consulting import Answer, Stance
+from app.budget.domain.plan import YEARS, Amounts, Item
+from app.budget.domain.sharing import Basis, Request, read_key
+from app.budget.models import Budget
+from app.budget.queries import outlook
+from app.budget.services import adopting, consulting, contributing, drafting
+from app.devtools.demo import earlier_years
+from app.devtools.demo.plans import at
+from app.devtools.seed_files import read
+from app.kernel import clock, db
+from app.kernel.actor import Actor
+
+_WRITTEN = read("budgets")
+_RAISED = 150_000_00
+
+
+def keep_budgets(session: Session, actor: Actor, today: date) -> None:
+    """Play the years that are over, this one as far as it has come, and the next as a draft."""
+    over = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_over() else ()
+    for year in (*over, today.year):
+        desk = _Desk(session, actor, year)
+        decided = date(year - 1, 11, 24)
+        with at(decided + timedelta(days=12)):
+            desk.adopt(desk.draft(_granted_then(session, year)), decided, "§ 48")
+            desk.hear_from_the_state()
+        if year in over:
+            with at(date(year, 3, 1)):
+                desk.receive()
+    _go_on(_Desk(session, actor, today.year), today)
+    with at(today - timedelta(days=16)):
+        following = _Desk(session, actor, today.year + 1)
+        following.draft(outlook.granted(session, following.year), _WRITTEN["later"]["comment"])
+        following.consult()
+
+
+def _granted_then(session: Session, year: int) -> Amounts:
+    """Return the grants of 2023 and 2024 as they were before anything had gone back."""
+    if not (earlier_years.are_over() and year in earlier_years.YEARS):
+        return {}
+    known, first = earlier_years.initiatives(session), earlier_years.YEARS.index(year)
+    return {
+        Item(INDIVIDUAL, one["name"], known[one["name"]].id): tuple(
+            100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEARS)]
+        )
+        for one in earlier_years.WRITTEN["initiatives"]
+    }
+
+
+def _address(member: str) -> str:
+    name = member.split()[-1 if member.startswith("Region") else 0].lower()
+    return f"registrator@{name.translate(str.maketrans('åäö', 'aao'))}.example"
+
+
+@dataclass(frozen=True, slots=True)
+class _Desk:
+    """What the office does about one year."""
+
+    session: Session
+    actor: Actor
+    year: int
+
+    @property
+    def written(self) -> Any:
+        return _WRITTEN.get(str(self.year), _WRITTEN["later"])
+
+    @property
+    def of_budget(self) -> dict[str, Any]:
+        found = db.required(queries.budget_year(self.session, self.year))
+        return {"actor": self.actor, "version": found.version_id}
+
+    @property
+    def of_contributions(self) -> dict[str, Any]:
+        found = queries.contribution_year(self.session, self.year)
+        return {"actor": self.actor, "year": self.year, "version": found.version_id if found else 0}
+
+    def draft(self, granted: Amounts, comment: str = "") -> Budget:
+        session, basis = self.session, Basis.PER_CENT
+        members = {one.name: one.id for one in queries.members(session, self.year)}
+        keys = {members[name]: read_key(key, basis) for name, key in _WRITTEN["keys"].items()}
+        ore = 100 * self.written["contributions"]
+        contributing.share_out(session, ore=ore, basis=basis, keys=keys, **self.of_contributions)
+        row = drafting.begin(session, actor=self.actor, year=self.year)
+        own: Amounts = {
+            Item(line, name): tuple(100 * kronor for _ in YEARS)
+            for line, name, kronor in self.written["rows"]
+        }
+        paid = {one.line: one.decided for one in queries.contributions(session, self.year)}
+        amounts = rules.with_contributions({**own, **granted}, paid)
+        drafting.write(session, row=row, amounts=amounts, comment=comment, **self.of_budget)
+        return row
+
+    def adopt(self, row: Budget, day: date, reference: str) -> None:
+        adopting.enter_decision(
+            self.session, row=row, day=day, reference=reference, **self.of_budget
+        )
+
+    def hear_from_the_state(self) -> None:
+        for one in queries.contributions(self.session, self.year):
+            if one.line == STATE and (kronor := self.written.get("from_the_state")):
+                contributing.decide(
+                    self.session,
+                    member_id=one.member_id,
+                    ore=100 * kronor,
+                    reference="Försäkringskassans beslut om tilldelning",
+                    **self.of_contributions,
+                )
+
+    def request(self) -> None:
+        every = queries.contributions(self.session, self.year)
+        asked = {one.member_id: (one.part(2), _address(one.name)) for one in every}
+        asking = Request(asked, clock.today() + timedelta(days=30), "Bankgiro", _WRITTEN["giro"])
+        contributing.request(self.session, asking=asking, **self.of_contributions)
+
+    def receive(self, *, but: str = "") -> None:
+        for one in queries.contributions(self.session, self.year):
+            if one.name != but:
+                contributing.receive(
+                    self.session,
+                    member_id=one.member_id,
+                    ore=(one.requested or one.decided) - one.received,
+                    day=clock.today(),
+                    **self.of_contributions,
+                )
+
+    def consult(self) -> None:
+        session = self.session
+        found = consulting.send_out(
+            session,
+            actor=self.actor,
+            year=self.year,
+            due_on=clock.today() + timedelta(days=28),
+            message="",
+            emails={one.id: _address(one.name) for one in queries.members(session, self.year)},
+        )
+        views = {one.member.name: one for one in found.views}
+        for member, stance, who, text in _WRITTEN["consultation"]["views"]:
+            said = Answer(Stance(stance), text, who, clock.today())
+            consulting.answer(session, actor=None, view=views[member], version=0, said=said)
+
+
+def _go_on(desk: _Desk, today: date) -> None:
+    """Request this year's contributions by halves, and revise its budget in the summer."""
+    for month, late in ((1, ""), (7, "Norsjö kommun")):
+        if (day := date(desk.year, month, 15)) < today:
+            with at(day):
+                desk.request()
+        if (day := date(desk.year, month + 1, 10)) < today:
+            with at(day):
+                desk.receive(but=late)
+    if (day := date(desk.year, 6, 12)) < today:
+        with at(day):
+            session = desk.session
+            row = drafting.begin(session, actor=desk.actor, year=desk.year)
+            amounts = dict(queries.plan_of(session, row).amounts)
+            first, *planned = amounts[Item(INDIVIDUAL)]
+            amounts[Item(INDIVIDUAL)] = (first + _RAISED, *planned)
+            granted = {
+                item: (ore, 0, 0) for item, (ore, *_) in outlook.granted(session, desk.year).items()
+            }
+            amounts, comment = rules.with_granted(amounts, granted), desk.written["revised"]
+            drafting.write(session, row=row, amounts=amounts, comment=comment, **desk.of_budget)
+            desk.adopt(row, day, "§ 21")
