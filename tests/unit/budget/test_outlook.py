@@ -1,0 +1,89 @@
+"""The table of the year: each krona once, the forecast, and how wrong it was."""
+
+from datetime import date
+
+import pytest
+
+from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Section, all_lines
+from app.budget.domain import outlook as rules
+from app.budget.domain.outlook import Column, Post
+from app.budget.domain.plan import Item
+
+LINES = all_lines()
+STEPS = Item(INDIVIDUAL, "Stegen", 7)
+AUTUMN, YEAR_END = date(2026, 8, 31), date(2026, 12, 31)
+
+
+def posts(item, day=None, **kronor):
+    return [Post(item, Column[name.upper()], name, 100 * n, day) for name, n in kronor.items()]
+
+
+def rows(*every, booked_to=AUTUMN, budget="version 1"):
+    table = rules.outlook(2026, every, LINES, booked_to, budget).table()
+    return {row.label: " ".join(cell.text for cell in row.cells) for row in table.rows}
+
+
+def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
+    found = rows(
+        *posts(Item(STRUCTURAL, "STEGEN"), budget=300),  # planned before it was applied for
+        *posts(STEPS, granted=250, paid=100, booked=120),
+        *posts(Item(INDIVIDUAL), budget=200),
+        *posts(Item("rent", "Källaren"), budget=10),
+        *posts(Item("rent"), budget=40, booked=30),
+        *posts(Item(STATE), budget=600, granted=590, paid=300, booked=400),
+        *posts(Item("fin_cost"), booked=5),
+    )
+
+    assert found["Stegen"] == "300 250 100 120 250 50"
+    assert found["Individinriktade insatser, ej fördelat"] == "200 – – – 0 200"
+    assert found["Lokalhyra"] == "50 – – 30 50 20"
+    assert found["Summa kostnader"] == "550 250 100 150 300 270"
+    assert found["Driftbidrag från staten"] == "600 590 300 400 590 300"
+    assert found["Resultat"] == "50 – – 245 285 –"
+
+
+@pytest.mark.parametrize(
+    ("known", "booked_to", "forecast"),
+    [
+        ({"said": 200}, AUTUMN, 200),
+        ({"said": 400}, AUTUMN, 250),
+        ({"said": 200, "booked": 210}, AUTUMN, 210),
+        ({"said": 200, "booked": 150}, YEAR_END, 150),
+    ],
+)
+def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better(
+    known, booked_to, forecast
+):
+    found = rules.outlook(2026, posts(STEPS, granted=250, **known), LINES, booked_to)
+
+    assert found.by_initiative() == {7: 100 * forecast}
+    assert found.by_line() == {INDIVIDUAL: found.total(Section.COST)}
+    assert found.result() == -100 * forecast
+
+
+def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budget():
+    again = Item(INDIVIDUAL, "Stegen", 8)
+    every = [*posts(STEPS, granted=1), *posts(again, granted=2)]
+
+    assert rules.outlook(2026, every, LINES).by_initiative() == {7: 100, 8: 200}
+    assert rows(*every, budget="")["Summa insatser"] == "– 3 – – 3 –"
+
+
+@pytest.mark.parametrize(
+    ("booked_to", "outcome", "told"),
+    [
+        (YEAR_END, {"booked": 160}, "Bokfört blev 160 kr. Prognosen var 40 kr eller 25 % för hög."),
+        (None, {"paid": 250}, "Utbetalt blev 250 kr. Prognosen var 50 kr eller 20 % för låg."),
+        (None, {"paid": 200}, "Prognosen stämde."),
+    ],
+)
+def test_last_years_forecast_is_judged_by_what_was_known_then(booked_to, outcome, told):
+    known = [
+        *posts(STEPS, date(2026, 1, 5), granted=250),
+        *posts(STEPS, AUTUMN, said=200),
+        *posts(STEPS, date(2026, 9, 1), said=160),
+    ]
+    now = rules.outlook(2026, [*known, *posts(STEPS, **outcome)], LINES, booked_to)
+
+    assert " ".join(rules.hindsight(now, known, LINES, AUTUMN).split()).endswith(told)
+    assert rules.hindsight(now, known, LINES, date(2026, 1, 4)) == ""

@@ -1,0 +1,125 @@
+"""A budget's sums, how the next one begins, and what is pasted into it."""
+
+from datetime import date
+
+import pytest
+
+from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_lines, member_line
+from app.budget.domain import pasting
+from app.budget.domain import plan as rules
+from app.budget.domain.plan import BudgetState, Item, Plan
+from app.kernel.errors import DomainError
+
+LINES = all_lines([member_line(4, "Älvby kommun")])
+STEPS, FREE = Item(INDIVIDUAL, "Stegen", 7), Item(INDIVIDUAL)
+
+
+def plan(amounts):
+    return Plan(1, 2026, 1, BudgetState.ADOPTED, "§ 4", date(2025, 11, 20), amounts, LINES)
+
+
+def test_the_table_adds_up_with_financial_costs_taken_off():
+    made = plan(
+        {
+            Item(STATE): (900_00, 800_00, 0),
+            STEPS: (300_00, 0, 0),
+            Item(STRUCTURAL, "Kartläggning"): (200_00, 100_00, 0),
+            Item("rent"): (50_00, 50_00, 0),
+            Item("fin_cost"): (10_00, 0, 0),
+        }
+    )
+    rows = {row.label: [cell.text for cell in row.cells] for row in made.table.rows}
+
+    assert rows["Summa insatser"] == ["500", "100", "0"]
+    assert rows["Summa kostnader"] == ["550", "150", "0"]
+    assert rows["Finansiella kostnader"] == ["−10", "0", "0"]
+    assert rows["Resultat"] == ["340", "650", "0"]
+    assert (made.by_initiative(), made.by_name(2027)) == ({7: 300_00}, {"Kartläggning": 100_00})
+    assert (made.frame(2027), made.by_line(2029)) == (100_00, {})
+
+
+def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
+    before = plan({Item("rent"): (1, 2, 3), STEPS: (30, 20, 10), FREE: (0, 5, 15)})
+
+    assert rules.rolled(before, 2027) == {
+        **{Item("rent"): (2, 3, 3), STEPS: (20, 10, 0), FREE: (5, 15, 25)}
+    }
+    assert rules.rolled(plan({Item("rent"): (4, 0, 0)}), 2027) == {Item("rent"): (4, 4, 4)}
+
+
+def test_what_is_granted_is_taken_from_what_was_not_shared_out_and_counted_once():
+    planned = {Item(STRUCTURAL, " stegen"): (100_00, 0, 50_00), FREE: (100_00, 100_00, 100_00)}
+    planned[Item(STRUCTURAL)] = (500_00, 0, 0)
+
+    found = rules.with_granted(planned, {STEPS: (300_00, 149_50, 0)})
+
+    assert found == {
+        STEPS: (300_00, 150_00, 50_00),
+        FREE: (0, 0, 100_00),
+        Item(STRUCTURAL): (400_00, 0, 0),
+    }
+
+
+def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_differs():
+    found = rules.with_contributions({Item("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5})
+
+    assert found == {
+        **{Item("contributions"): (0, 0, 9), Item(STATE): (5, 5, 0), Item("member-4"): (5, 5, 0)}
+    }
+
+
+@pytest.mark.parametrize(
+    ("amounts", "code"),
+    [
+        ({FREE: (0, -100, 0)}, "budget.negative"),
+        ({FREE: (150, 0, 0)}, "budget.ore"),
+        ({Item("cash"): (100, 0, 0)}, "budget.no_line"),
+        ({Item(INDIVIDUAL, str(n)): (100, 0, 0) for n in range(201)}, "budget.many"),
+    ],
+)
+def test_what_no_budget_has_is_refused(amounts, code):
+    with pytest.raises(DomainError, match=code):
+        rules.check(amounts, rules.budgeted(LINES))
+
+
+def pasted(text):
+    found = pasting.read([line.split("\t") for line in text.split("\n")], 2026)
+    return {name: {at: ore // 100 for at, ore in row.items()} for name, row in found.items()}
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "Hyra\t75 000\t76000\t-",
+        "Hyra\t−75 000,40 kr\t(76 000)\t\n\nSumma kostnader\t75 000\nÅrets resultat\t1",
+        "Budget 2026, tkr\n\n\t2026\t2027\t2028\nKOSTNADER\nHyra\t75\t76",
+        "Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n"
+        "5010\tHyra\t70\t76\t75\t12\t0",
+        "Hyra\t70 000\t76 000\t0\nHyra\t5 000\nKostnader totalt\t75 000",
+    ],
+)
+def test_a_budget_is_read_as_offices_lay_it_out(text):
+    assert pasted(text) == {"Hyra": {0: 75_000, 1: 76_000, 2: 0}}
+
+
+@pytest.mark.parametrize(
+    ("text", "code"),
+    [
+        ("100\t200", "budget.paste_nothing"),
+        ("Post\t2023\t2024\nHyra\t1\t2", "budget.paste_years"),
+        ("Hyra\t1\t2\t3\t4", "budget.paste_columns"),
+        ("Hyra\tcirka 12 st", "budget.paste_amount"),
+        ("\n".join(f"Rad {n}\t100" for n in range(201)), "budget.many"),
+    ],
+    ids=range(5),
+)
+def test_what_cannot_be_read_is_named(text, code):
+    with pytest.raises(DomainError, match=code):
+        pasted(text)
+
+
+def test_a_row_is_known_by_the_member_alone():
+    known = pasting.names([Item("member-4"), FREE], LINES)
+
+    assert known["älvby kommun"] == Item("member-4")
+    assert known["individinriktade insatser"] == known["individinriktade insatser, ej fördelat"]
