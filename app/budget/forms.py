@@ -118,7 +118,7 @@ def _whole_kronor(_form: Form, field: Field) -> None:
 class _Amount(Money):
     """A cell of a table: what is wrong with it is said above the form, so it names itself."""
 
-    def post_validate(self, form: Form, validation_stopped: bool) -> None:  # noqa: ARG002, FBT001
+    def post_validate(self, form: Any, validation_stopped: bool) -> None:  # noqa: ARG002, FBT001
         """Put the row and the year before each sentence."""
         self.errors = [f"{self.label.text}: {one}" for one in self.errors]
 
@@ -174,7 +174,11 @@ class KeyForm(ActForm):
         [InputRequired("Skriv vad medlemmarna bidrar med sammanlagt.")],
         description="Från alla medlemmar för hela året, alltså dubbelt så mycket som statens del.",
     )
-    basis = RadioField("Nyckeln anges i", choices=BASIS_WORDS, default=Basis.PER_CENT)
+    basis = RadioField(
+        "Nyckeln anges i",
+        choices={str(key): word for key, word in BASIS_WORDS.items()},
+        default=Basis.PER_CENT,
+    )
     members: Sequence[Member]
 
     def keys(self) -> dict[int, int]:
@@ -272,7 +276,11 @@ class LinkForm(ActForm):
 class AnswerForm(ActForm):
     """A member's view, by its link."""
 
-    stance = RadioField("Svar", [InputRequired("Välj ett svar.")], choices=STANCE_WORDS)
+    stance = RadioField(
+        "Svar",
+        [InputRequired("Välj ett svar.")],
+        choices={str(key): word for key, word in STANCE_WORDS.items()},
+    )
     text = LongText(
         "Synpunkter", limit=_VIEW, description="Svaret går till styrelsen och är allmän handling."
     )

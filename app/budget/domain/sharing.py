@@ -93,7 +93,7 @@ def split(
     groups = payers(members)
     if not all(group for _, group in groups):
         raise DomainError("contribution.members")
-    found = {}
+    found: dict[int, int] = {}
     parts = by_largest_remainder(ore // 100, [fourths for fourths, _ in groups])
     for part, (_, group) in zip(parts, groups, strict=True):
         shares = by_largest_remainder(part, _weights(group, basis, keys))

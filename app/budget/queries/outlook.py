@@ -196,7 +196,7 @@ def hindsight(session: Session, year: int) -> str:
     day = date(before, *((today.month, today.day - leap) if year == today.year else _INTERIM))
     known, lines = _initiatives(session), books.lines(session)
     own, then = _own_posts(session, before, known), queries.adopted(session, before, by=day)
-    budget = _budgeted(then and queries.as_plan(then, lines), known)
+    budget = _budgeted(queries.as_plan(then, lines) if then else None, known)
     return rules.hindsight(_whole(session, before, known, own, lines), [*budget, *own], lines, day)
 
 

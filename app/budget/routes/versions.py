@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
@@ -158,7 +158,7 @@ def write(year: int, number: int) -> Answer:
             told = f"{counted(len(rows), 'rad', 'rader')} från Excel står nu i tabellen."
     elif posted and act == "save" and form.validate_on_submit():
         with form.refusals():
-            typed = {"amounts": form.amounts(), "comment": form.comment.data or ""}
+            typed: dict[str, Any] = {"amounts": form.amounts(), "comment": form.comment.data or ""}
             if form.does(drafting.write, actor=acting(), row=row, version=form.seen, **typed):
                 return see_done("Budgeten är sparad.", ".show", year=year, number=number)
     return form.rendered(
@@ -183,7 +183,8 @@ def propose(year: int, number: int) -> Answer:
         return see_other(".show", year=year, number=number)
     form = forms.ProposeForm(version=_seen(year))
     form.meeting.choices = {
-        one.meeting_id: day_words(one.held_on) + (" (kallelsen är skickad)" if one.summoned else "")
+        str(one.meeting_id): day_words(one.held_on)
+        + (" (kallelsen är skickad)" if one.summoned else "")
         for one in queries.meetings(session)
     }
     if form.validate_on_submit() and form.does(

@@ -54,7 +54,9 @@ class Desk:
 
     def duties(self):
         self.session.expire_all()
-        return {one.kind: one.reference for one in planning.asked(self.session, 2017) if one.done_on}
+        return {
+            one.kind: one.reference for one in planning.asked(self.session, 2017) if one.done_on
+        }
 
 
 @pytest.fixture

@@ -4,9 +4,11 @@ import io
 import re
 
 import docx
+from sqlalchemy import select
 
 from app.budget import queries
 from app.meetings import queries as meetings
+from app.meetings.models import Annex
 from tests.factories.meetings import create_meeting
 
 HOME, ACT = "/samrad/2018", "/samrad/2018/andra"
@@ -44,8 +46,10 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     answer(member, link, text="Mer till inlandet.")
     assert [one.heading[:8] for one in outbox()[1:]] == ["Ert svar"] * 2
     typed = f"{HOME}/medlemmar/{desk.ids[0]}"
-    assert "skickades ut" in answer(desk.client, typed, stance="agrees", answered_on="1/2").words
-    assert "har varit" in answer(desk.client, typed, stance="agrees", answered_on="16/2").words
+    assert (
+        "skickades ut" in answer(desk.client, typed, stance="agrees", answered_on="1/2 2017").words
+    )
+    assert "har varit" in answer(desk.client, typed, stance="agrees", answered_on="16/2 2017").words
     answer(desk.client, typed, stance="agrees")
     assert "redan svarat" in desk.send(ACT, {"do": "ta-tillbaka"}).words
     assert desk.client.get(f"{HOME}/svar.docx").data.startswith(b"PK")
@@ -57,9 +61,13 @@ def test_members_answer_once_each_and_the_board_gets_the_views_as_an_annex(
     desk.fill("/budget/2018/1/styrelsen", meeting=meeting.id)
     case_id = queries.budget_year(desk.session, 2018).case_id
     item = meetings.item_about(desk.session, meeting_id=meeting.id, case_id=case_id)
-    assert [one.title[:13] for one in item.annexes] == ["Förslag till ", "Medlemssamråd"]
+    titles = desk.session.scalars(select(Annex.title).order_by(Annex.id))
+    assert [one[:13] for one in titles] == ["Förslag till ", "Medlemssamråd"]
+    assert "2 av 5 medlemmar har svarat" in item.background
     annex = docx.Document(io.BytesIO(desk.client.get(f"{HOME}/svar.docx").data))
-    assert [one.text for one in annex.paragraphs if "Mer till" in one.text] == ["Mer till inlandet."]
+    assert [one.text for one in annex.paragraphs if "Mer till" in one.text] == [
+        "Mer till inlandet."
+    ]
 
 
 def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, client, outbox):

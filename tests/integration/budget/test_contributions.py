@@ -30,7 +30,9 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     found = queries.contribution_year(desk.session, 2018)
     assert [one.direction for one in registry.records(desk.session, found.case_id)] == ["out"] * 3
     home, entry = f"/bidrag/2018/medlemmar/{last}", found.contributions[-1].entries[0]
-    letter = docx.Document(io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data))
+    letter = docx.Document(
+        io.BytesIO(desk.client.get(f"{home}/poster/{entry.id}/begaran.docx").data)
+    )
     cells = [cell.text for table in letter.tables for row in table.rows for cell in row.cells]
     assert {"Norrsele kommun", "Bankgiro 670-6600", "8\xa0000\xa0000\xa0kr"} <= set(cells)
 
@@ -38,7 +40,7 @@ def test_contributions_are_requested_in_parts_registered_mailed_and_received(des
     assert "har ändrats" in desk.send(home, desk.sent).words
     assert desk.client.get(home).value("ore") == "40\xa0000"
     assert (standing(desk).requested, standing(desk).received) == (100_000_00, 60_000_00)
-    desk.send(f"{home}/poster/{entry.id}", desk.client.get(home).form(""))
+    desk.send(f"{home}/poster/{entry.id}", desk.client.get(home).form())
     assert (standing(desk).requested, standing(desk).to_request) == (0, 140_000_00)
     assert "återkallad" in outbox()[-1].heading
     assert desk.client.get("/bidrag/2018/bidrag.xlsx").mimetype == XLSX

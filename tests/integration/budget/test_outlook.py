@@ -86,11 +86,15 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
     assert cells(page, "Summa insatser")[0::5] == ["300 000", "200 000"]
     assert cells(page, "Resultat")[3] == "48 000"
     whole = outlook.outlook(desk.session, 2017)
-    assert whole.total(Section.COST, Column.GRANTED) == deciding.frame_facts(desk.session).decided[2017]
+    assert (
+        whole.total(Section.COST, Column.GRANTED)
+        == deciding.frame_facts(desk.session).decided[2017]
+    )
     opened = {}
     for link in page.tree.iterfind(".//td//a"):
         path, _, column = link.get("href").partition("#")
-        opened[path] = opened.get(path) or desk.client.get(path).tree
+        if path not in opened:
+            opened[path] = desk.client.get(path).tree
         last = opened[path].findall(f".//section[@id='{column}']//tr")[-1][-1]
         assert "".join(last.itertext()).strip() == f"{link.text}\xa0kr"
     assert len(opened) > 10
@@ -115,7 +119,11 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
 
     assert "den 20 augusti 2017 beräknades kostnaderna det året bli 95 000 kr" in told
     assert "Bokfört blev 52 000 kr. Prognosen var 43 000 kr eller 83 % för hög" in told
-    assert desk.plan().by_line() == {"state": 100_000 * KR, "individual": 45_000 * KR, "rent": 7_000 * KR}
+    assert desk.plan().by_line() == {
+        "state": 100_000 * KR,
+        "individual": 45_000 * KR,
+        "rent": 7_000 * KR,
+    }
     assert queries.line_used(desk.session, "rent") == "budgeten för 2018"
     assert queries.line_used(desk.session, "audit") == ""
 

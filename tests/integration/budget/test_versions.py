@@ -51,7 +51,7 @@ def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(de
     assert desk.frames() == {2018: 5_000_000}
     assert desk.duties() == {"budget": plan.reference}
     sign_in(desk.client, desk.world.director)
-    link = desk.client.get("/budget/2018").tree.find(".//p[@class='lead']//a")
+    link = desk.client.get("/budget/2018").tree.find(".//div[@class='lead']//a")
     assert link.text == plan.reference
     assert "kan tas tillbaka" in desk.press("ta-tillbaka").words
     typed = desk.fill("/ansokningar/ram?ar=2018", ore="1")
@@ -78,8 +78,8 @@ def test_a_paragraph_in_other_words_waits_for_the_office_and_a_tabled_one_for_th
 
     assert (desk.plan().reference, desk.frames()) == ("§ 9", {2018: 4_000_000})
     decide(desk, "lägga ärendet till handlingarna")
-    case = queries.budget_year(desk.session, 2018).case
-    assert "Budget 2018, version 1" in desk.client.get(f"/diarium/{case.number}").words
+    case = desk.client.get("/budget/2018").tree.find(".//main//dl//a").get("href")
+    assert "Budget 2018, version 1" in desk.client.get(case, follow_redirects=True).words
 
 
 def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
@@ -112,7 +112,9 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
 
 def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(desk):
     desk.draft(audit="5")
-    table = "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t-75\t\nVäxtplats\t300\t1\nSumma\t9\t9"
+    table = (
+        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t-75\t\nVäxtplats\t300\t1\nSumma\t9\t9"
+    )
     assert "nämner inte 2018" in desk.fill(WRITE, do="paste", pasted="\t2016\nHyra\t1").words
 
     page = desk.fill(WRITE, do="paste", pasted=table)
