@@ -6,7 +6,8 @@ from app.annual_report import notifications, queries, routes
 from app.annual_report.domain.sentences import SENTENCES
 from app.annual_report.policies import READ_DOCUMENT
 from app.annual_report.routes import panels
-from app.annual_report.services import adopting, signing
+from app.annual_report.services import adopting, drafts, signing
+from app.budget.services.consulting import plan_papers
 from app.kernel import errors, menu, worker
 from app.kernel.authz import PUBLIC
 from app.kernel.hooks import tasks
@@ -27,6 +28,7 @@ def init_app(app: Flask) -> None:
     registry.matter_moved.subscribe(adopting.moved)
     registry.returns_itself.subscribe(adopting.returns_itself)
     registry.case_panels.subscribe(panels.case_panel)
+    plan_papers.subscribe(drafts.plan_for_members)
     signed_tables.subscribe(queries.signed_tables)
     tasks.subscribe(panels.tasks)
     may_read_pdf.subscribe(panels.may_read_pdf)

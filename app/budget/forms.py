@@ -253,6 +253,7 @@ class DecidedForm(ActForm):
 class SendOutForm(Form):
     """The proposal to every member."""
 
+    whole = BooleanField("Skicka hela Verksamhetsplan och budget, inte bara budgeten", default=True)
     due_on = Day("Sista dag att svara", "Ange sista dag att svara.")
     message = LongText(
         "Egna ord till medlemmarna",

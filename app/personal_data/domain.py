@@ -281,7 +281,9 @@ PARTS: Mapping[str, tuple[Held, ...]] = {
 
 LEFT: Mapping[str, str] = {
     "association": "the association's own address and telephone",
+    "contribution": "the address at which a member organisation takes its post",
     "login_attempt": "counts wrong passwords by a key for some minutes",
+    "member_view": "a member organisation's address and answer, which the register holds",
     "move": "who saved an import; the log tells the same with a sentence",
     "passkey_challenge": "what a passkey was asked, for minutes; the log tells what came of it",
     "pending_login": "a login between password and code, for minutes",

@@ -17,6 +17,8 @@ from app.social_accounts import queries as social
 from app.statements.domain import Statements
 from app.statements.queries import statements
 
+_BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
+
 
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
     """Return the text with today's figures; a page about one section does without ``annexes``."""
@@ -57,6 +59,18 @@ def paper_of(session: Session, found: YearDocument) -> Paper:
     today = clock.today()
     board = queries.regulars(session, today)
     return documents.paper(found, draft_of(session, found), board, today, documents.DRAFT)
+
+
+def plan_for_members(session: Session, year: int) -> Paper | None:
+    """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
+    found = queries.of_year(session, year).get(Kind.PLAN)
+    if found is None:
+        return None
+    if found.state is DocumentState.DRAFTING:
+        draft = draft_of(session, found)
+        if draft.finds(found.path) or any(one.stops for one in draft.flaws):
+            return None
+    return paper_of(session, found) if found.state in _BEFORE_THE_BOARD else None
 
 
 def changed_since(session: Session, found: YearDocument) -> list[str]:

@@ -63,6 +63,7 @@ def _send_page(year: int, form: forms.SendOutForm) -> Answer:
     return form.rendered(
         "budget/send_out.html",
         year=year,
+        has_plan=consulting.whole_plan(db.session(), year) is not None,
         draft=queries.open_version(db.session(), year),
         members=queries.members(db.session(), year),
         handles=acting().may(HANDLE_BUDGET),
@@ -84,6 +85,7 @@ def send_out(year: int) -> Answer:
             due_on=form.due_on.data,
             message=form.message.data or "",
             emails=emails,
+            whole=form.whole.data,
         ):
             mailed = f"{sum(map(bool, emails.values()))} av {len(emails)} medlemmar"
             return see_done(

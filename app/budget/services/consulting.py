@@ -16,18 +16,28 @@ from app.budget.domain.consulting import NEEDS_TEXT, STANCE_WORDS, Answer
 from app.budget.models import BudgetYear, Consultation, MemberView
 from app.budget.services.drafting import case_of, locked
 from app.economy.domain import refuse_personal_numbers
+from app.figures.domain.exhibits import Paper
 from app.figures.services import keep_as_word
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.hooks import Hook
 from app.kernel.words import listed
 from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
 from app.registry.domain import Direction
 
+plan_papers: Hook[[Session, int], Paper | None] = Hook("budget.plan_papers")
+"""Answers with a year's whole verksamhetsplan och budget, when it is fit to leave the office."""
+
 _note = history.Noting("consultation")
 _SECRET = 32  # bytes, as the outbox knows a secret link
+
+
+def whole_plan(session: Session, year: int) -> Paper | None:
+    """Return the document that can be sent in the place of the budget alone."""
+    return next(filter(None, plan_papers(session, year)), None)
 
 
 def send_out(
@@ -38,6 +48,7 @@ def send_out(
     due_on: date,
     message: str,
     emails: Mapping[int, str],
+    whole: bool = False,
 ) -> Consultation:
     """Send the year's open version to every member; one without an address is asked otherwise.
 
@@ -53,13 +64,13 @@ def send_out(
         raise DomainError("consultation.day", field="due_on")
     refuse_personal_numbers(message=message)
     members, case_id = queries.members(session, year), case_of(session, actor, found)
-    paper = documents.budget_paper(session, row)
+    paper = (whole_plan(session, year) if whole else None) or documents.budget_paper(session, row)
     file = keep_as_word(session, paper, actor=actor, filename=f"{paper.title}, för samråd.docx")
     registry.register_record(
         session,
         actor=actor,
         case_id=case_id,
-        content=f"Förslag till budget för {year}, för samråd",
+        content=f"{paper.title}, förslag för samråd",
         direction=Direction.OUT,
         counterpart=listed(one.name for one in members),
         file_version_ids=[file.id],

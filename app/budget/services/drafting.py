@@ -15,6 +15,7 @@ from app.budget.domain import plan as rules
 from app.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetState, Item
 from app.budget.models import Budget, BudgetLine, BudgetYear
 from app.budget.queries import outlook
+from app.economy.domain import refuse_personal_numbers
 from app.kernel import counters, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -145,6 +146,7 @@ def write(
     year = locked(session, row.year)
     _draft(row)
     before = queries.plan_of(session, row)
+    refuse_personal_numbers(comment=" ".join([comment, *(item.name for item in amounts)]))
     rules.check(amounts, rules.budgeted(before.lines))
     changes = [
         (item.field(at), f"{item.label(before.lines)} {row.year + at}", kronor(new), kronor(old))

@@ -6,6 +6,8 @@ import re
 import docx
 from sqlalchemy import select
 
+from app.annual_report.domain import Kind
+from app.annual_report.services import writing
 from app.budget import queries
 from app.meetings import queries as meetings
 from app.meetings.models import Annex
@@ -89,3 +91,21 @@ def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, clien
     desk.enter()
     assert [*desk.duties()] == ["consultation", "budget"]
     assert "har ändrats" in desk.send(ACT, {"do": "oppna"}).words
+
+
+def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
+    desk.share()
+    desk.draft()
+    found = writing.begin(desk.session, actor=desk.actor, kind=Kind.PLAN, year=2018)
+
+    def write(text):
+        for one in found.sections:
+            own = {"section_id": one.id, "version": one.version_id, "heading": one.heading}
+            writing.write(desk.session, actor=desk.actor, document_id=found.id, text=text, **own)
+
+    write("Om 19121212-1212.")
+    assert "Bara budgeten går ut" in desk.client.get(HOME).words
+    write("Förbundet fortsätter som förut.")
+    desk.fill(HOME, {f"email-{desk.ids[0]}": "af@example.se"})
+
+    assert outbox()[0].attachments[0]["filename"].startswith("Verksamhetsplan och budget 2018")

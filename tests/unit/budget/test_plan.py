@@ -42,7 +42,9 @@ def test_next_year_begins_as_its_plan_and_an_initiative_ends_with_it():
     before = plan({Item("rent"): (1, 2, 3), STEPS: (30, 20, 10), FREE: (0, 5, 15)})
 
     assert rules.rolled(before, 2027) == {
-        Item("rent"): (2, 3, 3), STEPS: (20, 10, 0), FREE: (5, 15, 25)
+        Item("rent"): (2, 3, 3),
+        STEPS: (20, 10, 0),
+        FREE: (5, 15, 25),
     }
     assert rules.rolled(plan({Item("rent"): (4, 0, 0)}), 2027) == {Item("rent"): (4, 4, 4)}
 
@@ -64,7 +66,9 @@ def test_contributions_take_the_place_of_a_lump_sum_but_not_of_a_plan_that_diffe
     found = rules.with_contributions({Item("contributions"): (8, 8, 9)}, {STATE: 5, "member-4": 5})
 
     assert found == {
-        Item("contributions"): (0, 0, 9), Item(STATE): (5, 5, 0), Item("member-4"): (5, 5, 0)
+        Item("contributions"): (0, 0, 9),
+        Item(STATE): (5, 5, 0),
+        Item("member-4"): (5, 5, 0),
     }
 
 
@@ -93,8 +97,10 @@ def pasted(text):
         "Hyra\t75 000\t76000\t-",
         "Hyra\t−75 000,40 kr\t(76 000)\t\n\nSumma kostnader\t75 000\nÅrets resultat\t1",
         "Budget 2026, tkr\n\n\t2026\t2027\t2028\nKOSTNADER\nHyra\t75\t76",
-        "Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n"
-        "5010\tHyra\t70\t76\t75\t12\t0",
+        (
+            "Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n"
+            "5010\tHyra\t70\t76\t75\t12\t0"
+        ),
         "Hyra\t70 000\t76 000\t0\nHyra\t5 000\nKostnader totalt\t75 000",
     ],
 )
