@@ -15,8 +15,10 @@ from app.kernel.forms import Day, EmailAddress, Form, LongText, StrongForm, Text
 
 
 def _several(label: str, *validators: Any, **more: Any) -> SelectMultipleField:
-    boxes = {"widget": ListWidget(prefix_label=False), "option_widget": CheckboxInput()}
-    return SelectMultipleField(label, validators, **boxes, **more)
+    boxes = ListWidget(prefix_label=False)
+    return SelectMultipleField(
+        label, validators, widget=boxes, option_widget=CheckboxInput(), **more
+    )
 
 
 def upload(field: FileField) -> Upload:
@@ -41,7 +43,7 @@ class NewSectionForm(Form):
     after_id = SelectField("Efter avsnittet", coerce=chosen_id)
     level = RadioField(
         "Nivå",
-        choices={1: "Eget kapitel", 2: "Del av kapitlet ovanför"},
+        choices={"1": "Eget kapitel", "2": "Del av kapitlet ovanför"},
         coerce=chosen_id,
         default=1,
     )

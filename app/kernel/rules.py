@@ -363,6 +363,21 @@ MEETINGS: tuple[Rule, ...] = (
         (W,),
         "planning.domain",
     ),
+    Rule(
+        "F22",
+        "Årsredovisningen skrivs under av de ordinarie ledamöterna, med funktion i styrelsen. Den "
+        "vars uppdrag har upphört väntas inte in.",
+        "praxis",
+        (E,),
+        "annual_report.services",
+    ),
+    Rule(
+        "F25",
+        "Varje medlem prövar ansvarsfriheten för styrelsen. Året är avslutat när alla har svarat.",
+        "lag (2003:1210), förbundsordningen",
+        (N,),
+        "annual_report.services",
+    ),
 )
 
 

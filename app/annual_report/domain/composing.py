@@ -8,6 +8,7 @@ from app.annual_report.domain import outline, prose
 from app.annual_report.domain.outline import ANNEX_WORDS, Annex
 from app.figures.domain.exhibits import Chapter, Table, tables_in
 from app.kernel import finding
+from app.kernel.words import listed
 from app.statements.domain import HEADINGS, Fault, Part, Statements
 
 EXPLAINED = "Upplysningar om avvikelser"
@@ -75,8 +76,21 @@ class Draft:
             keys = [one.key for one in self.sections]
             after = keys.index("notes") + 1 if "notes" in keys else len(keys)
             every.insert(after, Chapter(EXPLAINED, explained, 2 if "notes" in keys else 1))
-        kept = [one for at, one in enumerate(every) if one.parts or _leads(one, every[at + 1 :])]
+        kept = [one for at, one in enumerate(every) if _is_printed(every, at)]
         return tuple(one if at else replace(one, level=1) for at, one in enumerate(kept))
+
+    @property
+    def numbers(self) -> dict[int, str]:
+        """Return "2.1" for each section that is printed, by its id."""
+        every = [self.chapter(one) for one in self.sections]
+        found, chapter, part = {}, 0, 0
+        for at, one in enumerate(self.sections):
+            if _is_printed(every, at):
+                chapter, part = (
+                    (chapter, part + 1) if chapter and one.level > 1 else (chapter + 1, 0)
+                )
+                found[one.id] = f"{chapter}.{part}" if part else str(chapter)
+        return found
 
     def _explained(self) -> tuple[str, ...]:
         return tuple(
@@ -113,11 +127,8 @@ class Draft:
             for one in self.sections
             for remark in self.remarks(one)
         )
-        empty = (
-            Flaw(f"Bilagan {ANNEX_WORDS[key]} är tom och kommer inte med.", stops=False)
-            for key, chapters in self.annexes.items()
-            if not chapters
-        )
+        names = listed(ANNEX_WORDS[key] for key, chapters in self.annexes.items() if not chapters)
+        empty = [Flaw(f"Tomma bilagor kommer inte med: {names}.", stops=False)] if names else []
         return sorted([*self._in_figures(), *in_sections, *empty], key=lambda one: not one.stops)
 
     @property
@@ -150,6 +161,7 @@ class Draft:
         ]
 
 
-def _leads(chapter: Chapter, following: Sequence[Chapter]) -> bool:
-    """Say whether something stands under the lower headings that follow a heading."""
-    return any(one.parts for one in takewhile(lambda one: one.level > chapter.level, following))
+def _is_printed(every: Sequence[Chapter], at: int) -> bool:
+    """Say whether something stands under a heading, or under the lower ones that follow it."""
+    lower = takewhile(lambda one: one.level > every[at].level, every[at + 1 :])
+    return any(one.parts for one in (every[at], *lower))

@@ -44,7 +44,7 @@ class Remark:
 
 def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
     """Return the fields that cannot be filled, and the figures that are typed by hand."""
-    found = []
+    found, unknown_yet = [], []
     for written in dict.fromkeys(_FIELD.findall(text)):
         field, shown = fields.get(_name(written)), f"{{{{{written}}}}}"
         if field is None:
@@ -52,7 +52,9 @@ def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
             meant = f"Menar du {{{{{near[0]}}}}}?" if near else "Välj ett fält ur listan."
             found.append(Remark(f"Fältet {shown} finns inte. {meant}"))
         elif field.value is None:
-            found.append(Remark(f"Fältet {shown} har inget värde ännu."))
+            unknown_yet.append(shown)
+    if unknown_yet:
+        found.append(Remark(f"Det finns inget värde för {listed(unknown_yet)} ännu."))
     rest = _FIELD.sub(" ", text)
     found += [
         Remark(f"”{half}” är inget helt fält. Ett fält har två klamrar på varje sida.")

@@ -62,13 +62,13 @@ def place(year: int, name: str) -> Answer:
     """Put the proposal on the agenda of a meeting of the board."""
     found, ahead = _in(year, name, DocumentState.PROPOSED), meetings_ahead(db.session())
     form = forms.PlaceForm(data={"meeting_id": ahead[0].meeting_id if ahead else None})
-    form.meeting_id.choices = {one.meeting_id: ui.swedish_date(one.held_on) for one in ahead}
+    form.meeting_id.choices = {str(one.meeting_id): ui.swedish_date(one.held_on) for one in ahead}
     if form.validate_on_submit() and form.does(
         services.place, actor=acting(), document_id=found.id, meeting_id=form.meeting_id.data
     ):
         return done(f"Ärendet står på dagordningen den {ui.long_date(found.meeting_on)}.", found)
     told = "Kallelsen är skickad. Ledamöterna ser ärendet när du skickar en ny."
-    summoned = {one.meeting_id: told for one in ahead if one.summoned}
+    summoned = {str(one.meeting_id): told for one in ahead if one.summoned}
     return form.rendered("annual_report/place.html", found=found, summoned=summoned)
 
 
@@ -119,9 +119,9 @@ def sign(year: int, name: str) -> Answer:
     )
 
 
-def _names(found: YearDocument) -> dict[int, str]:
+def _names(found: YearDocument) -> dict[str, str]:
     awaited = queries.awaited(db.session(), found)
-    return {one.person_id: f"{one.name}, {one.function}" for one in awaited}
+    return {str(one.person_id): f"{one.name}, {one.function}" for one in awaited}
 
 
 @pages.route(f"{ONE}/pa-papper", methods=BOTH)
@@ -134,7 +134,7 @@ def on_paper(year: int, name: str) -> Answer:
         services.sign_on_paper,
         actor=acting(),
         document_id=found.id,
-        person_ids=form.person_ids.data,
+        person_ids=form.person_ids.data or (),
         day=form.day.data,
         scan=forms.upload(form.file),
     ):

@@ -112,7 +112,7 @@ def flaw_lines(found: YearDocument, flaws: list[Flaw]) -> list[dict[str, str]]:
 def section_state(draft: Draft, one: Written) -> tuple[str, str]:
     """Return the shape and the word of a section in a list."""
     if one.text and any(remark.stops for remark in draft.remarks(one)):
-        return "missing", "Rätta ett fält"
+        return "missing", f"Från {one.from_year}, se fälten" if one.from_year else "Rätta ett fält"
     if one.from_year:
         return "warning", f"Från {one.from_year}"
     if one.text:
@@ -125,13 +125,13 @@ def section_state(draft: Draft, one: Written) -> tuple[str, str]:
 
 def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
     draft = services.draft_of(session, found)
-    rows = []
+    rows, numbers = [], draft.numbers
     for one in draft.sections:
         kind, state = section_state(draft, one)
         href = address(found, "section", section_id=one.id)
         rows.append(
             {"id": one.id, "anchor": f"avsnitt-{one.id}", "text": one.heading, "href": href}
-            | {"kind": kind, "state": state, "number": "–" if one.level > 1 else ""}
+            | {"kind": kind, "state": state, "number": numbers.get(one.id, "")}
         )
     # What the list of sections says already is not said twice.
     flaws = [one for one in draft.flaws if one.stops or not one.section_id]

@@ -61,11 +61,13 @@ def section(year: int, name: str, section_id: int) -> Answer:
     if form.summary_errors and web.wants_json():
         return web.unsaved(form)
     draft, written = _written(found, section_id)
+    usual = outline.usual(found.kind, written.key)
+    form.text.flags.optional = not usual.required
     return form.rendered(
         "annual_report/section.html",
         found=found,
         written=written,
-        usual=outline.usual(found.kind, written.key),
+        usual=usual,
         chapter=draft.chapter(written),
         told=_told(draft, written),
         fields=list(draft.computed.fields.values()),
@@ -90,7 +92,7 @@ def new_section(year: int, name: str) -> Answer:
     """Add a section of one's own."""
     found = _draft(year, name)
     form = forms.NewSectionForm(data={"after_id": found.sections[-1].id})
-    form.after_id.choices = {one.id: one.heading for one in found.sections}
+    form.after_id.choices = {str(one.id): one.heading for one in found.sections}
     if form.validate_on_submit() and (
         made := form.makes(
             services.add_section,
@@ -152,7 +154,8 @@ def order(year: int, name: str) -> Answer:
     with db.transaction() as session:
         services.order_sections(session, actor=acting(), document_id=found.id, order=wanted)
     if web.wants_json():
-        return jsonify(rows={})
+        numbers = services.draft_of(session, found, annexes=False).numbers
+        return jsonify(rows={one: {"number": numbers.get(one, "")} for one in wanted})
     anchor = f"avsnitt-{number}" if number else None
     return web.see_other("annual_report.document", year=year, name=name, _anchor=anchor)
 
@@ -162,7 +165,7 @@ def order(year: int, name: str) -> Answer:
 def annexes(year: int, name: str) -> Answer:
     """Choose the annexes."""
     found = _draft(year, name)
-    form = forms.AnnexForm(data=None if request.form else {"annexes": found.annexes})
+    form = forms.AnnexForm(data=None if request.method == "POST" else {"annexes": found.annexes})
     form.annexes.choices = {
         one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
     }

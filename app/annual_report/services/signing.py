@@ -55,7 +55,9 @@ def _add(
     )
 
 
-def sign(session: Session, *, actor: Actor, document_id: int, sha256: str, **strong: str) -> None:
+def sign(
+    session: Session, /, *, actor: Actor, document_id: int, sha256: str, **strong: str
+) -> None:
     """Sign the adopted bytes after strong login, with one's function in the board (rule F22).
 
     Raises:

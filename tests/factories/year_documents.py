@@ -1,0 +1,116 @@
+"""An årsredovisning for 2016 taken through its life by the services, as far as a test wants it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.annual_report import queries, services
+from app.annual_report.domain import Kind, life, outline
+from app.annual_report.models import YearDocument
+from app.books import queries as book_queries
+from app.books import services as books
+from app.books.domain import Chart
+from app.devtools.seed_minutes_play import one_page_pdf
+from app.kernel import clock
+from app.registry import services as registry
+from tests.factories import meetings
+from tests.factories.cycle import office
+from tests.factories.people import World
+
+SCAN = services.Upload("Underskrifter.pdf", one_page_pdf("Underskrifter"))
+AUDIT = services.Upload("Revisionsberättelse.pdf", one_page_pdf("Revisionsberättelse"))
+
+
+def sie(year: int = 2016, *, costs: int = 900_000, equity: int = 200_000) -> bytes:
+    """Return a year's books: 1 000 000 kr in, ``costs`` out, the rest in the bank."""
+    lines = (
+        '#FLAGGA 0\n#FORMAT PC8\n#SIETYP 1\n#FNAMN "Förbundet"\n#KPTYP EUBAS97',
+        f"#RAR 0 {year}0101 {year}1231",
+        '#KONTO 1930 "Bank"\n#KONTO 2067 "Balanserat resultat"',
+        '#KONTO 3010 "Bidrag från staten"\n#KONTO 5010 "Lokalhyra"',
+        f"#IB 0 1930 {equity}\n#UB 0 1930 {equity + 1_000_000 - costs}",
+        f"#IB 0 2067 -{equity}\n#UB 0 2067 -{equity}",
+        f"#RES 0 3010 -1000000\n#RES 0 5010 {costs}",
+    )
+    return "\n".join(lines).encode("cp437")
+
+
+def book(session: Session, world: World, year: int = 2016, **amounts: int) -> None:
+    """Read in a year's books and use them."""
+    actor = office(world)
+    made = books.add(session, actor=actor, brought=books.read("bok.se", sie(year, **amounts)))
+    period = books.Period(date(year, 12, 31), Chart.BAS, made.dimension)
+    books.confirm(session, actor=actor, book=made, version=made.version_id, period=period)
+    places = book_queries.suggestions(session, made)
+    books.place(session, actor=actor, book=made, version=made.version_id, places=places)
+    books.use(session, actor=actor, book=made, version=made.version_id)
+
+
+def write(session: Session, world: World, found: YearDocument, key: str, text: str) -> None:
+    """Write the section with a key."""
+    one = next(one for one in found.sections if one.key == key)
+    at = {"document_id": found.id, "section_id": one.id, "version": one.version_id}
+    services.write(session, actor=office(world), **at, heading=one.heading, text=text)
+
+
+def written(
+    session: Session, world: World, kind: Kind = Kind.ANNUAL, year: int = 2016
+) -> YearDocument:
+    """Begin a document and write the sections that it must have."""
+    found = services.begin(session, actor=office(world), kind=kind, year=year)
+    for one in outline.OUTLINES[kind]:
+        if one.required:
+            write(session, world, found, one.key, f"Om {one.heading.lower()} {{{{ar}}}}.")
+    return found
+
+
+def frozen(session: Session, world: World) -> YearDocument:
+    """Freeze the årsredovisning, whose result is 100 000 kr."""
+    book(session, world)
+    found = written(session, world)
+    write(session, world, found, "events", "Resultatet blev {{resultat}}.")
+    services.freeze(session, actor=office(world), document_id=found.id)
+    return found
+
+
+def place(session: Session, world: World, found: YearDocument) -> None:
+    """Put a proposal on the agenda of a meeting of today."""
+    meeting = meetings.create_meeting(session, world, held_on=clock.today())
+    services.place(session, actor=office(world), document_id=found.id, meeting_id=meeting.id)
+
+
+def decide(session: Session, found: YearDocument, clauses: Sequence[str] = (), **other) -> None:
+    """Let an attested § of today come back to the case; without clauses it says as proposed."""
+    came = {"meeting_on": clock.today(), "body_name": "Styrelsen", "paragraph_label": "§ 7"}
+    registry.record_decision(
+        session,
+        actor=None,
+        case_id=found.case_id,
+        clauses=clauses or life.proposal(found.kind, found.year),
+        **came | other,
+    )
+
+
+def adopted(session: Session, world: World) -> YearDocument:
+    """Let the board adopt the årsredovisning today."""
+    found = frozen(session, world)
+    place(session, world, found)
+    decide(session, found)
+    return found
+
+
+def on_paper(session: Session, world: World, found: YearDocument, part: slice) -> None:
+    """Let some of those who are awaited sign on paper."""
+    who = [one.person_id for one in queries.awaited(session, found)[part]]
+    at = {"actor": office(world), "document_id": found.id}
+    services.sign_on_paper(session, **at, person_ids=who, day=clock.today(), scan=SCAN)
+
+
+def signed(session: Session, world: World) -> YearDocument:
+    """Let every regular sign."""
+    found = adopted(session, world)
+    on_paper(session, world, found, slice(None))
+    return found

@@ -1,0 +1,162 @@
+"""From the adopted årsredovisning to the last member's answer."""
+
+from __future__ import annotations
+
+from datetime import date
+from io import BytesIO
+
+import pytest
+from sqlalchemy import select
+
+from app.annual_report import notifications, queries, services
+from app.annual_report.domain import DocumentState
+from app.annual_report.services import signing
+from app.association.models import Seat
+from app.planning import queries as planning
+from app.planning.domain import DutyKind
+from app.registry import queries as register
+from app.sealing import services as sealing
+from tests.factories import year_documents as make
+from tests.factories.people import PASSWORD
+from tests.integration.annual_report.conftest import REPORT
+from tests.support.second_factor import strong
+
+TODAY = date(2017, 2, 15)
+
+
+def attached(upload):
+    return BytesIO(upload.content), upload.filename
+
+
+def test_rule_f22_the_regulars_sign_with_their_function(office, browser_of, db_session, world):
+    found = make.adopted(db_session, world)
+    sign = f"{REPORT}/skriv-under"
+    assert browser_of(world.board_users[5]).get(sign).status_code == 403  # a substitute
+    chair = browser_of(world.chair)
+    assert "Skriv under årsredovisning 2016" in chair.get("/oversikt").words
+    proof = strong(db_session, world.chair, PASSWORD)
+    form = chair.get(sign).form() | proof
+    assert "en annan fil" in chair.post(sign, data=form | {"sha256": "0" * 64}).words
+    assert chair.post(sign, data=form | {"password": "fel"}).status_code == 422
+    assert chair.post(sign, data=form).location == chair.post(sign, data=form).location == REPORT
+    assert "Skriv under årsredovisning 2016" not in chair.get("/oversikt").words
+
+    others = [user.person_id for user in world.board_users[1:5]]
+    paper = {"person_ids": others[:3], "day": "15 feb 2017", "file": attached(make.SCAN)}
+    assert "Bo Almqvist" not in office.get(f"{REPORT}/pa-papper").words
+    office.post(f"{REPORT}/pa-papper", data=paper)
+    assert "Väntar på underskrift av Mats Lundvall." in office.get(REPORT).words
+    office.post(f"{REPORT}/skriver-inte-under", data={"person_id": others[3], "reason": "bortrest"})
+    db_session.expire_all()
+    assert found.state is DocumentState.SIGNED
+    assert {one.sha256 for one in found.signatures} == {found.frozen.sha256}
+    printed = str(found.final.data)
+    for words in ("Ordförande, Arbetsförmedlingen", "på papper", "under: bortrest", "§ 7 den 15"):
+        assert words in printed
+    assert queries.sealed(db_session, found).sealed
+    assert planning.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT).done_on == TODAY
+    scan = chair.get(f"{REPORT}/filer/{found.signatures[1].paper_id}")
+    assert scan.data == make.SCAN.content
+    assert chair.get(f"{REPORT}/filer/999").status_code == 404
+
+
+def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock):
+    found = make.adopted(db_session, world)
+    make.on_paper(db_session, world, found, slice(4))
+    signing.finish_after_ended_terms(db_session)
+    assert [one.who for one in notifications.awaited(db_session, TODAY)] == ["Mats Lundvall"]
+    last = db_session.scalars(select(Seat).filter_by(person_id=world.board_users[4].person_id))
+    last.one().valid_to = TODAY
+    clock.move(days=1)
+    signing.finish_after_ended_terms(db_session)
+    assert (found.state, found.signed_on) == (DocumentState.SIGNED, TODAY)
+
+
+def test_what_the_office_notes_is_checked_and_can_be_taken_back(
+    office, db_session, world, director, refusal
+):
+    found = make.adopted(db_session, world)
+    ids = [user.person_id for user in world.board_users]
+    paper = {"person_ids": ids[:1], "day": TODAY, "scan": make.SCAN}
+    for wrong, code in (
+        ({"person_ids": ids[4:6]}, "not_awaited"),
+        ({"day": date(2017, 2, 14)}, "day_outside"),
+        ({"scan": services.Upload("a.txt", b"Bo")}, "not_scan"),
+    ):
+        assert refusal(services.sign_on_paper, found, **paper | wrong) == code
+    assert refusal(services.excuse, found, person_id=ids[0], reason=" ") == "no_reason"
+    for one in ids[:4]:
+        services.excuse(db_session, actor=director, document_id=found.id, person_id=one, reason="x")
+    assert refusal(services.excuse, found, person_id=ids[4], reason="x") == "nobody_signs"
+    assert refusal(services.send, found, recipients=[]) == "not_final"
+    assert refusal(services.take_audit, found, day=TODAY, file=make.AUDIT) == "not_signed"
+    assert refusal(services.remove_discharge, found, member_id=1) == "not_audited"
+    office.post(f"{REPORT}/underskrifter/{found.signatures[0].id}/ta-bort")
+    assert "underskrift av Bo Almqvist och Mats Lundvall" in office.get(REPORT).words
+    db_session.expire_all()
+    make.on_paper(db_session, world, found, slice(None))
+    noted = found.signatures[0].id
+    assert refusal(services.take_back, found, signature_id=noted) == "signature_stays"
+
+
+@pytest.mark.both_databases
+def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
+    office, browser_of, db_session, world, outbox, refusal
+):
+    found, send = make.signed(db_session, world), f"{REPORT}/skicka"
+    ids = [one.id for one in world.members]
+    form = office.get(send).form()
+    assert "Skriv en e-postadress till Älvby kommun" in office.post(send, data=form).words
+    assert "Välj minst en mottagare" in office.post(send, data={"message": "Hej"}).words
+    form |= {f"address_m{one}": f"Registrator <r{one}@medlem.example>" for one in ids}
+    assert office.post(send, data=form).status_code == office.post(send, data=form).status_code
+    first = [one for one in outbox() if one.heading.startswith("Årsredovisning 2016,")]
+    assert len(first) == 6
+    assert f"{REPORT}/revisionsberattelse" in first[-1].body
+
+    auditor, hand_in = browser_of(world.auditor), f"{REPORT}/revisionsberattelse"
+    assert "Lämna revisionsberättelsen för 2016" in auditor.get("/oversikt").words
+    assert browser_of(world.chair).get(hand_in).status_code == 403
+    for upload in (make.SCAN, make.AUDIT, make.AUDIT):
+        auditor.post(hand_in, data={"day": "2017-02-15", "file": attached(upload)})
+    assert "5 medlemmar har inte fått berättelsen" in office.get(REPORT).words
+    office.post(send, data=office.get(send).form())
+    second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
+    assert [one.recipient for one in second] == [f"r{one}@medlem.example" for one in ids]
+    assert second[0].attachments[1]["filename"] == "Revisionsberättelse.pdf"
+
+    answer = {"granted": "yes", "day": "2017-02-15"}
+    denied = answer | {"granted": "no"}
+    assert "medlemmens skäl" in office.post(f"{REPORT}/ansvarsfrihet/{ids[0]}", data=denied).words
+    for _ in range(2):
+        whole = denied | {"remark": "Brister i attesten", "file": attached(make.SCAN)}
+        office.post(f"{REPORT}/ansvarsfrihet/{ids[0]}", data=whole)
+    db_session.expire_all()
+    waiting = notifications.awaited(db_session, TODAY)
+    assert [one.who for one in waiting] == [one.name for one in world.members[1:]]
+    assert "har inte fått ert beslut" in waiting[0].letter(TODAY).text
+    assert refusal(services.take_audit, found, day=TODAY, file=make.SCAN) == "audit_stays"
+    for one in ids[1:]:
+        office.post(f"{REPORT}/ansvarsfrihet/{one}", data=answer)
+    assert "Alla medlemmar har prövat" in auditor.get(REPORT).words
+    rows = auditor.get(f"{REPORT}/ansvarsfrihet").words
+    assert "Inte beviljad 2017-02-15 Brister i attesten Protokollsutdrag" in rows
+    for _ in range(2):
+        office.post(f"{REPORT}/ansvarsfrihet/{ids[4]}", data={"do": "remove"})
+    assert "Väntar på beslut från Norrsele kommun" in office.get(REPORT).words
+    contents = [one.content for one in register.records(db_session, found.case_id)]
+    assert contents.count("Revisionsberättelse för 2016") == 2
+    assert contents.count("Beslut om ansvarsfrihet för 2016") == 1
+
+
+def test_the_public_reads_it_only_while_it_is_published(office, new_client, db_session, world):
+    found, anyone = make.signed(db_session, world), new_client()
+    file = "/arsredovisningar/2016/arsredovisning"
+    assert anyone.get(file).status_code == 404
+    for _ in range(2):
+        office.post(f"{REPORT}/publicera", data={"public": "yes"})
+    assert "Årsredovisning 2016" in anyone.get("/arsredovisningar").words
+    assert anyone.get(file).data == office.get(f"{REPORT}/dokument.docx").data
+    office.post(f"{REPORT}/publicera", data={"public": "no"})
+    assert anyone.get(file).status_code == 404
+    assert not sealing.may_read(db_session, None, queries.sealed(db_session, found))
