@@ -9,7 +9,6 @@ from app.annual_report.routes import panels
 from app.annual_report.services import adopting, drafts, signing
 from app.budget.services.consulting import plan_papers
 from app.kernel import errors, menu, worker
-from app.kernel.authz import PUBLIC
 from app.kernel.hooks import tasks
 from app.registry import services as registry
 from app.reminders.services import awaited
@@ -42,7 +41,4 @@ def init_app(app: Flask) -> None:
         order=49,
         needed=READ_DOCUMENT,
         covers=("annual_report.",),
-    )
-    menu.add_place(
-        app, menu.PUBLIC_PAGES, "Årsredovisningar", "annual_report.public", order=88, needed=PUBLIC
     )
