@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import http.client
+import os
 import re
 import sys
 import tempfile
@@ -23,28 +24,29 @@ from app.kernel.actor import Role
 from tests.factories import surveys
 from tests.support import database, gunicorn, people, postgres
 
-_FORM = {"Content-Type": "application/x-www-form-urlencoded"}
+_HEADERS = {"Content-Type": "application/x-www-form-urlencoded", "Connection": "close"}
 _TWICE_EVERY = 10
 _MINUTE = 60
 
 
+def _ask(port: int, address: str, body: str | None = None) -> str:
+    """Return a page, or where a form leads; each request has its own connection, as from nginx."""
+    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
+        connection.request("POST" if body else "GET", address, body, _HEADERS)
+        answer = connection.getresponse()
+        page = answer.read().decode()
+    assert answer.status == (303 if body else 200), (address, answer.status)
+    return answer.headers["Location"] or page
+
+
 def _answer(port: int, path: str, number: int) -> None:
     """Fetch the questions, answer them all, and read the thanks; some press the button twice."""
-    with closing(http.client.HTTPConnection("127.0.0.1", port, timeout=60)) as connection:
-
-        def ask(method: str, address: str, body: str | None, status: int) -> str:
-            connection.request(method, address, body, _FORM)
-            answer = connection.getresponse()
-            page = answer.read().decode()
-            assert answer.status == status, (method, answer.status)
-            return answer.headers["Location"] or page
-
-        (ticket,) = re.findall(r'name="ticket" value="(\w+)"', ask("GET", path, None, 200))
-        chosen = {one.key: number % len(one.answers) for one in surveys.QUESTIONS}
-        body = urlencode({"ticket": ticket, "kon": "women", **chosen})
-        if number % _TWICE_EVERY == 0:
-            ask("POST", path, body, 303)
-        ask("GET", ask("POST", path, body, 303), None, 200)
+    (ticket,) = re.findall(r'name="ticket" value="(\w+)"', _ask(port, path))
+    chosen = {one.key: number % len(one.answers) for one in surveys.QUESTIONS}
+    body = urlencode({"ticket": ticket, "kon": "women", **chosen})
+    if number % _TWICE_EVERY == 0:
+        _ask(port, path, body)
+    _ask(port, _ask(port, path, body))
 
 
 def crowd(app: Flask, many: int, at_once: int) -> tuple[list[list[int]], float]:
@@ -84,17 +86,24 @@ def main(answers: int, kinds: tuple[str, ...]) -> None:
     sys.exit(not all(right))
 
 
+def _processor_seconds() -> float:
+    return os.times().children_user + os.times().children_system
+
+
 def _measure(kind: str, answers: int) -> bool:
     with tempfile.TemporaryDirectory(prefix="klubba-crowd-") as name:
         on_file = kind == "sqlite"
         made = database.prepare_sqlite(Path(name)) if on_file else database.prepare_postgresql()
         made.clean()
         app = create_app(Settings.from_env({"DATABASE_URL": made.url, "KLUBBA_FILES": name}))
+        before = _processor_seconds()
         counts, seconds = crowd(app, answers, at_once=32)
+        used = _processor_seconds() - before
         app.extensions["engine"].dispose()
     right = counts == expected(answers)
     click.echo(
-        f"{kind}: {answers} answers in {seconds:.1f} s; within a minute: "
+        f"{kind}: {answers} answers in {seconds:.1f} s ({used:.1f} s of processor time in "
+        "gunicorn, with its start); within a minute: "
         f"{'yes' if seconds <= _MINUTE else 'NO'}; every count right: {'yes' if right else 'NO'}"
     )
     return right

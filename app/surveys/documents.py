@@ -23,7 +23,7 @@ def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
     return ["     ".join(one.replace(" ", "\u00a0") for one in boxes)]
 
 
-def _said(text: str, say: Voice) -> str:
+def _worded(text: str, say: Voice) -> str:
     """Return a text; a Swedish one among those from right to left keeps its full stop last."""
     foreign = text and say.lacks(text) and say.language.direction == "rtl"
     return f"{text}\u200e" if foreign else say(text)
@@ -41,22 +41,22 @@ def form_context(
 ) -> dict[str, Any]:
     """Return the data in the vocabulary of ENKAT."""
     asked = [
-        (f"{number}. {_said(one.text, say)}", _said(one.help, say), one.answers)
+        (f"{number}. {_worded(one.text, say)}", _worded(one.help, say), one.answers)
         for number, one in enumerate(questions, 1)
     ]
     if group.asks_gender:  # first, since the forms are sorted by it
-        asked.insert(0, (_said(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
-    told = " ".join(_said(WORDS[name], say) for name in ("nameless", "free", "paper"))
+        asked.insert(0, (_worded(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
+    told = " ".join(_worded(WORDS[name], say) for name in ("nameless", "free", "paper"))
     return {
         "forbund": letterhead(association),
         "dokumenttyp": "Enkät",
         "organ": group.name,
         "datum": today.isoformat(),
         "dnr": "",
-        "rubrik": _said(WORDS["heading"], say),
+        "rubrik": _worded(WORDS["heading"], say),
         "galler": about,
         "fran_hoger": say.language.direction == "rtl",
-        "inledning": [*filter(None, _said(intro, say).splitlines()), told],
+        "inledning": [*filter(None, _worded(intro, say).splitlines()), told],
         "fragor": [
             {"fraga": text, "forklaring": explained, "svar": _boxes(answers, say)}
             for text, explained, answers in asked

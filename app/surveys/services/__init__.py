@@ -30,7 +30,7 @@ _DONE = {
 }
 
 
-def hold(session: Session, survey: Survey, *, draft: bool = False) -> None:
+def lock(session: Session, survey: Survey, *, draft: bool = False) -> None:
     """Let others wait who change the survey; refuse a published one, or all but a ``draft``."""
     queries.lock(session, survey)
     if draft and survey.state is not SurveyState.DRAFT:
@@ -95,7 +95,7 @@ def describe(
     last_day: date | None,
 ) -> None:
     """Change what is said about a survey; raises ``survey.twice``, ``.published``, a conflict."""
-    hold(session, survey)
+    lock(session, survey)
     if queries.named(session, year, title) not in {None, survey}:
         raise DomainError("survey.twice", field="title")
     values = {"year": year, "title": title, "intro": intro, "last_day": last_day}
@@ -106,7 +106,7 @@ def describe(
 
 def remove(session: Session, *, actor: Actor, survey: Survey) -> None:
     """Remove a draft; raises ``survey.not_draft``."""
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     note(session, actor, survey, "removed", f"tog bort utkastet {survey.title}", gone=True)
     session.delete(survey)
 
@@ -126,7 +126,7 @@ def invite(
     Raises:
         DomainError: ``survey.group_unasked``, ``.link_twice``, ``.published``.
     """
-    hold(session, survey)
+    lock(session, survey)
     if not domain.questions_to(group, survey.questions):
         raise DomainError("survey.group_unasked", field="group")
     if initiative_id:
@@ -158,7 +158,7 @@ def _lay_out(link: SurveyInvitation) -> None:
 def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:
     """Remove a link of a draft; later it may have answers, and a refusal would tell."""
     survey = link.survey
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     if link not in survey.invitations:
         raise NotFound
     note(session, actor, survey, "uninvited", f"tog bort länken {link.label}")
@@ -167,7 +167,7 @@ def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> No
 
 def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: int | None) -> None:
     """Say how many were asked by a link; raises ``survey.published``."""
-    hold(session, link.survey)
+    lock(session, link.survey)
     if asked != link.asked:
         before, link.asked = link.asked, asked
         told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
@@ -178,7 +178,7 @@ def set_register(
     session: Session, *, actor: Actor, survey: Survey, figure: RegisterFigure | None
 ) -> None:
     """Type the eleventh indicator, or take it away; raises ``survey.register``, ``.published``."""
-    hold(session, survey)
+    lock(session, survey)
     if figure and not (figure.text and 0 <= figure.part <= figure.whole > 0):
         raise DomainError("survey.register")
     if figure == (before := queries.register_figure(survey)):

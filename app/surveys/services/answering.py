@@ -16,7 +16,7 @@ from app.surveys import domain
 from app.surveys.domain import SurveyState, counting
 from app.surveys.domain.counting import Counts
 from app.surveys.models import Survey, SurveyBundle, SurveyInvitation
-from app.surveys.services import hold, note
+from app.surveys.services import lock, note
 
 
 def answer(
@@ -74,7 +74,7 @@ def add_bundle(
     Raises:
         DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``.
     """
-    hold(session, link.survey)
+    lock(session, link.survey)
     sheets = _check(link, counts)
     ticket = ticket or secrets.token_hex()
     if not _add(session, link, counts if sheets == 1 else {}, ticket):
@@ -89,10 +89,10 @@ def add_bundle(
     return bundle
 
 
-def _held(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
+def _locked(session: Session, bundle: SurveyBundle) -> SurveyInvitation:
     """Return a bundle's link, once nobody else can remove the bundle; raises NotFound."""
     link = bundle.invitation
-    hold(session, link.survey)
+    lock(session, link.survey)
     if bundle not in link.bundles:
         raise NotFound
     return link
@@ -106,7 +106,7 @@ def correct_bundle(
     Raises:
         DomainError: as :func:`add_bundle`; ``survey.single_sheet``; a conflict.
     """
-    link = _held(session, bundle)
+    link = _locked(session, bundle)
     if (sheets := _check(link, counts)) == 1:
         raise DomainError("survey.single_sheet")
     if counts != bundle.counts:
@@ -119,6 +119,6 @@ def correct_bundle(
 
 def remove_bundle(session: Session, *, actor: Actor, bundle: SurveyBundle) -> None:
     """Take a bundle's counts away; raises ``survey.published``."""
-    link = _held(session, bundle)
+    link = _locked(session, bundle)
     note(session, actor, link.survey, "untyped", f"tog bort bunt {bundle.number}: {link.label}")
     link.bundles = [one for one in link.bundles if one is not bundle]

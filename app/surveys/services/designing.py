@@ -16,7 +16,7 @@ from app.surveys import domain
 from app.surveys.domain import Group, Question, catalogue
 from app.surveys.domain.wording import Language, field_of
 from app.surveys.models import Survey, SurveyQuestion
-from app.surveys.services import add_link, create, hold, link_group, note
+from app.surveys.services import add_link, create, link_group, lock, note
 
 
 def start(session: Session, *, actor: Actor, year: int, title: str, national: bool) -> Survey:
@@ -39,7 +39,7 @@ def _own_key() -> str:
 
 def save_group(session: Session, *, actor: Actor, survey: Survey, group: Group) -> Group:
     """Change a group, or add one that has no key; raises ``survey.group_twice``, ``.not_draft``."""
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     groups, name = survey.groups, group.name.casefold()
     if any(one.name.casefold() == name and one.key != group.key for one in groups.values()):
         raise DomainError("survey.group_twice", field="name")
@@ -54,7 +54,7 @@ def save_group(session: Session, *, actor: Actor, survey: Survey, group: Group) 
 
 def remove_group(session: Session, *, actor: Actor, survey: Survey, key: str) -> None:
     """Remove a group with its questions and links; raises ``survey.not_draft``."""
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     name = db.required(survey.groups.get(key)).name
     gone = [("Fråga", one.text) for one in domain.questions_to(key, survey.questions)]
     survey.group_list = [one for one in survey.group_list if one["key"] != key]
@@ -79,7 +79,7 @@ def save_question(
     Raises:
         DomainError: ``survey.not_draft``, what :func:`domain.check_question` raises, a conflict.
     """
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     group = db.required(survey.groups.get(question.group))
     question = replace(question, key=question.key or _own_key())
     domain.check_question(question, survey.questions)
@@ -102,7 +102,7 @@ def save_question(
 
 def remove_question(session: Session, *, actor: Actor, survey: Survey, key: str) -> None:
     """Remove a question; raises ``survey.not_draft``."""
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     row = db.required(next((one for one in survey.question_rows if one.key == key), None))
     _keep(survey, [one for one in survey.question_rows if one is not row])
     note(session, actor, survey, "question_removed", f"tog bort frågan ”{row.text}”")
@@ -110,7 +110,7 @@ def remove_question(session: Session, *, actor: Actor, survey: Survey, key: str)
 
 def order_questions(session: Session, *, actor: Actor, survey: Survey, keys: Sequence[str]) -> None:
     """Put some questions in this order; raises ``survey.not_draft``."""
-    hold(session, survey, draft=True)
+    lock(session, survey, draft=True)
     rows = survey.question_rows
     moved = iter(
         sorted((one for one in rows if one.key in keys), key=lambda one: keys.index(one.key))
@@ -133,7 +133,7 @@ def translate(
     Raises:
         DomainError: ``survey.published``, a conflict.
     """
-    hold(session, survey)
+    lock(session, survey)
     before = survey.translations.get(language.code, {})
     changed = [
         (field_of(text), text, new, before.get(text, ""))

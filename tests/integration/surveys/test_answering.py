@@ -1,6 +1,7 @@
 """Answering by a link, and what is left of it."""
 
 import logging
+import re
 from copy import deepcopy
 from datetime import date
 
@@ -45,6 +46,8 @@ def test_rule_anon_an_answer_changes_nothing_in_the_database_but_counts(
     with caplog.at_level(logging.DEBUG, logger="app"):
         for browser in (stranger, member):
             page = browser.get(f"/svara/{link.code}")
+            for fetched in re.findall(r'"(/static/[^"]+)"', page.text):
+                assert browser.get(fetched).status_code == 200
             sent = answer(browser, link, page)
             thanks = browser.get(sent.location)
             assert thanks.heading == "Tack för dina svar!"

@@ -6,9 +6,8 @@ from tests.crowd import crowd, expected
 
 
 @pytest.mark.slow
-@pytest.mark.both_databases
-def test_no_answer_is_lost_or_counted_twice_when_they_come_at_once(app):
+def test_no_answer_is_lost_or_counted_twice_when_they_come_at_once(app, database_kind):
     counts, _ = crowd(app, 80, at_once=16)
 
-    assert counts == expected(80)
+    assert counts == expected(80), database_kind
     assert counts[0] == [14, 14, 13, 13, 13, 13]
