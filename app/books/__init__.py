@@ -17,7 +17,8 @@ def init_app(app: Flask) -> None:
         "Ekonomi",
         "Bokföring",
         "books.index",
-        order=38,
+        order=39,
         needed=policies.SEE_BOOKS,
+        lists=("books.bring",),
         covers=("books.",),
     )

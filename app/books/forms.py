@@ -5,7 +5,7 @@ from typing import Any
 
 from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, RadioField, SelectField
-from wtforms.fields.choices import SelectChoice
+from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
 from wtforms.validators import NumberRange, Optional
 
 from app.books.domain import CHART_WORDS, Chart, charts, checks
@@ -143,7 +143,7 @@ def placing_form(
             fields[_field("insats", key)] = SelectField(
                 f"Insats för {called}",
                 [Optional()],
-                choices={"": "Ingen särskild insats"} | offered,
+                choices={"": "Ingen"} | offered,
                 default=str(place.initiative_id or ""),
             )
     form: PlacingForm = type("Placing", (PlacingForm,), fields)(version=book.version_id)

@@ -5,17 +5,27 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from itertools import product
 from typing import Self
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session, joinedload
 
+from app.applications.domain import Direction
 from app.association.domain.charter import PartyType
 from app.association.models import MemberOrganisation
 from app.association.queries import get_association
 from app.books.domain import WAITING, BookState, charts, checks
 from app.books.domain.ledger import Balances
-from app.books.domain.lines import Line, Section, all_lines, member_line, own_key
+from app.books.domain.lines import (
+    INDIVIDUAL,
+    STRUCTURAL,
+    Line,
+    Section,
+    all_lines,
+    member_line,
+    own_key,
+)
 from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing
 from app.books.models import Book, OwnLine, TypedYear
 from app.economy.models import Payment, PaymentPart
@@ -72,9 +82,13 @@ def periods(session: Session, years: Collection[int]) -> dict[date, Outcome]:
     """
     books = _in_use(session, min(years), max(years) + 1) if years else ()
     known = lines(session) if books else {}
-    found = [of_book(book, known, before=before) for before in (True, False) for book in books]
-    by_day = {one.ends_on: one for one in found if one and one.year in years}
-    return dict(sorted(by_day.items()))
+    found: dict[date, Outcome] = {}
+    for before, book in product((False, True), reversed(books)):
+        own = db.required(book.ends_on)
+        day = date(own.year - 1, 12, 31) if before else own
+        if day.year in years and day not in found and (one := of_book(book, known, before=before)):
+            found[day] = one
+    return dict(sorted(found.items()))
 
 
 def outcomes(session: Session, years: Iterable[int]) -> dict[int, Outcome]:
@@ -171,15 +185,20 @@ def earlier_places(session: Session, found: Book) -> dict[str, Place]:
 
 def suggestions(session: Session, found: Book) -> dict[str, Place]:
     """Return where the accounts and objects that are new probably belong."""
-    known, ledger, running = lines(session), found.ledger, initiatives_near(session, found)
+    known, ledger, near = lines(session), found.ledger, _near(session, found)
+    running = {one.id: one.name for one in near}
+    kinds = {
+        one.id: STRUCTURAL if one.direction is Direction.STRUCTURAL else INDIVIDUAL for one in near
+    }
     places = {}
     for key in found.new:
         is_cost = charts.section_of(ledger, found.chart, key) is Section.COST
         name = ledger.names.get(key, "") if is_cost else ""
-        places[key] = Place(
-            charts.suggested_line(ledger, found.chart, key, known),
-            charts.suggested_initiative(name, running),
-        )
+        initiative_id = charts.suggested_initiative(name, running)
+        line = charts.suggested_line(ledger, found.chart, key, known)
+        if initiative_id and not charts.says_direction(ledger, key):
+            line = kinds[initiative_id]
+        places[key] = Place(line, initiative_id)
     return places
 
 
@@ -187,23 +206,33 @@ def suggestions(session: Session, found: Book) -> dict[str, Place]:
 class _InitiativeRow:
     id: int
     name: str
+    direction: Direction
     starts_on: date
     ends_on: date
 
 
 def _initiatives(session: Session) -> list[_InitiativeRow]:
-    asked = select(Initiative.id, Initiative.name, Initiative.starts_on, Initiative.ends_on)
+    asked = select(
+        Initiative.id,
+        Initiative.name,
+        Initiative.direction,
+        Initiative.starts_on,
+        Initiative.ends_on,
+    )
     return db.read(session, _InitiativeRow, asked.order_by(Initiative.name, Initiative.starts_on))
 
 
 def initiatives_near(session: Session, found: Book) -> dict[int, str]:
     """Return the initiatives that can have costs in a book's year or the one before, by id."""
+    return {one.id: one.name for one in _near(session, found)}
+
+
+def _near(session: Session, found: Book) -> list[_InitiativeRow]:
     year = (found.ends_on or date.max).year
-    return {
-        one.id: one.name
-        for one in _initiatives(session)
-        if one.starts_on.year <= year <= one.ends_on.year + 2  # the last bill comes afterwards
-    }
+    # The last bill comes the year after the end.
+    return [
+        one for one in _initiatives(session) if one.starts_on.year <= year <= one.ends_on.year + 2
+    ]
 
 
 def paid(session: Session, until: date) -> dict[int, int]:

@@ -13,7 +13,7 @@ from app.books import documents, queries
 from app.books.domain import BOOK, WAITING, BookEvent, BookState, Chart, charts, checks
 from app.books.domain.ledger import Ledger, dimension_of
 from app.books.domain.lines import NOTES, Section, own_key
-from app.books.domain.outcome import Place
+from app.books.domain.outcome import KeyFigures, Place
 from app.books.domain.sie import LOST
 from app.books.models import Book, OwnLine, Placement, TypedYear
 from app.documents.domain import clean_filename
@@ -268,10 +268,7 @@ def type_year(
 ) -> None:
     """Keep key figures of ``TYPED_WORDS`` as somebody has typed them from an årsredovisning."""
     _lock(session)
-    equity, assets = figures.get("equity"), figures.get("assets")
-    if equity is not None and assets is not None and equity > assets:
-        over = kronor(equity - assets)
-        raise DomainError("books.equity_over_assets", field="equity", difference=over)
+    checks.check_typed(KeyFigures(year, **figures, booked=False))
     row = queries.typed_year(session, year)
     if row is None:
         session.add(row := TypedYear(year=year))

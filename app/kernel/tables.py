@@ -81,7 +81,10 @@ def sheets(content: bytes) -> list[Sheet]:
         raise UnreadableError(f"Filen är ingen tabell. {_SAVE_AS}")
     if text.count("\n") > MOST_ROWS:
         raise TooManyRowsError
-    text, rows = separated(text)
+    try:
+        text, rows = separated(text)
+    except csv.Error as error:  # a cell longer than any list has
+        raise UnreadableError(f"Filen är ingen tabell. {_SAVE_AS}") from error
     rows = rows or [[line] for line in text.split("\n")]
     return [Sheet("", [[Cell(cell) for cell in row] for row in rows])]
 

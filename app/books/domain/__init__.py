@@ -69,7 +69,7 @@ SENTENCES = {
         "ett enda år, eller om typ 3, som saknar verifikationer."
     ),
     "books.too_many": (
-        "Filen har fler än {most} {what} med belopp, och så många läses inte. Be om en fil med "
+        "Filen har fler än {most} {what}, och så många läses inte. Be om en fil med "
         "bara förbundets bokföring."
     ),
     "books.web_page": (
@@ -120,6 +120,11 @@ SENTENCES = {
     ),
     "books.day_outside": "Filen gäller {starts_on}–{ends_on}. Skriv en dag under den tiden.",
     "books.day_ahead": "Dagen har inte varit än. Skriv den sista dag som är bokförd.",
+    "books.day_early": "Samordningsförbund finns sedan {year}. Kontrollera året.",
+    "books.result_apart": (
+        "Intäkter minus kostnader är {left}, så det skiljer {difference}. Kontrollera beloppen, "
+        "och att ett underskott har minustecken."
+    ),
     "books.unconfirmed": "Svara först på vilket år bokföringen gäller.",
     "books.unplaced": "Alla konton med belopp måste ha en rad innan bokföringen kan användas.",
     "books.needs_line": "Konto {key} måste ha en rad, eftersom bokföringen används.",

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
+from decimal import Decimal
 
 from dateutil.relativedelta import relativedelta
 
@@ -40,9 +41,13 @@ _HEADINGS = [
     )
 ]
 _CLOSING = ("closing", "closing so far", "balance", "amount", "year")
-_ACCOUNT = re.compile(r"(\d \d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\W\d].*))?", re.DOTALL)
+_ACCOUNT = re.compile(
+    r"(\d[ .,]\d{3}|\d{3,8}[A-Za-z]?)(?:[.,]0+)?(?:[ ,:-]+([^\W\d].*))?", re.DOTALL
+)
 _SUM = re.compile(r"(?:del)?summa\b|s:a\b|total|beräknat resultat", re.IGNORECASE)
 _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
+# As a spreadsheet writes what it has computed: -69312.10000000001, 2.28249E+05.
+_COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{7,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
 _DAY = re.compile(r"\b(?:20\d\d-\d\d-\d\d|20\d{6}|\d\d?[/.]\d\d?[/. ]20\d\d)\b")
 _MONTH = re.compile(r"\b(20\d\d)-?(0[1-9]|1[0-2])\b")
 _YEAR = re.compile(r"\b20\d\d\b")
@@ -124,6 +129,8 @@ def _ore(cell: str) -> int:
         return 0
     credit = _CREDIT.fullmatch(text)
     text = (credit[1] or credit[2]) if credit else text
+    if _COMPUTED.fullmatch(text):
+        text = f"{Decimal(text.replace(',', '.')):.4f}".removesuffix("00")
     ore = reading.ore(f"{text} kr" if text[-1].isdigit() else text)
     return -abs(ore) if credit else ore
 
@@ -143,7 +150,7 @@ def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
     found = _ACCOUNT.fullmatch(folded(_at(row, columns.account)))
     if found is None:
         return None
-    account, beside = found[1].replace(" ", ""), _at(row, columns.account + 1)
+    account, beside = re.sub("[ .,]", "", found[1]), _at(row, columns.account + 1)
     unnamed = "" if _at(columns.headings, columns.account + 1) else beside
     name = _at(row, columns.name) or found[2] or unnamed
     if _SUM.match(name):
@@ -171,7 +178,7 @@ def _sheet(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
     """Return the rows of text above the accounts, and the accounts; None without headings."""
     above: list[str] = []
     entries: list[_Entry] = []
-    columns, before = None, []
+    columns, before = None, list[str]()
     for number, row in enumerate(rows, start=1):
         if columns and (entry := _entry(number, row, columns)):
             entries.append(entry)
@@ -254,7 +261,8 @@ def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
             amounts = year.closing if is_balance(one.account) else year.results
             amounts[one.account] = amounts.get(one.account, 0) + ore
             if one.object and ore and not is_balance(one.account):
-                code, name = re.fullmatch(r"(?s)(\d*) *(.*)", one.object).groups()  # type: ignore[union-attr]  # it suits any text
+                name = one.object.lstrip("0123456789")
+                code, name = one.object.removesuffix(name), name.lstrip(" -")
                 year.parts.setdefault(key := object_key(_OBJECTS, code or name), {})
                 year.parts[key][one.account] = ore
                 ledger.names[key] = name

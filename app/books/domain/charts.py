@@ -73,8 +73,8 @@ _WORDS = {
     "state": r"\bstat|försäkringskass|arbetsförmedl",
     "other_income": r"\beu\b|\besf|projekt|övrig",
     "contributions": r"medlem|kommun|region|landsting|parter",
-    "individual": r"individ",
     "structural": r"struktur",
+    "individual": r"individ|insats|köp av (?:huvud)?verksamhet",
     "audit": r"revis",
     "accounting": r"redovisning|bokföring",
     "board": r"styrelse",
@@ -153,6 +153,12 @@ def _members(name: str, among: list[Line]) -> list[str]:
 
 def _stems(name: str) -> set[str]:
     return {word.removesuffix("s") for word in re.findall(r"\w+", name.lower())}
+
+
+def says_direction(ledger: Ledger, key: str) -> bool:
+    """Say whether the books themselves call a cost individinriktad or strukturell."""
+    accounts = [key, *(one for year in ledger.years.values() for one in year.parts.get(key, ()))]
+    return any(re.search("(?i)individ|struktur", ledger.names.get(one, "")) for one in accounts)
 
 
 def suggested_initiative(name: str, initiatives: Mapping[int, str]) -> int | None:

@@ -9,10 +9,12 @@ from dateutil.relativedelta import relativedelta
 
 from app.books.domain.ledger import Balances, Ledger, is_balance
 from app.books.domain.lines import ASSETS, DEBTS, SECTION_WORDS
-from app.books.domain.outcome import Outcome, is_year_end
+from app.books.domain.outcome import KeyFigures, Outcome, is_year_end
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
+FIRST_YEAR = 2004  # of the law that the associations are founded on
+_FINANCIAL = 10  # interest and the like are never more than a tenth of the income
 MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
 
 
@@ -74,13 +76,15 @@ def checked(ledger: Ledger) -> Ledger:
     if fault := _fault(own):
         raise fault
     if len(ledger.to_place()) > MOST_ACCOUNTS:
-        raise DomainError("books.too_many", most="1 000", what="konton")
+        raise DomainError("books.too_many", most="1 000", what="konton med belopp")
     if max(len(one.parts) for one in ledger.years.values()) > MOST_OBJECTS:
-        raise DomainError("books.too_many", most=MOST_OBJECTS, what="objekt")
+        raise DomainError("books.too_many", most=MOST_OBJECTS, what="objekt med belopp")
     return replace(ledger, remarks=[*ledger.remarks, *_remarks(own, ledger.years.get(-1))])
 
 
 def _remarks(own: Balances, before: Balances | None) -> Iterator[str]:
+    if all(map(is_balance, own.amounts)):
+        yield "Filen har varken intäkter eller kostnader. Kontrollera att den är hel."
     if standing(own) is Standing.UNMOVED:
         yield (
             f"Ett tidigare års resultat, {kronor(own.sums[0])}, är inte fört till eget kapital i "
@@ -126,8 +130,22 @@ def check_end(year: Balances, day: date, today: date) -> None:
             raise DomainError(
                 "books.day_outside", field="ends_on", starts_on=first, ends_on=year.ends_on
             )
+    if day.year < FIRST_YEAR:
+        raise DomainError("books.day_early", field="ends_on", year=FIRST_YEAR)
     if day > today:
         raise DomainError("books.day_ahead", field="ends_on")
+
+
+def check_typed(typed: KeyFigures) -> None:
+    """Refuse key figures that cannot all be right; printed reports often have a sign wrong."""
+    if typed.equity is not None and typed.assets is not None and typed.equity > typed.assets:
+        over = kronor(typed.equity - typed.assets)
+        raise DomainError("books.equity_over_assets", field="equity", difference=over)
+    if typed.income and typed.cost and typed.result:
+        left = typed.income - typed.cost
+        if abs(typed.result - left) > typed.income // _FINANCIAL:
+            told = {"left": kronor(left), "difference": kronor(abs(typed.result - left))}
+            raise DomainError("books.result_apart", field="result", **told)
 
 
 @dataclass(frozen=True, slots=True)

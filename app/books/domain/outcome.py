@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
+from functools import cached_property
 from typing import TypeVar
 
 from app.books.domain.ledger import Balances, dimension_of
@@ -53,7 +54,7 @@ class Post:
     object_name: str = ""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Outcome:
     """A year of the books, or its first part."""
 
@@ -69,7 +70,7 @@ class Outcome:
         """Say whether it runs to the end of the year."""
         return is_year_end(self.ends_on)
 
-    @property
+    @cached_property
     def lines(self) -> dict[str, int]:
         """Return öre by the key of the line; those of equity are without the year's result."""
         found = _summed((one.line.key, one.ore) for one in self.posts)
@@ -88,7 +89,11 @@ class Outcome:
         return self.equity if section is Section.EQUITY else self._booked(section)
 
     def _booked(self, section: Section) -> int:
-        return sum(one.ore for one in self.posts if one.line.section is section)
+        return self._sections.get(section, 0)
+
+    @cached_property
+    def _sections(self) -> dict[Section, int]:
+        return _summed((one.line.section, one.ore) for one in self.posts)
 
     @property
     def result(self) -> int:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import date
 
-from app.books.domain.ledger import Balances, Ledger, is_balance, object_key
+from app.books.domain.ledger import Balances, Ledger, dimension_of, is_balance, object_key
 from app.kernel import tables
 from app.kernel.errors import DomainError
 
@@ -25,6 +25,7 @@ _NAMES = {"#FNAMN": "company", "#KPTYP": "chart"}
 _DAYS = {"#GEN": "made_on", "#OMFATTN": "covers_to_on"}
 _PEOPLE = {"7", "8", "9", "10"}  # the dimensions of employees, customers, suppliers and invoices
 _SWEDISH = "åäöÅÄÖé"
+_MOST_LINES, _LONGEST_LINE = 1_000_000, 10_000
 _SHOWN = 60  # characters of a faulty line
 
 
@@ -115,7 +116,10 @@ def read(content: bytes) -> Ledger:
     """
     text, encoding = decoded(content)
     reader = _Reader(Ledger("SIE 1", encoding=encoding), destroyed=LOST in text)
-    lines = re.split(r"\r*\n|\r", text)
+    text = text.replace("\r\n", "\n").replace("\r", "\n")
+    if text.count("\n") > _MOST_LINES:
+        raise DomainError("books.too_many", most="en miljon", what="rader")
+    lines = text.split("\n")
     for row, line in enumerate(lines, start=1):
         try:
             reader.take(row, line.strip(" \t\ufeff\x1a\0"))
@@ -157,7 +161,7 @@ class _Reader:
         if not line.startswith("#"):
             self.skipped["Rader utan #"] += bool(line)
             return
-        record = _record(row, line)
+        record = _record(row, line[:_LONGEST_LINE])
         if record.label == "#KSUMMA":
             self.checksum(record)
             return
@@ -284,7 +288,9 @@ class _Reader:
             yield "Bokstäverna å, ä och ö är förstörda i filen. Beloppen påverkas inte."
         results = self.years[0].results
         apart = [account for account, ore in results.items() if ore != self.booked[account]]
-        if apart and self.parts["#TRANS", 0] and not self.parts["#PSALDO", 0]:
+        has_objects = self.parts["#TRANS", 0] or any(map(dimension_of, self.ledger.names))
+        given = self.parts["#PSALDO", 0] or self.parts["#OUB", 0]
+        if apart and self.ledger.vouchers and has_objects and not given:
             yield (
                 f"Verifikationerna ger inte samma belopp som saldot på konto {apart[0]}. Saldona "
                 "gäller, men beloppen per projekt kan vara ofullständiga."

@@ -15,7 +15,7 @@ from app.documents.domain import MAX_UPLOAD
 from app.kernel import db, history
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, says_when_too_large, see_done, see_other
-from app.kernel.words import capfirst, counted
+from app.kernel.words import capfirst, counted, day_words
 
 _FILE = "/filer/<int:book_id>"
 _TOO_LARGE = SENTENCES["books.too_large"]
@@ -63,8 +63,9 @@ def _listed(book: Book, href: str) -> dict[str, str]:
     return {
         "href": href,
         "text": period_words(book.ends_on) if book.ends_on else "År inte angivet",
-        "note": f"{book.filename}, inläst {book.read_on} av {book.read_by}",
-        **dict(zip(("kind", "state"), book.tag, strict=True)),
+        "note": f"{book.filename}, inläst {day_words(book.read_on)} av {book.read_by}",
+        "kind": book.tag[0],
+        "state": book.tag[1] if book.state in WAITING else "",  # the heading says it of the others
     }
 
 

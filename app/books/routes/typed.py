@@ -3,6 +3,7 @@
 from flask import render_template
 
 from app.books import forms, queries, services
+from app.books.domain.checks import FIRST_YEAR
 from app.books.domain.lines import NOTES, SECTION_WORDS, Section
 from app.books.domain.showing import printed
 from app.books.policies import KEEP_BOOKS, SEE_BOOKS
@@ -13,7 +14,6 @@ from app.kernel.errors import NotFound
 from app.kernel.web import Answer, see_done
 
 _OVERVIEW = 5  # years
-_FIRST_YEAR = 2004  # of the law that the associations are founded on
 
 
 @pages.route("/egna-rader", methods=["GET", "POST"])
@@ -61,15 +61,17 @@ def key_figures() -> Answer:
     session, this = db.session(), clock.today().year
     booked, typed = queries.first_years(session)
     first = min((booked or this) - _OVERVIEW + 1, typed or this, this - _OVERVIEW - 1)
-    years = queries.key_figures(session, range(this, max(first, _FIRST_YEAR) - 1, -1))
-    return render_template("books/key_figures.html", years=years.values(), printed=printed)
+    years = queries.key_figures(session, range(this, max(first, FIRST_YEAR) - 1, -1))
+    return render_template(
+        "books/key_figures.html", years=years.values(), this=this, printed=printed
+    )
 
 
 @pages.route("/nyckeltal/<int:year>", methods=["GET", "POST"])
 @requires(KEEP_BOOKS)
 def type_year(year: int) -> Answer:
     """Type a year's key figures; of a year with books only the employees."""
-    if not _FIRST_YEAR <= year <= clock.today().year:
+    if not FIRST_YEAR <= year <= clock.today().year:
         raise NotFound
     session = db.session()
     row, booked = (

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import json
 import re
+from dataclasses import replace
 from datetime import date
 
 import openpyxl
@@ -156,6 +157,8 @@ def test_a_place_is_refused_by_the_service_too(office):
     period = services.Period(date(2016, 12, 31), book.chart, "")
     services.confirm(office.session, **on, version=1, period=period)
 
+    with pytest.raises(DomainError, match=r"transition\.not_allowed"):
+        services.confirm(office.session, **on, version=2, period=replace(period, year_index=-1))
     for line in ("cash", "new"):
         places = {"1930" if line == "new" else "4010": Place(line)}
         with pytest.raises(DomainError, match=r"books\.wrong_line"):
@@ -188,6 +191,7 @@ def test_parts_of_a_year_stand_beside_each_other_and_the_latest_is_booked(office
         "Skriv en dag under den tiden"
         in office.send(office.bring(sie()), ends_on="2017-01-01").words
     )
+    assert "finns sedan 2004" in office.send(office.bring(sie(year=1999))).words
     assert "Dagen har inte varit än" in office.send(office.bring(sie(year=2019))).words
 
     office.use(sie(), "30/4 2016")
@@ -231,6 +235,21 @@ def test_rule_books_a_year_that_opens_otherwise_than_the_last_closed_is_warned_o
     assert (found.name, found.closed, found.opened) == ("Kassa och bank", 36_000, 40_000)
 
 
+def test_a_list_without_a_period_is_asked_for_it_and_sent_twice_is_one_book(office):
+    content = b"Konto;Saldo\n1930;300\n3980;-1000\n4010;700"
+    assert "Välj en fil" in office.client.post("/bokforing").words
+    assert office.bring(content).heading == "Är det här förbundets bok, och för vilket år?"
+    assert office.send(office.bring(content)).status_code == 422
+
+    office.use(content, "2016-12-31")
+
+    assert len(queries.books(office.session)) == 1
+    assert (queries.outcome(office.session, 2016).result, queries.breaks(office.session, 2016)) == (
+        30_000,
+        [],
+    )
+
+
 def test_destroyed_letters_are_taken_from_an_earlier_file(office):
     office.use(sie())
     office.bring(sie(NEXT, year=2017).decode(errors="replace").encode())
@@ -261,6 +280,11 @@ def test_rule_paid_an_object_on_an_initiative_is_compared_with_what_was_paid(
     office.fill("/bokforing/filer/2/konton", insats_6_58_1="")
     assert queries.outcome(db_session, 2017).initiatives == {}
 
+    own_account = sie(OPEN.replace("4010", "4011") + f'#KONTO 4011 "{found.name}"', year=2017)
+    office.use(own_account, "2017-08-31")
+    booked = queries.outcome(db_session, 2017)
+    assert (booked.initiatives, booked.lines["individual"]) == ({found.id: 70_000}, 70_000)
+
 
 def test_own_lines_are_added_renamed_and_removed_while_nothing_stands_on_them(office):
     lines, line = "/bokforing/egna-rader", "/bokforing/egna-rader/1"
@@ -280,9 +304,11 @@ def test_earlier_years_are_typed_until_their_books_come(office):
     address = "/bokforing/nyckeltal/2016"
     typed = {"income": "1 600 000", "cost": "-1 394 355", "equity": "500", "assets": "1 tkr"}
     assert "500 kr större" in office.fill(address, **typed | {"equity": "1 500"}).words
+    assert "skiljer 411 290 kr" in office.fill(address, **typed, result="-205 645").words
     assert "utan minus" in office.fill(address, staff="-1").words
     stale = office.client.get(address)
-    assert "2016 1 600 000 1 394 355 500 50 %" in office.fill(address, **typed).words
+    typed["result"] = "205 645"
+    assert "2016 1 600 000 1 394 355 205 645 500 50 %" in office.fill(address, **typed).words
     assert office.send(stale, income="5").status_code == 409
     office.fill(address)
 

@@ -53,6 +53,7 @@ def test_a_list_gives_the_same_year_as_the_sie_file(name):
             PLAIN.replace("-1 100,10", one)
             for one in ("1\u00a0100,10-", "−1 100,10", "(1 100,10)", "-1100.1", "1.100,10 K")
         ),
+        PLAIN.replace("1 400,10", "1400.0999999").replace("4010", "4.010").replace("700", "7E2"),
         PLAIN.replace("1930;Bank", "1 930,00;Bank").replace(";", "\t"),
         PLAIN.replace("Konto;Namn", "Konto").replace(";Bank", " Bank").replace(";Kapital", " K")
         .replace(";Bidrag", " - Bidrag").replace(";Insatser", " Insatser"),
@@ -125,6 +126,7 @@ def test_the_period_is_read_from_the_title(title, day):
         (PLAIN.replace("Saldo", "Saldo;Saldo 2"), "Kolumnerna Saldo och Saldo 2"),
         ("Belopp i tkr\n" + PLAIN, "tusental kronor"),
         (PLAIN.replace(";", ","), "Rad 2 har fler celler än rubrikraden"),
+        ("x" * 200_000, "ingen tabell"),
         (PLAIN + "\n" * 20_000, "mer än 20 000 rader"),
         (workbook(Blad=PLAIN + "\n" * 20_000 + "x"), "mer än 20 000 rader"),
         (workbook(Blad=PLAIN)[:-40], "skadad"),

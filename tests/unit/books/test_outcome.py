@@ -124,3 +124,13 @@ def test_kronor_are_rounded_from_ore_away_from_nothing():
     assert [whole_kronor(ore) for ore in (149, 150, -150, 138_795_970)] == [1, 2, -2, 1_387_960]
     assert KeyFigures(2018, equity=102_460_170, assets=152_625_390).solidity == 67
     assert KeyFigures(2018, equity=5).solidity is None
+
+
+def test_initiatives_with_nothing_booked_or_paid_are_left_out_and_a_payment_alone_is_shown():
+    table = showing.by_initiative(
+        outcome(sie()), {1: "Vilar", 2: "Betald"}, {2: 500}, lambda *_: ""
+    )
+
+    assert [(row.label, row.cells[-1].text) for row in table.rows] == [
+        ("Betald", "5\u00a0kr mindre bokfört")
+    ]

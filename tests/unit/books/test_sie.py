@@ -170,6 +170,7 @@ def test_a_checksum_holds_also_when_the_letters_have_been_recoded_or_destroyed()
         (_summed("cp437").rpartition(b"#")[0], "slutar före sin kontrollsumma"),
         (_summed("cp437").replace(b"Balanserat", b"Annat"), "kontrollsumman ska vara"),
         (_summed("cp437")[:-1] + b"x\n", "i filen går inte att läsa"),
+        (sie("\r" * 1_000_000), "fler än en miljon rader"),
         (sie() + sie(), "På rad 16 börjar en SIE-fil till"),
         (sie(OPEN + "".join(f"#RES 0 5{n} 1\n#RES 0 6{n} -1\n" for n in range(500))), "1 000 kon"),
         (sie(OPEN + "".join(f"#OUB 0 4010 {{6 {n}}} 1\n" for n in range(501))), "500 objekt"),
@@ -200,6 +201,10 @@ def test_a_year_before_is_kept_only_when_it_is_sound():
     assert list(checks.to_keep(read(sie(OPEN + before))).years) == [0, -1]
     assert list(checks.to_keep(broken).years) == [0]
     assert "Föregående år" in broken.remarks[0]
+
+
+def test_a_file_that_ends_before_its_results_and_balances_by_chance_is_told_of():
+    assert "varken intäkter" in read(sie("#IB 0 1930 5\n#UB 0 1930 5")).remarks[0]
 
 
 def test_a_checksum_that_was_never_opened_is_left():
