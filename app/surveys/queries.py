@@ -10,9 +10,9 @@ from app.applications.domain import Direction
 from app.followup.models import Initiative
 from app.followup.queries import owned_by
 from app.kernel import clock, db
-from app.surveys.domain import COUNTED, SurveyState
+from app.surveys.domain import COUNTED, Question, SurveyState
 from app.surveys.domain.counting import Answered, Counted, RegisterFigure, together
-from app.surveys.models import Survey, SurveyInvitation
+from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 
 def every(session: Session) -> Sequence[Survey]:
@@ -45,8 +45,29 @@ def overdue(session: Session) -> Sequence[Survey]:
 
 def invitation(session: Session, code: str) -> SurveyInvitation | None:
     """Return the link that has a code, with its survey."""
+    found: SurveyInvitation | None = db.ask(session, _invitation(code=code)).scalar()
+    return found
+
+
+@db.prepared
+def _invitation(*, code: str) -> db.Statement:
     found = select(SurveyInvitation).where(SurveyInvitation.code == code)
-    return session.scalar(found.options(joinedload(SurveyInvitation.survey)))
+    return found.options(joinedload(SurveyInvitation.survey))
+
+
+def questions(session: Session, survey_id: int, group: str) -> tuple[Question, ...]:
+    """Return one group's questions, in their order; everybody who answers asks for them."""
+    rows = db.rows(session, _questions(survey_id=survey_id, group=group))
+    return tuple(Question(**row._asdict() | {"answers": tuple(row.answers)}) for row in rows)
+
+
+@db.prepared
+def _questions(*, survey_id: int, group: str) -> db.Statement:
+    return (
+        select(*(getattr(SurveyQuestion, name).label(name) for name in Question.__match_args__))
+        .where(SurveyQuestion.survey_id == survey_id, SurveyQuestion.group == group)
+        .order_by(SurveyQuestion.place)
+    )
 
 
 def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitation]:

@@ -1,7 +1,7 @@
 """What a person who answers reads, in Swedish or as the association has translated it. Pure."""
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from hashlib import sha256
 
 from app.figures.domain import Gender
@@ -118,7 +118,7 @@ class Voice:
     """Says Swedish texts in a language; what is not translated stays Swedish."""
 
     language: Language
-    translated: Mapping[str, str]
+    translated: Mapping[str, str] = field(hash=False)  # compared all the same
 
     def __call__(self, text: str) -> str:
         """Return the text as it is to be read."""

@@ -24,9 +24,9 @@ if TYPE_CHECKING:
 pages = Blueprint("answering", __name__, url_prefix="/svara")
 
 
-def shown(survey: Survey, group: str) -> dict[str, Any]:
+def shown(session: Session, survey: Survey, group: str) -> dict[str, Any]:
     """Return what a group's pages are made of, in the language that the address asks for."""
-    questions = domain.questions_to(group, survey.questions)
+    questions = queries.questions(session, survey.id, group)
     languages = wording.offered(survey.translations, questions)
     asked = (one for one in languages if one.code == request.args.get("sprak"))
     language = next(asked, wording.SWEDISH)
@@ -37,7 +37,7 @@ def shown(survey: Survey, group: str) -> dict[str, Any]:
         "languages": languages,
         "say": wording.Voice(language, survey.translations.get(language.code, {})),
         "words": wording.WORDS,
-        "genders": wording.GENDER_ANSWERS,
+        "genders": tuple(wording.GENDER_ANSWERS.items()),
     }
 
 
@@ -55,7 +55,7 @@ def form(code: str) -> Answer:
     """Show the questions; each page has a random number of its own, by which it counts once."""
     link = _link(db.session(), code)
     survey = link.survey
-    values = {"link": link, **shown(survey, link.group)}
+    values = {"link": link, **shown(db.session(), survey, link.group)}
     if survey.state is not SurveyState.OPEN or domain.is_overdue(survey.last_day, clock.today()):
         return render_template("surveys/closed.html", **values)
     return render_template("surveys/answer.html", ticket=secrets.token_hex(16), **values)
@@ -69,7 +69,7 @@ def send(code: str) -> Answer:
     # Read beside the request's session: on SQLite that one keeps everybody else from writing.
     with db.new_session(read_only=True) as reading:
         link = _link(reading, code)
-        values = {"link": link, **shown(link.survey, link.group)}
+        values = {"link": link, **shown(reading, link.survey, link.group)}
     sent = request.form
     ticket = sent.get("ticket") or secrets.token_hex(16)
     chosen = {
@@ -98,5 +98,5 @@ def send(code: str) -> Answer:
 def thanks(code: str) -> Answer:
     """Thank, and be ready for the next person."""
     link = _link(db.session(), code)
-    values = {"link": link, **shown(link.survey, link.group)}
+    values = {"link": link, **shown(db.session(), link.survey, link.group)}
     return render_template("surveys/thanks.html", again="igen" in request.args, **values)

@@ -40,7 +40,8 @@ def preview(year: int, survey_id: int, key: str) -> Answer:
     """Show the page as the group gets it, with nothing to send it by."""
     survey = found(year, survey_id)
     db.required(survey.groups.get(key))
-    return render_template("surveys/answer.html", survey=survey, preview=True, **shown(survey, key))
+    values = shown(db.session(), survey, key)
+    return render_template("surveys/answer.html", survey=survey, preview=True, **values)
 
 
 @pages.route(f"{_GROUP}/andra", methods=BOTH)
