@@ -49,6 +49,10 @@ BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
     "indicator_figures.paste": _this_year(whose=("riket", "egna")),
     "indicator_figures.sheet": _this_year(whose=("riket",)),
     "indicator_figures.type_in": _this_year(whose=("riket", "egna"), group=("staff", "ongoing")),
+    "exports.page": _this_year(name=("finsam", "scb")),
+    "exports.own": _this_year(name=("finsam",), key=("allotted",)),
+    "exports.order": _this_year(name=("scb",)),
+    "exports.excel": _this_year(name=("finsam",)),
     "public_results.year": _public,
     "public_results.excel": _public,
 }

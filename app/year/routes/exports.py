@@ -1,0 +1,117 @@
+"""Pages of what the office carries to Uppföljning Finsam and to SCB."""
+
+from dataclasses import replace
+
+from flask import Blueprint, flash, render_template, request, url_for
+
+from app.budget.queries import known_year
+from app.figures import services as figures
+from app.kernel import clock, db, history
+from app.kernel.authz import acting, requires
+from app.kernel.errors import DomainError, sentence
+from app.kernel.spreadsheets import XLSX
+from app.kernel.web import Answer, download, see_done, see_other, wants_json
+from app.year import services
+from app.year.domain import exports
+from app.year.domain.export_forms import TOOLS
+from app.year.forms import own_form
+from app.year.queries import exports as queries
+
+pages = Blueprint("exports", __name__, url_prefix="/aret")
+_PAGE = "/<int:year>/export/<any(finsam, scb):name>"
+
+
+@pages.get(_PAGE)
+@requires(exports.EXPORT)
+def page(year: int, name: str) -> Answer:
+    """Show a year's values in the tool's order, each to be copied and ticked."""
+    session = db.session()
+    found, row = queries.export(session, name, known_year(year)), queries.tool_row(session, name)
+    this = clock.today().year
+    return render_template(
+        "year/export.html",
+        year=year,
+        name=name,
+        tool=TOOLS[name],
+        export=found,
+        lacks=[
+            {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
+            for text, endpoint in found.lacks
+        ],
+        tools=[
+            {"label": one.title, "href": url_for(".page", year=year, name=key), "current": key == name}
+            for key, one in TOOLS.items()
+        ],
+        years=[
+            {"label": one, "href": url_for(".page", year=one, name=name), "current": one == year}
+            for one in sorted({year, *range(this - 3, this + 1)}, reverse=True)
+        ],
+        entries=history.events(session, row, limit=20) if row else (),
+    )
+
+
+@pages.post(f"{_PAGE}/bock/<key>")
+@requires(exports.EXPORT)
+def tick(year: int, name: str, key: str) -> Answer:
+    """Tick a value as it read on the page, or take the tick away."""
+    carried = request.form.get("carried")
+    try:
+        with db.transaction() as session:
+            services.tick(
+                session, actor=acting(), name=name, year=known_year(year), key=key, carried=carried
+            )
+    except DomainError as error:
+        flash(sentence(error), "error")
+    return see_other("exports.page", year=year, name=name, _anchor=f"rad-{key}")
+
+
+@pages.route(f"{_PAGE}/varde/<key>", methods=["GET", "POST"])
+@requires(exports.EXPORT)
+def own(year: int, name: str, key: str) -> Answer:
+    """Give a value that Klubba has not, or has otherwise."""
+    value = queries.value(db.session(), name, known_year(year), key)
+    form = own_form(value)
+    if form.validate_on_submit() and form.does(
+        services.set_own, actor=acting(), name=name, year=year, key=key, own=form.kept
+    ):
+        return see_done("Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}")
+    return form.rendered("year/export_own.html", year=year, name=name, tool=TOOLS[name], value=value)
+
+
+@pages.get(f"{_PAGE}/ordning")
+@requires(exports.EXPORT)
+def order(year: int, name: str) -> Answer:
+    """Show the order and the unit, which hold for all years."""
+    layout = queries.layout(db.session(), name)
+    return render_template(
+        "year/export_order.html", year=known_year(year), name=name, tool=TOOLS[name], layout=layout
+    )
+
+
+@pages.post(f"{_PAGE}/ordning")
+@requires(exports.EXPORT)
+def arrange(year: int, name: str) -> Answer:
+    """Move a block or a field, or change the unit."""
+    act, _, key = request.form.get("do", "").partition(":")
+    with db.transaction() as session:
+        if act == "unit":
+            services.set_unit(session, actor=acting(), name=name, thousands=key == "tkr")
+        else:
+            among = exports.siblings(TOOLS[name], queries.layout(session, name), key)
+            dragged = request.form.get("order", "").split(",")
+            keys = exports.moved(among, key, up=act == "up") if among else dragged
+            services.arrange(session, actor=acting(), name=name, keys=keys)
+    if wants_json():
+        return "", 204
+    return see_other("exports.order", year=year, name=name, _anchor=f"rad-{key}" if key else None)
+
+
+@pages.get(f"{_PAGE}/uppgifter.xlsx")
+@requires(exports.EXPORT)
+def excel(year: int, name: str) -> Answer:
+    """Give the page as a workbook."""
+    found = queries.export(db.session(), name, known_year(year))
+    title = f"{TOOLS[name].title} {year}".replace(":", "")
+    table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
+    content = figures.as_workbook(title, [replace(table, remark=TOOLS[name].unverified)])
+    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
