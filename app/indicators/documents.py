@@ -75,8 +75,7 @@ def result_offers(session: Session, year: int) -> list[Offer]:
             return []
         if key == OVERVIEW:
             return [*bare.overview(), bare.method()]
-        told = [] if queries.is_public(session, year, OVERVIEW) else [bare.method()]
-        return [*map(bare.chapter, bare.titles), *told]
+        return [*map(bare.chapter, bare.titles), bare.method()]
 
     words = {
         OVERVIEW: (
@@ -89,7 +88,7 @@ def result_offers(session: Session, year: int) -> list[Offer]:
         ),
     }
     if any(one.text for one in queries.comment_rows(session, year).values()):
-        told = "Texterna visas som de är skrivna. Läs dem först: de får inte röja någon."
+        told = "Vad förbundet säger om resultaten, ord för ord som kansliet har skrivit det."
         words[COMMENTS] = ("Kommentarer till resultaten", told)
     return [
         Offer(key, *said, partial(part, key, public=True), preview=partial(part, key, public=False))
@@ -126,7 +125,7 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
     secret = reports.is_marked(session, found, list(own.accepted.values()))  # rule O3
     reported = _reported(found.id, results) if results and not secret else ()
     texts = map(without_numbers, filter(None, [purpose, said]))
-    return [Chapter(f"Insatsen {without_numbers(found.name)}", (*texts, *reported))]
+    return [Chapter("Syfte, pengar och resultat", (*texts, *reported))]
 
 
 def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:

@@ -51,9 +51,11 @@ class TypedForm(Form):
             try:
                 found[key] = written.entry(source)
             except UnreadableError as error:
-                first.errors = [*first.errors, str(error)]
+                faults = [str(error)]
             else:  # nothing is dropped in silence
-                first.errors = [*first.errors, *written.dropped]
+                faults = written.dropped
+            row = f"Indikator {ASKS[key].indicator}" if key in ASKS else "Antal svar"
+            first.errors = [f"{row}: {one}" for one in faults]
         return found
 
 

@@ -35,6 +35,10 @@ def _public(session: Session) -> Values:
     return [{"year": one} for one in queries.chosen(session)]
 
 
+def _public_parts(session: Session) -> Values:
+    return [{"year": year, "key": keys[0]} for year, keys in queries.chosen(session).items()]
+
+
 def _this_year(**choices: tuple[str, ...]) -> Callable[[Session], Values]:
     rows = [dict(zip(choices, one, strict=True)) for one in zip(*choices.values(), strict=True)]
     return lambda _session: [{"year": clock.today().year, **one} for one in rows]
@@ -54,5 +58,6 @@ BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
     "exports.order": _this_year(name=("scb",)),
     "exports.excel": _this_year(name=("finsam",)),
     "public_results.year": _public,
-    "public_results.excel": _public,
+    "public_results.part": _public_parts,
+    "public_results.excel": _public_parts,
 }

@@ -27,7 +27,7 @@ def test_the_office_reads_the_result_beside_last_years(
     page.get_by_label("Tabellen").fill("Riket 2016\n\nIndikator\tGrupp\tAndel\n1\tPågående\t0,76")
     page.get_by_role("button", name="Visa hur tabellen läses").click()
     page.get_by_role("button", name="Spara en rad").click()
-    page.get_by_role("link", name="Indikator 1").click()
+    page.get_by_role("link", name="Indikator 1", exact=True).click()
 
     row = page.get_by_role("row", name="Alla").get_by_role("cell")
     expect(row).to_have_text(["77 %", "20 av 26", "50 %", "13 av 26", "↑ Högre", "76 %", "I nivå"])

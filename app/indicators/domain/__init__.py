@@ -78,7 +78,7 @@ class Offer:
 
     key: str
     title: str
-    note: str  # what everybody would get to see, for the one who chooses
+    note: str  # what it holds, for the one who chooses and for the public
     chapters: Callable[[], Sequence[Chapter]] = tuple  # without small groups (rule SMALL)
     links: tuple[PanelLink, ...] = ()  # to public addresses, which ask ``is_public``
     preview: Callable[[], Sequence[Chapter]] | None = None  # where choosing it adds to the chapters

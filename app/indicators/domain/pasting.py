@@ -3,6 +3,7 @@
 import csv
 import io
 import re
+import textwrap
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -193,7 +194,8 @@ class _Reader:
             keeps = said.question if said.question in LABELS else own.question or said.question
             said = replace(said.then(own), question=keeps)
         self.about = self.about.then(said)
-        where = f"Rad {number} ({', '.join(name for _, name in names)[:90] or 'utan namn'})"
+        called = textwrap.shorten(", ".join(name for _, name in names), 50, placeholder=" …")
+        where = f"Rad {number} ({called or 'utan namn'})"
         if given:
             with self._leaving(where):
                 self._take(where, names, given, known=said != _About())

@@ -3,7 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from app.figures.domain import GENDERS, Gender
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight, tables_in
@@ -19,6 +19,7 @@ from app.surveys.domain.catalogue import INDICATORS, SOURCE
 SUMMARY, OWN = "sammanfattning", "egna"  # the keys of chapters, beside the indicators' numbers
 _NONE = Cell("–")
 _ARROWS = {Trend.UP: f"↑{HARD_SPACE}Högre", Trend.DOWN: f"↓{HARD_SPACE}Lägre"}
+_FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
 _COUNTED = (
     "Andelen är de som har valt något av frågans högsta svar, av alla som har besvarat frågan. En "
     "pil visas när skillnaden är större än två procentenheter och större än ett enda svar väger: "
@@ -95,8 +96,9 @@ class Report:
 
     def chapters(self) -> list[Chapter]:
         """Return the whole report."""
-        details = [self.chapter(key) for key in self.titles]
-        return [] if self.is_empty else [*self.overview(), *details, self.method()]
+        details = [replace(self.chapter(key), level=2) for key in self.titles]
+        under = [Chapter("Resultat per indikator")] if details else []
+        return [] if self.is_empty else [*self.overview(), *under, *details, self.method()]
 
     def overview(self) -> list[Chapter]:
         """Return the summary, the responses, and a chart for each group."""
@@ -173,7 +175,7 @@ class Report:
         rows: list[Row] = []
         for group, turnout in self.now.turnouts.items():
             earlier = self.before.turnouts.get(group)
-            places = [one for one in turnout.parts if isinstance(one, Place) and one.name]
+            places = [one for one, n in turnout.parts.items() if n and isinstance(one, Place) and one.name]
             rows.append(Row(group, turnout.word, _responded(turnout, earlier, Gender.ALL)))
             rows += [
                 Row(f"{group}.{one.name}", f"varav {one.name}", _responded(turnout, earlier, one))
@@ -185,7 +187,7 @@ class Report:
         rows.append(Row("all", "Alla", (_count(now), _count(then) if then else _NONE), Weight.SUM))
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
-        return Table("svar", "Svarsfrekvens", columns, tuple(rows))
+        return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)
 
     def _charts(self) -> Iterator[Chart | str]:
         figures = [one for one in self.now.answered if one.ask.positive]
@@ -218,7 +220,8 @@ class Report:
 
     def _table(self, key: str, figure: KeyFigure) -> Table:
         ask, year, last = figure.ask, self.now.year, self.before.year
-        margins = list(_margins(figure)) if figure.share else [Gender.ALL]
+        shares = _margins(figure)
+        margins = [one for one, share in shares.items() if share or one is Gender.ALL]
         rows = [
             Row(str(at), _label(one), self._cells(figure, one)) for at, one in enumerate(margins)
         ]
@@ -227,8 +230,10 @@ class Report:
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in ASKS.values():
             remark += " Frågan är ändrad och jämförs därför inte med riket."
-        return Table(
-            key, _caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark
+        gone = [_label(one) for one in shares if one not in margins]
+        if gone and figure.share:
+            remark += f" Resultatet är {HIDDEN} för: {', '.join(gone)}."
+        return Table(key, _caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark
         )
 
     def _spread(self, key: str, figure: KeyFigure) -> Chart | str:
@@ -267,8 +272,7 @@ def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tup
         return _count(one.parts[of]) if one and of in one.parts else _NONE
 
     now, asked, whole = answers(turnout, margin), turnout.asked.get(margin), margin is Gender.ALL
-    # A hidden initiative may be small itself. More answers than asked: a link was passed on.
-    asked = None if now.value is None else asked
+    # With more answers than people asked, a link was passed on: there is no rate.
     rate = percent(now.value or 0, asked) if asked and (now.value or 0) <= asked else None
     return (
         now,

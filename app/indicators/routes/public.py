@@ -1,11 +1,9 @@
 """The public page of results, and where the office chooses what it shows."""
 
-from collections.abc import Iterable
-
 from flask import Blueprint, render_template, url_for
 
 from app.figures import services as figures
-from app.figures.domain.exhibits import Chapter, tables_in
+from app.figures.domain.exhibits import tables_in
 from app.indicators import queries, services
 from app.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer
 from app.indicators.forms import PublicForm
@@ -13,6 +11,7 @@ from app.indicators.routes import pages
 from app.kernel import db
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
+from app.kernel.hooks import PanelLink
 from app.kernel.spreadsheets import XLSX
 from app.kernel.web import Answer, download, see_done
 from app.surveys import queries as surveys
@@ -21,13 +20,12 @@ from app.surveys.domain import SurveyState
 site = Blueprint("public_results", __name__, url_prefix="/resultat")
 
 
-def _shown(year: int) -> list[tuple[Offer, list[Chapter]]]:
+def _chosen(year: int) -> dict[str, Offer]:
     """Return what is chosen and is still on offer; a year without a choice has no page."""
     keys = queries.chosen(db.session()).get(year)
     if not keys:
         raise NotFound
-    offers: Iterable[Offer] = services.offers(db.session(), year).values()
-    return [(one, list(one.chapters())) for one in offers if one.key in keys]
+    return {key: one for key, one in services.offers(db.session(), year).items() if key in keys}
 
 
 @site.get("")
@@ -35,19 +33,20 @@ def _shown(year: int) -> list[tuple[Offer, list[Chapter]]]:
 def index() -> Answer:
     """Show the latest year that anything is chosen of."""
     latest = next(iter(queries.chosen(db.session())), None)
-    return year(latest) if latest else render_template("indicators/public.html", year="", shown=())
+    return year(latest) if latest else render_template("indicators/public.html", year="", parts=())
 
 
 @site.get("/<int:year>")
 @requires(PUBLIC)
 def year(year: int) -> Answer:
-    """Show everybody what the association has chosen of a year."""
-    shown = [(offer, chapters) for offer, chapters in _shown(year) if chapters or offer.links]
+    """List for everybody what the association has chosen of a year."""
     return render_template(
         "indicators/public.html",
         year=year,
-        shown=shown,
-        has_tables=any(any(tables_in(chapters)) for _, chapters in shown),
+        parts=[
+            PanelLink(one.title, url_for("public_results.part", year=year, key=key), one.note)
+            for key, one in _chosen(year).items()
+        ],
         years=[
             (one, url_for("public_results.year", year=one), one == year)
             for one in queries.chosen(db.session())
@@ -55,14 +54,30 @@ def year(year: int) -> Answer:
     )
 
 
-@site.get("/<int:year>/tabeller.xlsx")
+@site.get("/<int:year>/<key>")
 @requires(PUBLIC)
-def excel(year: int) -> Answer:
-    """Give the tables of the public page."""
-    tables = [table for _, chapters in _shown(year) for table in tables_in(chapters)]
+def part(year: int, key: str) -> Answer:
+    """Show one of the things that are chosen."""
+    offer = db.required(_chosen(year).get(key))
+    chapters = offer.chapters()
+    return render_template(
+        "indicators/public_part.html",
+        year=year,
+        offer=offer,
+        chapters=chapters,
+        has_tables=any(tables_in(chapters)),
+    )
+
+
+@site.get("/<int:year>/<key>/tabeller.xlsx")
+@requires(PUBLIC)
+def excel(year: int, key: str) -> Answer:
+    """Give its tables."""
+    offer = db.required(_chosen(year).get(key))
+    tables = list(tables_in(offer.chapters()))
     if not tables:
         raise NotFound
-    content = figures.as_workbook(f"Resultat {year}", tables)
+    content = figures.as_workbook(f"{offer.title} {year}", tables)
     return download(content, filename=f"Resultat {year}.xlsx", media_type=XLSX)
 
 

@@ -111,5 +111,5 @@ def _rows(post: Post, parties: Mapping[str, PartyType]) -> list[str]:
 def _accounts(posts: Iterable[Post]) -> str:
     accounts = sorted({one.account for one in posts})
     if len(accounts) > _MOST_ACCOUNTS:
-        return f"{len(accounts)} konton från {accounts[0]} till {accounts[-1]}."
-    return f"Konto {listed(accounts)}." if accounts else ""
+        return f"Bokfört på {len(accounts)} konton från {accounts[0]} till {accounts[-1]}."
+    return f"Bokfört på {listed(accounts)}." if accounts else ""

@@ -100,7 +100,7 @@ _FINSAM = Tool(
 
 def _by_group(**fields: tuple[str, str]) -> dict[str, Field]:
     return {
-        key: Field(label, hint=f"Kommun-Bas {group}." if group else "")
+        key: Field(label, hint=f"Kontogrupp {group} i Kommun-Bas." if group else "")
         for key, (label, group) in fields.items()
     }
 

@@ -104,7 +104,7 @@ class Part:
 class Initiative:
     """What is known of one initiative; ``without`` are the fields that are not asked of it."""
 
-    id: int
+    id: str
     name: str
     facts: Facts
     without: frozenset[str] = frozenset()
@@ -133,7 +133,7 @@ def parts(
     """Yield the page from top to bottom."""
     for name in layout.sorted(tool.blocks):
         block = tool.blocks[name]
-        for one in initiatives if name == INITIATIVE else [Initiative(0, block.heading, facts)]:
+        for one in initiatives if name == INITIATIVE else [Initiative("", block.heading, facts)]:
             keys = {key: f"{key}-{one.id}" if one.id else key for key in layout.sorted(block.fields)}
             values = [
                 Value(own, block.fields[key], one.facts.get(key), kept.get(own, Kept()), layout.thousands, one.name)

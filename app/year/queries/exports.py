@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from typing import Any
+from zlib import crc32
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -82,8 +83,8 @@ def export(session: Session, name: str, year: int) -> Export:
         for one in budget.contributions(session, year):
             decided[one.line] += one.decided
         facts = export_facts.association_facts(outcome, plan, decided, parties)
-        initiatives = list(_initiatives(session, year, outcome, plan))
-        lacks += _lacks_of_efforts(outcome, plan, {one.id for one in initiatives})
+        initiatives = [*_initiatives(session, year, outcome, plan), *_projects(outcome, plan)]
+        lacks += _lacks_of_efforts(outcome, plan)
     else:
         facts = export_facts.scb_facts(outcome, parties) if outcome else {}
     rows, wanted = value_rows(session, name, year), layout(session, name)
@@ -99,13 +100,13 @@ def _lacks_of_books(outcome: Outcome | None) -> Iterator[tuple[str, str]]:
 
 
 def _lacks_of_efforts(
-    outcome: Outcome | None, plan: Plan | None, listed: set[int]
+    outcome: Outcome | None, plan: Plan | None
 ) -> Iterator[tuple[str, str]]:
     if plan is None or not plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
     efforts = filter(export_facts.is_effort, outcome.costs if outcome else ())
-    if loose := sum(one.ore for one in efforts if one.initiative_id not in listed):
-        yield f"{kronor(loose)} är bokfört på insatser som inte står på den här sidan.", "books.year"
+    if loose := sum(one.ore for one in efforts if not (one.initiative_id or one.object_name)):
+        yield f"{kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.", "books.year"
 
 
 def _initiatives(
@@ -126,7 +127,22 @@ def _initiatives(
         if outcome and found.id in booked:
             facts["outcome"] = Fact(booked[found.id], of_books(outcome))
         without = frozenset() if found.direction is Direction.INDIVIDUAL else _BY_GENDER
-        yield exports.Initiative(found.id, found.name, facts, without)
+        yield exports.Initiative(str(found.id), found.name, facts, without)
+
+
+def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.Initiative]:
+    """Yield what only the books know of: efforts that nobody has applied for in Klubba."""
+    if outcome is None:
+        return
+    booked = Counter[str]()
+    for post in filter(export_facts.is_effort, outcome.costs):
+        if post.object_name and not post.initiative_id:
+            booked[post.object_name] += post.ore
+    for name, ore in sorted(booked.items()):
+        facts = {"name": Fact(name, "Bokföringen."), "outcome": Fact(ore, of_books(outcome))}
+        if plan and name in plan.by_name():
+            facts["budget"] = Fact(plan.by_name()[name], f"Budgeten, {plan.words}.")
+        yield exports.Initiative(f"p{crc32(name.encode())}", name, facts)
 
 
 def _described(session: Session, found: Initiative) -> Facts:

@@ -8,7 +8,7 @@ import pytest
 from openpyxl import load_workbook
 
 from app.indicators import queries, services
-from app.indicators.domain import OVERVIEW
+from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW
 from app.indicators.domain.entries import Entry, Source
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
@@ -119,17 +119,21 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
 
     send(client, path, keys=[OVERVIEW])
     closed_survey(db_session, office, 2017, "En till", Lilla=(1, 2, 0, 0))
-    shown = everybody.get("/resultat").words
-    assert ("15 av 20" in shown, "Bra år" in shown, found.name in shown) == (True, False, False)
+    assert "15 av 20" in everybody.get(f"/resultat/2017/{OVERVIEW}").words
+    assert found.name not in everybody.get("/resultat").words
+    assert everybody.get(f"/resultat/2017/{COMMENTS}").status_code == 404
     assert "En till ingår inte" in client.get(path).words
 
     send(client, path, keys=list(services.offers(db_session, 2017)))
-    shown = everybody.get("/resultat/2017").words
-    assert ("16 av 22" in shown, "Bra år" in shown, found.name in shown) == (True, True, True)
-    assert load_workbook(io.BytesIO(everybody.get("/resultat/2017/tabeller.xlsx").data)).sheetnames
+    shown = everybody.get(f"/resultat/2017/{DETAILS}").words
+    assert ("16 av 22" in shown, "Bra år" in shown) == (True, False)
+    assert "Bra år" in everybody.get(f"/resultat/2017/{COMMENTS}").words
+    assert found.name in everybody.get("/resultat/2017").words
+    excel = f"/resultat/2017/{OVERVIEW}/tabeller.xlsx"
+    assert load_workbook(io.BytesIO(everybody.get(excel).data)).sheetnames
 
     send(client, path, keys=[])
-    assert everybody.get("/resultat/2017/tabeller.xlsx").status_code == 404
+    assert everybody.get(excel).status_code == 404
     with pytest.raises(DomainError, match=r"indicators\.not_offered"):
         services.choose_public(db_session, actor=office, year=2017, keys=["insats.999"])
 
@@ -141,7 +145,7 @@ def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_cli
     send_report(db_session, office, found, accept=True)
     everybody = new_client()
 
-    shown = everybody.get("/resultat").words
+    shown = everybody.get(f"/resultat/2017/insats.{found.id}").words
     assert "Rapporterna omfattar 31 deltagare" in shown
     assert "Bedömning" in shown
 
