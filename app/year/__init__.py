@@ -2,15 +2,18 @@
 
 from flask import Flask
 
-from app.kernel import menu
+from app.kernel import errors, menu
 from app.year.domain import SEE_YEAR
-from app.year.routes import audit, workspace
+from app.year.domain.exports import SENTENCES
+from app.year.routes import audit, exports, workspace
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     app.register_blueprint(workspace.pages)
     app.register_blueprint(audit.pages)
+    app.register_blueprint(exports.pages)
+    errors.add_sentences(SENTENCES)
     menu.add_place(
         app,
         "Året",

@@ -18,6 +18,7 @@ const wanted = [
   ["[data-counts]", "./counts.js"],
   ["[data-tally]", "./tally.js"],
   ["[data-print]", "./print.js"],
+  ["[data-carry]", "./carry.js"],
   ["[data-reorder]", "./reorder.js"],
   ["form[data-autosave]", "./autosave.js"],
   ["[data-room]", "./room.js"],

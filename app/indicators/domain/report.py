@@ -175,7 +175,9 @@ class Report:
         rows: list[Row] = []
         for group, turnout in self.now.turnouts.items():
             earlier = self.before.turnouts.get(group)
-            places = [one for one, n in turnout.parts.items() if n and isinstance(one, Place) and one.name]
+            places = [
+                one for one, n in turnout.parts.items() if n and isinstance(one, Place) and one.name
+            ]
             rows.append(Row(group, turnout.word, _responded(turnout, earlier, Gender.ALL)))
             rows += [
                 Row(f"{group}.{one.name}", f"varav {one.name}", _responded(turnout, earlier, one))
@@ -233,7 +235,8 @@ class Report:
         gone = [_label(one) for one in shares if one not in margins]
         if gone and figure.share:
             remark += f" Resultatet är {HIDDEN} för: {', '.join(gone)}."
-        return Table(key, _caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark
+        return Table(
+            key, _caption(ask), ("Vilka", *columns, "Riket", "Mot riket"), tuple(rows), remark
         )
 
     def _spread(self, key: str, figure: KeyFigure) -> Chart | str:

@@ -1,4 +1,4 @@
-"""What the books, the budget and the contributions answer to the national tools' questions. Pure."""
+"""What the books, the budget and the contributions answer to the national tools. Pure."""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
@@ -82,7 +82,9 @@ def scb_facts(books: Outcome, parties: Mapping[str, PartyType]) -> Facts:
     for post in books.posts:
         for key in _rows(post, parties):
             posts[key].append(post)
-    keys = [key for block in TOOLS["scb"].blocks.values() for key in block.fields if key != "branch"]
+    keys = [
+        key for block in TOOLS["scb"].blocks.values() for key in block.fields if key != "branch"
+    ]
     found = {key: Fact(sum(one.ore for one in posts[key]), _accounts(posts[key])) for key in keys}
     totals = {
         "year_result": books.result,

@@ -16,7 +16,7 @@ from app.year.domain.export_forms import INITIATIVE, Field, Kind, Tool
 EXPORT = permission("year.export", office)
 
 SENTENCES = {
-    "export.changed": "Värdet har ändrats sedan sidan öppnades. För över det nya och bocka av igen.",
+    "export.changed": "Värdet har ändrats sedan sidan öppnades. För över det nya värdet.",
     "export.order": "Ordningen har ändrats sedan sidan öppnades. Öppna den igen.",
 }
 
@@ -47,7 +47,9 @@ class Value:
 
     def _figure(self, raw: int | str) -> int | str:
         if self.field.kind is Kind.MONEY:
-            return whole_kronor(math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw))
+            return whole_kronor(
+                math.trunc(Fraction(int(raw), 1000)) if self.thousands else int(raw)
+            )
         return int(raw) if self.field.kind is Kind.COUNT else raw
 
     def _words(self, raw: int | str) -> str:
@@ -78,7 +80,9 @@ class Value:
     def note(self) -> str:
         """Return where it comes from."""
         if self.kept.own is not None:
-            return f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
+            return (
+                f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
+            )
         return " ".join(filter(None, [self.field.hint, self.fact and self.fact.source]))
 
     @property
@@ -134,9 +138,18 @@ def parts(
     for name in layout.sorted(tool.blocks):
         block = tool.blocks[name]
         for one in initiatives if name == INITIATIVE else [Initiative("", block.heading, facts)]:
-            keys = {key: f"{key}-{one.id}" if one.id else key for key in layout.sorted(block.fields)}
+            keys = {
+                key: f"{key}-{one.id}" if one.id else key for key in layout.sorted(block.fields)
+            }
             values = [
-                Value(own, block.fields[key], one.facts.get(key), kept.get(own, Kept()), layout.thousands, one.name)
+                Value(
+                    own,
+                    block.fields[key],
+                    one.facts.get(key),
+                    kept.get(own, Kept()),
+                    layout.thousands,
+                    one.name,
+                )
                 for key, own in keys.items()
                 if key not in one.without
             ]

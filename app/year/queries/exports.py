@@ -58,7 +58,11 @@ def tool_row(session: Session, name: str) -> ExportTool | None:
 def layout(session: Session, name: str) -> exports.Layout:
     """Return how the office wants a tool's page."""
     row = tool_row(session, name)
-    return exports.Layout(row.thousands, row.key_order) if row else exports.Layout(TOOLS[name].thousands)
+    return (
+        exports.Layout(row.thousands, row.key_order)
+        if row
+        else exports.Layout(TOOLS[name].thousands)
+    )
 
 
 def value_rows(session: Session, name: str, year: int) -> dict[str, ExportValue]:
@@ -99,14 +103,15 @@ def _lacks_of_books(outcome: Outcome | None) -> Iterator[tuple[str, str]]:
         yield f"Bokföringen går bara till och med {outcome.ends_on}.", "books.year"
 
 
-def _lacks_of_efforts(
-    outcome: Outcome | None, plan: Plan | None
-) -> Iterator[tuple[str, str]]:
+def _lacks_of_efforts(outcome: Outcome | None, plan: Plan | None) -> Iterator[tuple[str, str]]:
     if plan is None or not plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
     efforts = filter(export_facts.is_effort, outcome.costs if outcome else ())
     if loose := sum(one.ore for one in efforts if not (one.initiative_id or one.object_name)):
-        yield f"{kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.", "books.year"
+        yield (
+            f"{kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.",
+            "books.year",
+        )
 
 
 def _initiatives(

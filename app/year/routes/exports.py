@@ -39,7 +39,11 @@ def page(year: int, name: str) -> Answer:
             for text, endpoint in found.lacks
         ],
         tools=[
-            {"label": one.title, "href": url_for(".page", year=year, name=key), "current": key == name}
+            {
+                "label": one.title,
+                "href": url_for(".page", year=year, name=key),
+                "current": key == name,
+            }
             for key, one in TOOLS.items()
         ],
         years=[
@@ -74,8 +78,12 @@ def own(year: int, name: str, key: str) -> Answer:
     if form.validate_on_submit() and form.does(
         services.set_own, actor=acting(), name=name, year=year, key=key, own=form.kept
     ):
-        return see_done("Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}")
-    return form.rendered("year/export_own.html", year=year, name=name, tool=TOOLS[name], value=value)
+        return see_done(
+            "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
+        )
+    return form.rendered(
+        "year/export_own.html", year=year, name=name, tool=TOOLS[name], value=value
+    )
 
 
 @pages.get(f"{_PAGE}/ordning")

@@ -35,7 +35,9 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     def ore(keys):
         return sum(values[key].fact.value for key in keys.split())
 
-    assert ore("income fin_income extraordinary") - ore("cost depreciation fin_cost") == outcome.result
+    assert (
+        ore("income fin_income extraordinary") - ore("cost depreciation fin_cost") == outcome.result
+    )
     assert ore("fixed_assets customers receivables cash") == outcome.assets > 0
     assert ore("equity pensions provisions long_debt suppliers liabilities") == outcome.assets
     assert ore("personnel efforts rent other_costs") == ore("cost") > 0
@@ -70,7 +72,9 @@ def test_a_tick_is_kept_and_falls_when_the_value_changes(
     own = f"{FINSAM}/varde/women-{found.id}"
     assert "aldrig mindre än noll" in post(client, own, own="-1").words
     changed = post(client, own, own="20").words
-    assert (" 0 av " in changed, "Ändrat, var 18" in changed, "Klubba har 18" in changed) == (True,) * 3
+    assert (" 0 av " in changed, "Ändrat, var 18" in changed, "Klubba har 18" in changed) == (
+        True,
+    ) * 3
     assert "Värdet har ändrats" in post(client, tick, carried="18").text
     assert " 1 av " in post(client, tick, carried="20").words
     for _ in range(2):
