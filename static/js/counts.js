@@ -5,6 +5,7 @@
  */
 
 const WORDS = /^\p{L}/u;
+const YEAR = /^\D*(20\d\d)\D*$/;
 const NOTHING = /^[-–]\s*kr$/; // as Excel shows 0 kr in its format for accounts
 const folded = (/** @type {string} */ text) => text.trim().toLowerCase().replace(/\s+/g, " ");
 
@@ -29,8 +30,11 @@ export function start(table) {
     event.preventDefault();
     const left = fieldsOf(rows[top]).indexOf(field);
     const lines = text.split(/\r?\n/).map((line) => line.split("\t").map((cell) => cell.trim().replace(NOTHING, "0")));
-    const heading = lines[0].some((cell) => WORDS.test(cell)) && !/\d/.test(lines[0].join("")) ? lines.shift() : null;
     const columns = [...table.rows[0].cells].slice(1).map((cell) => folded(cell.textContent));
+    const years = lines[0].map((cell) => YEAR.exec(cell)?.[1] ?? "");
+    const dated = lines.length > 1 && years.some((year) => year && columns.some((one) => one.startsWith(year)));
+    const worded = lines[0].some((cell) => WORDS.test(cell)) && !/\d/.test(lines[0].join(""));
+    const heading = dated ? lines.shift() && years : worded ? lines.shift() : null;
     const over = lines.flatMap((cells, down) => {
       const named = WORDS.test(cells[0]);
       const row = named ? called(cells[0], top) : rows[top + down];

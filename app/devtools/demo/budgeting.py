@@ -30,9 +30,9 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
     over = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_over() else ()
     for year in (*over, today.year):
         desk = _Desk(session, actor, year)
-        decided = date(year - 1, 11, 24)
+        decided, granted = date(year - 1, 11, 24), _granted_then(session, year)
         with at(decided + timedelta(days=12)):
-            desk.adopt(desk.draft(_granted_then(session, year)), decided, "§ 48")
+            desk.adopt(desk.draft(granted), decided, "§ 48")
             desk.hear_from_the_state()
         if year in over:
             with at(date(year, 3, 1)):
