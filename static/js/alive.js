@@ -35,6 +35,7 @@ const wanted = [
   ["[data-worker]", "./offline.js"],
   ["[data-search]", "./search.js"],
   ["[data-bring]", "./bring.js"],
+  ["[data-drop]", "./drop.js"],
   ["[data-bookmark]", "./bookmark.js"],
 ];
 
