@@ -192,7 +192,7 @@ def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turno
         numbers = [n for place, n in links if margin in {Gender.ALL, place}]
         if None not in numbers:
             asked[margin] = sum(n or 0 for n in numbers)
-    parts = {key: share and share.whole for key, share in shown.items()}
+    parts = {key: share.whole if share else None for key, share in shown.items()}
     return Turnout(heap.words[group], sheets.total(), asked, parts, national)
 
 

@@ -53,7 +53,7 @@ def paste(year: int, whose: str) -> Answer:
     session, source, form, found = db.session(), _SOURCES[whose], PasteForm(), None
     if form.validate_on_submit():
         try:
-            found = pasting.understand(form.text.data, source, year)
+            found = pasting.understand(form.text.data or "", source, year)
         except UnreadableError as error:
             form.text.errors = [str(error)]
     if found and found.entries:

@@ -83,7 +83,7 @@ class Value:
             return (
                 f"Kansliets eget värde. {f'Klubba har {self.computed}.' * bool(self.fact)}".strip()
             )
-        return " ".join(filter(None, [self.field.hint, self.fact and self.fact.source]))
+        return " ".join(filter(None, [self.field.hint, self.fact.source if self.fact else ""]))
 
     @property
     def ticked(self) -> bool:

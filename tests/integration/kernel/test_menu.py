@@ -71,4 +71,5 @@ def test_visitors_have_the_public_pages(client, db_session):
         "Beviljat": None,
         "Anslagstavla": "page",
         "Protokoll": None,
+        "Resultat": None,
     }

@@ -43,6 +43,8 @@ def test_every_krona_of_the_books_is_on_one_row_of_each_part_for_scb(db_session,
     assert ore("personnel efforts rent other_costs") == ore("cost") > 0
     assert ore("state region municipalities unparted other_income") == ore("income")
     assert values["assets"].figure == round(outcome.assets / 100_000)
+    projects = [one.heading for one in queries.export(db_session, "finsam", 2016).parts[2:]]
+    assert projects == sorted(outcome.other_objects) != []
     assert "Bokföringen går bara till och med 2017-07-31" in client.get(FINSAM).words
 
 
@@ -52,7 +54,7 @@ def test_an_initiative_is_told_by_its_application_and_its_reports(db_session, cl
 
     values = queries.export(db_session, "finsam", 2017).values
     told = [values[f"{key}-{found.id}"].figure for key in ("women", "men", "participants", "esf")]
-    assert told == [18, 13, 31, "Nej"]
+    assert told == [18, 13, 31, "Ja"]
     assert "Inte godkänt ännu" in values[f"women-{found.id}"].note
     assert found.name not in client.get("/aret/2016/export/finsam").words
     rows = load_workbook(io.BytesIO(client.get(f"{FINSAM}/uppgifter.xlsx").data)).active.values
