@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
 from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
-from app.figures.domain.showing import number
+from app.figures.domain.showing import HIDDEN, number, share
 from app.reports.domain.results import COLUMNS, Line, Results
 from app.statements.domain import Part
 
@@ -67,14 +67,32 @@ def _charts(results: Results) -> Iterator[Chart]:
         yield Chart(table, (0,), f"Staplar för antalet deltagare per {word.lower()}.")
 
 
-def _goals(one: Reported) -> Table:
+def _result(goal: Outcome, least: int, *, telling: bool) -> str:
+    """Write a result in numbers only, and none that is or gives away a small group (rule SMALL).
+
+    The annex may be published, so it never holds an owner's own words.
+    """
+    if goal.value is None:
+        return "–"
+    groups = (goal.value, (goal.whole or goal.value) - goal.value)
+    if telling or any(0 < one < least for one in groups):
+        return HIDDEN
+    if goal.measure:
+        return goal.result
+    return (
+        share(goal.value, goal.whole, "").replace("  ", " ") if goal.whole else number(goal.value)
+    )
+
+
+def _goals(one: Reported, results: Results) -> Table:
+    telling = None in results.lines.get(one.id, {}).values()
     rows = tuple(
         Row(
             f"goal-{place}",
             goal.text,
             (
                 Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
-                Cell(goal.result),
+                Cell(_result(goal, results.least, telling=telling)),
                 Cell(VERDICT_WORDS[goal.verdict], mark=_MARKS[goal.verdict])
                 if goal.verdict
                 else Cell(""),
@@ -84,6 +102,8 @@ def _goals(one: Reported) -> Table:
     )
     columns = ("Mål", "Målvärde", "Resultat", "Bedömning")
     remark = f"{summary(one.goals)}. {one.reporting}"
+    if any(row.cells[1].text == HIDDEN for row in rows):
+        remark += " Ett dolt resultat skulle röja en liten grupp."
     return Table(f"goals-{one.id}", f"Mål för {one.name}", columns, rows, remark)
 
 
@@ -97,6 +117,6 @@ def annex(found: Participation) -> tuple[Part, ...]:
     counted: tuple[Part, ...] = (
         (_participants(found), *_charts(found.results)) if found.results.lines else ()
     )
-    goals = (_goals(one) for one in found.initiatives if one.goals)
+    goals = (_goals(one, found.results) for one in found.initiatives if one.goals)
     text = " ".join(filter(None, words))
     return (*filter(None, [text]), *counted, *goals)

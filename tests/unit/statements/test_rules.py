@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from datetime import date
 
+import pytest
+
 from app.books.domain.checks import Break
 from app.books.domain.outcome import KeyFigures
 from app.budget.domain.plan import Item
@@ -168,14 +170,14 @@ def test_fields_say_what_the_tables_say():
     assert set(values(fields.of_books([])).values()) == {None}
 
 
-def reported(women, men):
+def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
     day = date(2024, 12, 31)
     counts = [
         Count(Measure.NEW, day, day, women, Gender.WOMEN),
         Count(Measure.NEW, day, day, men, Gender.MEN),
         Count(Measure.ENDED, day, day, 10, Gender.WOMEN, "work"),
     ]
-    goals = [Goal("Fler i arbete", "Andel", "40 %", "", "10 av 10", 10, 10, Verdict.REACHED, "")]
+    goals = [Goal("Fler i arbete", "Andel", "40 %", *said, Verdict.REACHED, "")]
     initiatives = [
         Reported(1, "Växthuset", "", goals, True),
         Reported(2, "Samkraft", "", (), False),
@@ -191,7 +193,7 @@ def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_repo
     assert parts[0] == "Utan rapport för året: Samkraft."
     assert printed(made, "participants.total") == ["28", "20", "8", "10", "10", "18"]
     assert printed(made, "reasons.Arbete") == ["10"]
-    assert printed(made, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10", "Uppnått"]
+    assert printed(made, "goals-1.goal-1") == ["Andel: 40 %", "10 av 10 (100 %)", "Uppnått"]
     assert (
         values(fields.of_reports(reported(20, 8)))["andel.kvinnor"] == "20 av 28 deltagare (71 %)"
     )
@@ -205,3 +207,18 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
     assert [said[name] for name in ("deltagare.kvinnor", "deltagare.man", "andel.man")] == [
         None
     ] * 3
+
+
+@pytest.mark.parametrize(
+    ("men", "said", "shown"),
+    [
+        (8, ("work", "10 av 10 avslutade (100 %)", 10, 10), "10 av 10 avslutade (100 %)"),
+        (3, ("work", "10 av 10 avslutade (100 %)", 10, 10), "dolt"),
+        (8, ("", "21 av 24 svarande", 21, 24), "dolt"),
+        (8, ("", "2", 2, None), "dolt"),
+        (8, ("", "12", 12, None), "12"),
+        (8, ("", "Åsa har fått arbete", None, None), "–"),
+    ],
+)
+def test_rule_small_no_goal_gives_away_what_the_table_hides(men, said, shown):
+    assert printed(annex(reported(20, men, said=said))[-1:], "goals-1.goal-1")[1] == shown
