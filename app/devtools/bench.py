@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from app.config import ROOT
-from app.devtools import bench_documents, bench_packets, bench_pages, bench_pdf
+from app.devtools import bench_documents, bench_figures, bench_packets, bench_pages, bench_pdf
 from app.devtools.bench_data import Row
 from app.devtools.bench_pages import GROWTH_BUDGET, SEARCHES, YEARS, Page
 
@@ -26,19 +26,26 @@ def pages(folder: Path) -> list[Row]:
     return [*map(_page, of_meeting), *(_list(young, old) for young, old in lists.values())]
 
 
+def years_pages(folder: Path) -> list[Row]:
+    """Measure the year's pages; the note tells how each has grown with ten years of figures."""
+    return [
+        _list(young, old, bench_figures.YEARS) for young, old in bench_pages.years_pages(folder)
+    ]
+
+
 def _page(page: Page) -> Row:
     return Row(page.what, page.floor_ms, page.first_ms, PAGE_BUDGET, page.note)
 
 
-def _list(young: Page, old: Page) -> Row:
+def _list(young: Page, old: Page, years: int = YEARS) -> Row:
     growth = old.first_ms / young.first_ms
     if old.what in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
         note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
         budget = round(SEARCH_BUDGET / old.floor_ms, 1)
-        return Row(f"{old.what}, {YEARS} years", old.floor_ms, old.first_ms, budget, note)
+        return Row(f"{old.what}, {years} years", old.floor_ms, old.first_ms, budget, note)
     many = "" if young.statements == old.statements else f", {young.statements} statements then"
     note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){many}"
-    return Row(f"{old.what}, {YEARS} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
+    return Row(f"{old.what}, {years} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
 
 
 def main() -> None:
@@ -46,6 +53,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         rows = [
             *pages(Path(folder)),
+            *years_pages(Path(folder)),
             *bench_documents.measure(),
             bench_packets.measure(Path(folder) / "packet"),
             *bench_pdf.measure(),

@@ -21,8 +21,10 @@ from flask import Flask, Response, session
 from flask.testing import FlaskClient
 from sqlalchemy import Engine, event
 
+from app.devtools import bench_figures
 from app.devtools.bench_data import LARGE_MEETING, app_in, filling, large_meeting, signed_in
 from app.devtools.bench_years import fill
+from app.devtools.demo.people import load_association
 from app.devtools.seed_people import OFFICE
 from app.kernel import clock
 from app.search import services as search
@@ -89,6 +91,22 @@ def pages(folder: Path) -> tuple[list[Page], dict[str, tuple[Page, Page]]]:
         now, then = _measured(what, path, young, old)
         lists[what] = (now, then)
     return of_meeting, lists
+
+
+def years_pages(folder: Path) -> list[tuple[Page, Page]]:
+    """Measure the pages of last year, after one year of figures and after ten."""
+    last = clock.today().year - 1
+    both = []
+    for years in (1, bench_figures.YEARS):
+        app = app_in(folder / f"figures-{years}")
+        with filling(app) as writing:
+            director = load_association(writing).director
+            bench_figures.fill(writing, director, range(last + 1 - years, last + 1))
+        both.append((app, signed_in(app, OFFICE[0].email)))
+    measured = (
+        _measured(what, path.format(year=last), *both) for what, path in bench_figures.PAGES
+    )
+    return [(young, old) for young, old in measured]
 
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:

@@ -72,7 +72,8 @@ def of_money(session: Session, kind: Kind, year: int, *, signed: Sequence[Table]
     whole = kind is Kind.ANNUAL
     found, plan = _books(session, year, whole=whole), budget.plan(session, year)
     planned = _expected(plan, year) if plan and plan.adopted else None
-    forecast = None if whole else _forecast(session, year)
+    # Without a budget the forecast would only be what is booked so far.
+    forecast = _forecast(session, year) if planned and not whole else None
     names = _names(session)
     exhibits = _exhibits(session, found, planned, forecast, names) if found else {}
     made = Statements(kind, year, {key: exhibits[key] for key in EXHIBITS[kind] if key in exhibits})
@@ -90,7 +91,7 @@ def of_money(session: Session, kind: Kind, year: int, *, signed: Sequence[Table]
         made,
         fields=_by_name(*fields.of_year(year), *own),
         faults=tuple(sorted(faults, key=lambda one: not one.stops)),
-        lacks=tuple(_lacks(year, found, planned, whole=whole)),
+        lacks=tuple(_lacks(session, year, found, planned, whole=whole)),
     )
 
 
@@ -179,13 +180,16 @@ def _paid(session: Session, booked: Outcome) -> dict[int, int]:
 
 
 def _lacks(
-    year: int, found: Books | None, planned: Expected | None, *, whole: bool
+    session: Session, year: int, found: Books | None, planned: Expected | None, *, whole: bool
 ) -> Iterator[Lack]:
-    if found is None:
+    if found is None and (waiting := books.waiting(session, year)):
+        yield Lack(f"En fil för {year} är inläst, men den används inte ännu.", waiting.place)
+    elif found is None:
         part = "hela" if whole else "en del av"
         yield Lack(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
     if planned is None:
-        text = f"Det finns ingen fastställd budget för {year} att jämföra med."
+        why = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
+        text = f"Det finns ingen fastställd budget för {year} {why}."
         yield Lack(text, f"/budget/{year}", stops=False)
     if found and found.before is None:
         text = f"Bokföringen för {year - 1} saknas, så jämförelsetalen är tomma."

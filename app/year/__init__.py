@@ -19,7 +19,7 @@ def init_app(app: Flask) -> None:
         "Året",
         "Årets gång",
         "year.index",
-        order=49,
+        order=45,
         needed=SEE_YEAR,
         lists=("year.show",),
         covers=("year.", "audit.", "statements.", "exports."),

@@ -21,16 +21,23 @@ class Books:
     lines: Mapping[str, Line]
 
     def columns(
-        self, amounts: Callable[[Outcome], Mapping[str, int]], *, on_day: bool = False
+        self,
+        amounts: Callable[[Outcome], Mapping[str, int]],
+        behind: Mapping[str, str] | None = None,
+        *,
+        on_day: bool = False,
     ) -> list[Column]:
-        """Return this year and last, headed by their periods or by their last days."""
+        """Return this year and last, headed by their periods or by their last days.
+
+        ``behind`` names the line or section that has a row's accounts, where the row is none.
+        """
         last = self.now.year - 1
         if on_day:
             words = self.now.ends_on.isoformat(), date(last, 12, 31).isoformat()
         else:
             words = period(self.now), str(last) if self.now.whole_year else f"Helår {last}"
         return [
-            Column(name, amounts(one), links(one)) if one else Column(name)
+            Column(name, amounts(one), links(one, behind or {})) if one else Column(name)
             for name, one in zip(words, (self.now, self.before), strict=True)
         ]
 
@@ -43,12 +50,12 @@ def period(booked: Outcome) -> str:
     return f"{'jan' if booked.ends_on.month == 1 else f'jan–{month}'} {booked.year}"
 
 
-def links(booked: Outcome) -> dict[str, str]:
+def links(booked: Outcome, behind: Mapping[str, str]) -> dict[str, str]:
     """Return where the accounts behind each line, section and initiative are."""
-    keys = {*booked.lines, *Section} - {Section.CLOSING}
-    return {key: f"/bokforing/{booked.year}/rader/{key}" for key in keys} | {
-        initiative_key(one): f"/bokforing/{booked.year}/insatser/{one}"
-        for one in booked.initiatives
+    own = {key: key for key in {*booked.lines, *Section} - {Section.CLOSING}}
+    start = f"/bokforing/{booked.year}"
+    return {row: f"{start}/rader/{key}" for row, key in {**own, **behind}.items()} | {
+        initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives
     }
 
 
@@ -148,10 +155,14 @@ def _flows(booked: Outcome, opening: Outcome | None) -> dict[str, int]:
     }
 
 
-def _flow_columns(books: Books) -> list[Column]:
-    return books.columns(lambda one: _flows(one, _opening(books, one)))
-
-
+_BEHIND_FLOWS = {
+    "receivables_change": Section.RECEIVABLES,
+    "liabilities_change": Section.LIABILITIES,
+    "investing": Section.FIXED_ASSETS,
+    "financing": Section.LONG_DEBT,
+    "direct": Section.EQUITY,
+    "closing": Section.CASH,
+}
 _DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
 
 
@@ -173,7 +184,7 @@ def cash_flow(books: Books) -> Table:
         Item("opening", "Likvida medel vid årets början"),
         total("closing", "Likvida medel vid årets slut"),
     )
-    columns = _flow_columns(books)
+    columns = books.columns(lambda one: _flows(one, _opening(books, one)), _BEHIND_FLOWS)
     remark = " ".join(
         f"Kassaflödet för {one.heading} kan inte räknas ut, eftersom ingående balanser saknas."
         for one in columns
@@ -195,7 +206,7 @@ def investments(books: Books) -> Part:
             ore["invested"] = ore["closing"] - ore["opening"] - ore["depreciation"]
         return ore
 
-    columns = books.columns(amounts)
+    columns = books.columns(amounts, {"closing": Section.FIXED_ASSETS})
     if not any(columns[0].ore.values()):
         return f"Förbundet har inte gjort några investeringar under {books.now.year}."
     items = (
@@ -225,7 +236,8 @@ def _note(books: Books, section: Section) -> Table:
         return {line.key: ore.get(line.key, 0) for line in own} | {"total": booked.total(section)}
 
     items = (*(Item(line.key, line.name, rare=True) for line in own), total("total", "Summa"))
-    return table(*_named(section), items, books.columns(amounts, on_day=section.is_balance))
+    columns = books.columns(amounts, {"total": section}, on_day=section.is_balance)
+    return table(*_named(section), items, columns)
 
 
 def _equity_note(books: Books) -> Table:
@@ -241,4 +253,5 @@ def _equity_note(books: Books) -> Table:
         Item("result", _result_word(books.now)),
         total("total", "Summa eget kapital"),
     )
-    return table(*_named(Section.EQUITY), items, books.columns(amounts, on_day=True))
+    columns = books.columns(amounts, {"total": Section.EQUITY}, on_day=True)
+    return table(*_named(Section.EQUITY), items, columns)

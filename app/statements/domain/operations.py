@@ -160,11 +160,8 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
         Item("equity", "Utgående eget kapital"),
         Item("cash", "Likvida medel"),
     )
-    # "Andra intäkter" is more than the line of the same key.
-    own = [
-        replace(one, links={key: one.links.get(key, "") for key in ("equity", "cash")})
-        for one in books.columns(booked)
-    ]
+    spent = dict.fromkeys(("initiatives", "administration"), Section.COST)
+    own = books.columns(booked, spent | dict.fromkeys(("other_income", "fees"), Section.INCOME))
     columns, remark = _beside(own, expected(budget), expected(forecast), books, -1)
     return table("operating", HEADINGS["operating"], items, columns, remark)
 
@@ -176,7 +173,8 @@ class _Initiatives:
         self._labels = {initiative_key(key): name for key, name in names.items()}
         self._keys = {plan.folded(name): key for key, name in self._labels.items()}
 
-    def _key(self, item: plan.Item) -> str:
+    def key(self, item: plan.Item) -> str:
+        """Return the row that something stands on; a new name gets one."""
         if item.initiative_id:
             return initiative_key(item.initiative_id)
         if not item.name:
@@ -189,7 +187,7 @@ class _Initiatives:
         """Return öre by row, and their sum."""
         found: Counter[str] = Counter()
         for item, ore in amounts:
-            found.update({self._key(item): ore, "total": ore})
+            found.update({self.key(item): ore, "total": ore})
         return found
 
     def filled(self, column: Column) -> Column:
@@ -208,7 +206,8 @@ def costs(
 ) -> Chart:
     """Return what each initiative has cost, against its budget."""
     rows = _Initiatives(names)
-    now, before = books.columns(lambda one: rows.summed(_spent(one)))
+    behind = {rows.key(item): item.line for item, _ in _spent(books.now) if item.name}
+    now, before = books.columns(lambda one: rows.summed(_spent(one)), behind)
     expected = [
         Column(one.heading, rows.summed(one.initiatives)) if one else None
         for one in (budget, forecast)

@@ -6,6 +6,7 @@ from app.books.domain.lines import Section
 from app.books.domain.outcome import Outcome
 from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
 from app.kernel.money import kronor
+from app.kernel.words import day_words
 
 _Key = tuple[str, str]  # an account, and the key of a line that it stands on
 
@@ -42,6 +43,6 @@ def balances(outcome: Outcome) -> Table:
         rows.append(Row("-".join(key), f"{post.account} {post.name}".strip(), cells))
     sums = (_exact(opening.total() if outcome.opening else None), _exact(closing.total()))
     rows.append(Row("total", "Summa", (Cell(""), *sums), Weight.SUM))
-    columns = ("Konto", "Står på raden", "Ingående balans", f"Saldo {outcome.ends_on}")
-    remark = "Belopp i kronor. Kredit har minustecken."
+    columns = ("Konto", "Står på raden", "Ingående balans", "Saldo")
+    remark = f"Kronor den {day_words(outcome.ends_on)}. Kredit har minustecken."
     return Table("balances", f"Saldon {outcome.year}", columns, tuple(rows), remark)

@@ -16,10 +16,21 @@ from app.year.routes import document_link, opens
 
 
 def _document(found: Year, kind: Kind) -> PanelLink:
+    """Return a document; the office is led to begin one, unless its time is over."""
     if kind in found.documents:
         return document_link(found.documents[kind])
-    path = life.path(kind, found.facts.year) if acting().may(HANDLE_YEAR) else ""
+    in_time = kind is Kind.ANNUAL or not found.facts.is_over
+    path = life.path(kind, found.facts.year) if in_time and acting().may(HANDLE_YEAR) else ""
     return PanelLink(life.KIND_WORDS[kind], path, state="Inte påbörjad")
+
+
+def _tables(name: str, year: int, closing: Statements | None) -> PanelLink:
+    word, mark = "", ""
+    if closing and closing.disagrees:
+        word, mark = "Stämmer inte", "missing"
+    elif closing:
+        word, mark = ("Att se över", "warning") if closing.faults else ("Stämmer", "done")
+    return PanelLink(name, url_for("statements.year", year=year), "Tabeller och noter", word, mark)
 
 
 def _before(found: Year) -> Iterator[PanelLink]:
@@ -38,7 +49,7 @@ def _before(found: Year) -> Iterator[PanelLink]:
     yield _document(found, Kind.PLAN)
 
 
-def _during(found: Year) -> Iterator[PanelLink]:
+def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
     facts, year = found.facts, found.facts.year
     yield PanelLink("Ekonomi", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
     if facts.booked_to:
@@ -46,19 +57,17 @@ def _during(found: Year) -> Iterator[PanelLink]:
         yield PanelLink("Bokföring", f"/bokforing/{year}", note)
     else:
         yield PanelLink("Bokföring", "/bokforing", state="Inte inläst")
+    if closing and closing.kind is Kind.INTERIM:
+        yield _tables("Delårsbokslut", year, closing)
     yield PanelLink("Indikatorer", way("indicators.year", year=year))
     if facts.wants_interim or Kind.INTERIM in found.documents:
         yield _document(found, Kind.INTERIM)
 
 
 def _after(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
-    year, word, mark = found.facts.year, "", ""
-    if closing and closing.disagrees:
-        word, mark = "Stämmer inte", "missing"
-    elif closing:
-        word, mark = ("Att se över", "warning") if closing.faults else ("Stämmer", "done")
-    name = "Delårsbokslut" if closing and closing.kind is Kind.INTERIM else "Bokslut"
-    yield PanelLink(name, url_for("statements.year", year=year), "Tabeller och noter", word, mark)
+    year = found.facts.year
+    if closing is None or closing.kind is Kind.ANNUAL:
+        yield _tables("Bokslut", year, closing)
     yield _document(found, Kind.ANNUAL)
     yield PanelLink("Revision", way("audit.show", year=year), "Underlag för revisorerna")
     yield PanelLink("Uppföljning Finsam", way("exports.page", year=year, name="finsam"))
@@ -69,7 +78,7 @@ def parts(found: Year, closing: Statements | None) -> dict[str, list[PanelLink]]
     """Return the pages of the year that this reader may open, by heading."""
     every = {"Inför året": _before(found)}
     if found.facts.year <= found.facts.today.year:
-        every |= {"Under året": _during(found), "Efter året": _after(found, closing)}
+        every |= {"Under året": _during(found, closing), "Efter året": _after(found, closing)}
     return {
         name: [one for one in links if one.href and opens(one.href)]
         for name, links in every.items()

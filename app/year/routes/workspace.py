@@ -85,7 +85,8 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
     """Yield what should be seen to, though the present step does not wait for it."""
     facts = found.facts
     if closing and stage and not facts.reached(closing.kind, life.DocumentState.PROPOSED):
-        for one in closing.remarks:
+        planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
+        for one in closing.faults if planning_left else closing.remarks:
             yield Want(one.text, one.href or f"/aret/{facts.year}/bokslut", kind="warning")
     for own in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
         kind = steps.DOCUMENT_OF[own]

@@ -1,0 +1,108 @@
+"""Years of figures for measuring the year's pages, put in through the services.
+
+Each year has eight initiatives that are paid, an adopted budget, and books of sixty accounts.
+"""
+
+from collections.abc import Iterator
+from datetime import date
+
+from sqlalchemy.orm import Session
+
+from app.applications.domain.moving_in import EarlierGrant
+from app.books import queries as books
+from app.books import services as bookkeeping
+from app.books.domain import Chart
+from app.budget import queries as budgets
+from app.budget.domain.plan import Item
+from app.budget.services import adopting, drafting
+from app.economy import queries as economy
+from app.economy.services import adjusting
+from app.followup import services as followup
+from app.followup.models import Initiative
+from app.kernel.actor import Actor
+from app.registry import services as registry
+
+YEARS, INITIATIVES = 10, 8
+PAGES = (
+    ("the year's workspace", "/aret/{year}"),
+    ("the year's tables and checks", "/aret/{year}/bokslut"),
+    ("the auditor's page", "/aret/{year}/revision"),
+    ("the year's money in one table", "/ekonomi/{year}"),
+    ("the year's budget", "/budget/{year}"),
+    ("the year's books", "/bokforing/{year}"),
+)
+_NAMES = ("Bron", "Fyren", "Kompassen", "Lotsen", "Navet", "Porten", "Stegen", "Växeln")
+_OTHER_COSTS = range(6100, 6157)
+_GRANT, _OTHER, _RESULT = 500_000, 10_000, 1_000  # kronor
+_FEES = INITIATIVES * _GRANT + len(_OTHER_COSTS) * _OTHER + _RESULT
+
+
+def fill(session: Session, actor: Actor, years: range) -> None:
+    """Put in some years that are over."""
+    for year in years:
+        found = [_paid(session, actor, year, number) for number in range(INITIATIVES)]
+        adopt_budget(session, actor, year, found)
+        _books(session, actor, year, found)
+
+
+def _paid(session: Session, actor: Actor, year: int, number: int) -> Initiative:
+    name, last = f"{_NAMES[number]} {year}", date(year, 12, 31)
+    grant = EarlierGrant(
+        name,
+        "Skellefteå kommun",
+        {year: _GRANT * 100},
+        date(year, 1, 1),
+        last,
+        decided_on=date(year - 1, 11, 25),
+        paragraph=40 + number,
+    )
+    case = registry.open_case(session, actor=actor, heading=name)
+    found = followup.move_in(session, actor=actor, grant=grant, case_id=case.id)
+    amounts = {line.key: line.granted for line in economy.account(session, found).lines}
+    entry = adjusting.Entry(actor, found, economy.version(session, found), "")
+    adjusting.enter_earlier(session, entry, amounts=amounts, day=last)
+    return found
+
+
+def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiative]) -> None:
+    """Give a year a budget with some initiatives."""
+
+    def version() -> int:
+        row = budgets.budget_year(session, year)
+        return row.version_id if row else 0
+
+    row = drafting.begin(session, actor=actor, year=year)
+    amounts = {Item("individual", one.name, one.id): (_GRANT * 100, 0, 0) for one in found}
+    amounts[Item("state")] = (_FEES * 100, 0, 0)
+    drafting.write(session, actor=actor, row=row, version=version(), amounts=amounts)
+    day = date(year - 1, 11, 25)
+    adopting.enter_decision(
+        session, actor=actor, row=row, version=version(), day=day, reference="§ 39"
+    )
+
+
+def _records(index: int, year: int) -> Iterator[str]:
+    yield f"#RAR {index} {year}0101 {year}1231"
+    opening = (year - 2000) * _RESULT
+    yield f"#IB {index} 1930 {opening}\n#IB {index} 2067 {-opening}"
+    yield f"#UB {index} 1930 {opening + _RESULT}\n#UB {index} 2067 {-opening}"
+    yield f"#RES {index} 3980 {-_FEES}\n#RES {index} 4010 {INITIATIVES * _GRANT}"
+    yield from (f"#RES {index} {account} {_OTHER}" for account in _OTHER_COSTS)
+
+
+def _books(session: Session, actor: Actor, year: int, found: list[Initiative]) -> None:
+    lines = [
+        '#FLAGGA 0\n#SIETYP 3\n#DIM 6 Projekt\n#KONTO 3980 "Driftbidrag från staten"',
+        '#KONTO 4010 "Individinriktade insatser"',
+        *(f'#OBJEKT 6 {one.id} "{one.name}"' for one in found),
+        *(f"#PSALDO 0 {year}12 4010 {{6 {one.id}}} {_GRANT}" for one in found),
+        *_records(0, year),
+        *_records(-1, year - 1),
+    ]
+    brought = bookkeeping.read(f"{year}.se", "\n".join(lines).encode())
+    book = bookkeeping.add(session, actor=actor, brought=brought)
+    period = bookkeeping.Period(date(year, 12, 31), Chart.BAS, book.dimension)
+    bookkeeping.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
+    places = books.suggestions(session, book)
+    bookkeeping.place(session, actor=actor, book=book, version=book.version_id, places=places)
+    bookkeeping.use(session, actor=actor, book=book, version=book.version_id)
