@@ -9,7 +9,7 @@ from itertools import product
 from typing import Self
 
 from sqlalchemy import func, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy.orm import Session, defer, joinedload
 
 from app.applications.domain import Direction
 from app.association.domain.charter import PartyType
@@ -54,10 +54,17 @@ def _in_use(session: Session, first: int, last: int) -> Sequence[Book]:
         select(Book)
         .where(Book.state == BookState.IN_USE)
         .where(Book.ends_on.between(date(first, 1, 1), date(last, 12, 31)))
-        .options(joinedload(Book.placements))
         .order_by(Book.ends_on)
     )
-    return session.scalars(asked).unique().all()
+
+    def ask() -> Sequence[Book]:
+        found = session.scalars(asked).all()
+        # Apart, or a book's whole content would be read once for each of its places.
+        places = asked.options(defer(Book.content), joinedload(Book.placements))
+        session.scalars(places).unique().all()
+        return found
+
+    return db.remembered(session, f"books in use {first}-{last}", ask)
 
 
 def of_book(book: Book, known: dict[str, Line], *, before: bool = False) -> Outcome | None:

@@ -37,10 +37,10 @@ _GRANT, _OTHER, _RESULT = 500_000, 10_000, 1_000  # kronor
 _FEES = INITIATIVES * _GRANT + len(_OTHER_COSTS) * _OTHER + _RESULT
 
 
-def fill(session: Session, actor: Actor, years: range) -> None:
+def fill(session: Session, actor: Actor, years: range, initiatives: int = INITIATIVES) -> None:
     """Put in some years that are over."""
     for year in years:
-        found = [_paid(session, actor, year, number) for number in range(INITIATIVES)]
+        found = [_paid(session, actor, year, number) for number in range(initiatives)]
         adopt_budget(session, actor, year, found)
         _books(session, actor, year, found)
 

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association import queries as association
 from app.books import queries as books
-from app.books.domain.outcome import Outcome
+from app.books.domain.outcome import Outcome, is_year_end
 from app.budget import queries as budget
 from app.budget.domain.outlook import Column
 from app.budget.domain.plan import Plan
@@ -17,7 +17,7 @@ from app.budget.queries.outlook import outlook
 from app.economy.models import Payment, PaymentPart
 from app.figures.domain.exhibits import Table
 from app.followup.models import Initiative
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.hooks import Hook
 from app.kernel.words import day_words
 from app.reports import queries as reports
@@ -61,8 +61,8 @@ def statements(
 
 def closing(session: Session, year: int) -> Statements:
     """Return the tables of money as far as a year is booked: all of it, or else its first part."""
-    booked = books.outcome(session, year)
-    kind = Kind.INTERIM if booked and not booked.whole_year else Kind.ANNUAL
+    days = [day for day in _periods(session, year) if day.year == year]
+    kind = Kind.INTERIM if days and not is_year_end(days[-1]) else Kind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
     return of_money(session, kind, year, signed=signed)
 
@@ -104,8 +104,14 @@ def _names(session: Session) -> dict[int, str]:
     return dict(session.execute(named).all())
 
 
+def _periods(session: Session, year: int) -> dict[date, Outcome]:
+    return db.remembered(
+        session, f"periods {year}", lambda: books.periods(session, [year - 1, year])
+    )
+
+
 def _books(session: Session, year: int, *, whole: bool) -> Books | None:
-    every = books.periods(session, [year - 1, year])
+    every = _periods(session, year)
     own = [one for one in every.values() if one.year == year and one.whole_year is whole]
     return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session)) if own else None
 

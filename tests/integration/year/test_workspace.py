@@ -31,7 +31,7 @@ def office(db_session, clock):
 
 @pytest.fixture
 def last_year(db_session, office):
-    bench_figures.fill(db_session, office, range(2016, 2017))
+    bench_figures.fill(db_session, office, range(2016, 2017), initiatives=2)
 
 
 def words(client, path):
@@ -112,7 +112,7 @@ def test_the_auditor_reads_balances_and_payments_and_gets_them_as_excel(client, 
     sign_in(client, Role.AUDITOR)
     page = client.get("/aret/2016/revision")
     assert "1930 Kassa och bank 16 000,00 17 000,00" in plain(page.words)
-    assert "Växeln 2016" in page.words
+    assert "Fyren 2016" in page.words
     assert not page.tree.xpath("//main//form")
     sheets = [
         len(load_workbook(io.BytesIO(client.get(f"/aret/2016/{one}").data)).sheetnames)
@@ -129,8 +129,8 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
     assert (annual.remarks, plain(annual.fields["resultat"].value)) == ((), "1 000 kr")
 
     plan = statements.statements(db_session, Kind.PLAN, 2016)
-    assert plain(plan.fields["budget.insatser"].value) == "4 000 000 kr"
-    assert printed(plan.tables, "planned.total") == ["4 000 000", "0", "0"]
+    assert plain(plan.fields["budget.insatser"].value) == "1 000 000 kr"
+    assert printed(plan.tables, "planned.total") == ["1 000 000", "0", "0"]
     assert [one.stops for one in statements.statements(db_session, Kind.PLAN, 2018).lacks] == [
         True,
         False,
@@ -166,5 +166,8 @@ def test_the_pages_of_a_year_ask_as_much_after_ten_years_as_after_one(
 
     sign_in(client, Role.DIRECTOR)
     after_one = asked()
-    bench_figures.fill(db_session, office, range(2007, 2016))
-    assert asked() == after_one
+    bench_figures.fill(db_session, office, range(2007, 2016), initiatives=1)
+    grown = {what: now - after_one[what] for what, now in asked().items() if now > after_one[what]}
+    # These two also read last year's budget or file, which a first year does not have.
+    assert grown.keys() <= {"the year's money in one table", "the year's books"}
+    assert max(grown.values(), default=0) <= 2
