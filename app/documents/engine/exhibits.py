@@ -17,7 +17,7 @@ _LETTER = {"Tabelltext": 108, "Tabelltext liten": 90}  # twips that a digit take
 _MARGINS, _LABELS, _ROOMY = 220, 1900, 1400  # twips: of a cell, least for labels, for a column
 _NARROW = " \u00a0,.fijlrt"  # half as wide
 _WORDY = 16  # letters in a cell that may be broken between words
-_LONG = 40  # letters that any column of sentences would like, so that like tables look alike
+_LONG = 40  # letters that any column of sentences would like, and the labels twice as many
 _STATEMENT, _SHORT = 30, 10  # lines of a table that is never broken: of figures, and any other
 _ENDS = 2  # rows that stay together at each end of a longer one
 _AFTER = '<w:p><w:pPr><w:spacing w:after="0" w:line="160" w:lineRule="exact"/></w:pPr></w:p>'
@@ -111,7 +111,8 @@ def _letters(table: Data, column: int) -> tuple[int, int]:
     words = [_length(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
     least = max(min(max(words), _WORDY), longest if head["tal"] else min(longest, _WORDY))
     spare = int(bool(column) and not head["tal"])
-    liked = _LONG if longest > _LONG // 2 and not head["tal"] else longest
+    sentences = longest > _LONG // 2 and not head["tal"]
+    liked = _LONG * (1 if column else 2) if sentences else longest
     return least + spare, max(least, liked) + spare
 
 
@@ -169,7 +170,7 @@ def _kept(table: Data, piece: _Piece) -> list[bool]:
         1 + max(letter * len(row["celler"][one]) // width for one, width in columns) for row in rows
     )
     figures = sum(one["tal"] for one in table["kolumner"]) * 2 >= len(table["kolumner"]) - 1
-    short = lines <= (_STATEMENT if figures else _SHORT)
+    short = lines <= (_STATEMENT if figures and "diagram" not in table else _SHORT)
     kept = [
         short
         or not _ENDS - 1 <= place < len(rows) - _ENDS
@@ -200,8 +201,9 @@ def _row(table: Data, row: Data, piece: _Piece, run: Run, *, keep: bool) -> str:
         if column == 1 and "not" in row:
             text = _link(row["not"], text)
         side = '<w:jc w:val="right"/>' if table["kolumner"][column]["tal"] else ""
-        if column and not side and table["kolumner"][column - 1]["tal"]:
-            side = f'<w:ind w:left="{_LETTER[piece.style]}"/>'  # clear of the figures before
+        # Words keep clear of the figures before them, and a part stands inside its whole.
+        if not side and (table["kolumner"][column - 1]["tal"] if column else row.get("indrag")):
+            side = f'<w:ind w:left="{_LETTER[piece.style] * (1 if column else 2)}"/>'
         cells += (
             f'<w:tc><w:tcPr><w:tcW w:w="{width}" w:type="dxa"/>{own}</w:tcPr><w:p><w:pPr>'
             f"{run.look.style(style)}{'<w:keepNext/>' * keep}{side}</w:pPr>{text}</w:p></w:tc>"

@@ -10,6 +10,7 @@ _PARTS = {
     "rubrik2": may("En rubrik på andra nivån."),
     "rubrik3": may("En rubrik på tredje nivån."),
     "rubrik4": may("En rubrik på fjärde nivån."),
+    "ingress": may("Ett ensamt stycke mellan en rubrik och en tabell, som det hålls ihop med."),
     "stycke": may("Ett stycke löpande text."),
     "punkt": may("En punkt i en punktlista."),
     "tabellrubrik": may("Vad en tabell heter. Tabellen och dess diagram sätts in efter stycket."),

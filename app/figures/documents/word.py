@@ -57,11 +57,15 @@ class _Outline:
         for chapter in chapters:
             yield self.heading(chapter.heading, chapter.level, annexes=annexes)
             level = len(self.numbers[annexes])
+            found: list[Block] = []
             for part in chapter.parts:
                 if isinstance(part, str):
-                    yield from self._text(part, level, annexes=annexes)
+                    found += self._text(part, level, annexes=annexes)
                 else:
-                    yield from self._exhibit(part, chapter.heading)
+                    found += self._exhibit(part, chapter.heading)
+            if found[1:] and found[0].keys() == {"stycke"} and "uppstallning" in found[1]:
+                found[0] = {"ingress": found[0]["stycke"]}
+            yield from found
 
     def heading(self, text: str, level: int, *, annexes: bool) -> Block:
         """Return a heading, never more than one level below the one before."""
@@ -119,9 +123,13 @@ def _table(table: Table) -> Block:
 
     return {
         "kolumner": [columns[0], *[_NOTE_COLUMN] * noted, *columns[1:]],
-        "rader": [{"celler": cells(row), **_FLAGS[row.weight]} for row in table.rows],
+        "rader": [{"celler": cells(row), **_flags(row)} for row in table.rows],
         "anmarkning_foljer": bool(table.remark.strip()),
     }
+
+
+def _flags(row: Row) -> dict[str, bool]:
+    return _FLAGS[row.weight] | ({"indrag": True} if row.label.startswith("varav ") else {})
 
 
 def _chart(chart: Chart) -> Block:

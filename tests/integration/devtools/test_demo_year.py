@@ -1,0 +1,60 @@
+"""The demonstration's årsredovisning for 2024, as Word and as a sealed archival PDF."""
+
+import re
+import shutil
+from io import BytesIO
+
+import docx
+import pypdf
+import pytest
+from openxml_audit import OpenXmlValidator
+from sqlalchemy import delete
+
+from app.annual_report import queries, services
+from app.annual_report.domain import DocumentState, Kind
+from app.devtools.demo import loading
+from app.documents import services as documents
+from app.sealing.models import PdfExport
+from app.sealing.services import check_seal
+from app.sealing.services.making import make_next
+from tests.integration.documents.test_archival import faults
+
+
+def plain(text: str) -> str:
+    return " ".join(text.split())
+
+
+@pytest.mark.libreoffice
+@pytest.mark.slow
+@pytest.mark.skipif(shutil.which("soffice") is None, reason="LibreOffice saknas")
+def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, tmp_path):
+    clock.stop("2026-10-14T09:30")
+    loading.load(db_session)
+    found = queries.find(db_session, Kind.ANNUAL, 2024)
+    db_session.execute(delete(PdfExport).where(PdfExport.source_id != found.final_id))  # the queue
+    db_session.commit()
+
+    assert make_next()
+
+    db_session.expire_all()
+    assert found.state is DocumentState.AUDITED
+    assert services.draft_of(db_session, found).flaws == []
+    assert services.changed_since(db_session, found) == []
+    assert sum(bool(one.granted) for one in queries.discharges(db_session, 2024)) == 3
+
+    (word := tmp_path / "2024.docx").write_bytes(documents.content(found.final))
+    assert OpenXmlValidator().validate(word).errors == []
+    file = docx.Document(str(word))
+    rows = [[plain(cell.text) for cell in row.cells] for one in file.tables for row in one.rows]
+    assert ["Årets resultat", "", "423 486", "−725 256"] in rows
+    assert ["Summa", "222", "130", "92", "92", "28", "130"] in rows
+    assert ["Ingrid Sandahl", "Ordförande, Skellefteå kommun"] in [row[:2] for row in rows]
+
+    pdf = documents.content(queries.best_file(db_session, found))
+    assert check_seal(pdf).valid
+    assert faults(pdf) == []
+    pages = [one.extract_text() for one in pypdf.PdfReader(BytesIO(pdf)).pages]
+    listed = re.findall(r"([^\W\d][^.:\n]*?) ?\.{5,} ?(\d+)", pages[1])
+    assert {"Resultaträkning", "Noter", "Indikatorrapport"} <= {name for name, _ in listed}
+    assert [name for name, at in listed if plain(name) not in plain(pages[int(at) - 1])] == []
+    assert "Årets resultat är 423 486 kr, mot −725 256 kr" in plain(" ".join(pages))
