@@ -46,9 +46,10 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
 
 def _granted_then(session: Session, year: int) -> Amounts:
     """Return the grants of 2023 and 2024 as they were before anything had gone back."""
-    if not (earlier_years.are_over() and year in earlier_years.YEARS):
+    known = earlier_years.initiatives(session)
+    if not (known and year in earlier_years.YEARS):
         return {}
-    known, first = earlier_years.initiatives(session), earlier_years.YEARS.index(year)
+    first = earlier_years.YEARS.index(year)
     return {
         Item(INDIVIDUAL, one["name"], known[one["name"]].id): tuple(
             100 * kronor for kronor in [*one["granted"][first:], 0, 0][: len(YEARS)]
