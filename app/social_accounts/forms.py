@@ -34,7 +34,7 @@ class Placed(Form):
         if row not in rows or len(rows) == 1:
             del self.place
             return
-        self.place.choices = {n: str(n) for n in range(1, len(rows) + 1)}
+        self.place.choices = {str(n): str(n) for n in range(1, len(rows) + 1)}
         self.place.data = self.place.data or rows.index(row) + 1
 
     @property

@@ -40,6 +40,11 @@ class GoalYear(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
+    def is_empty(self) -> bool:
+        """Say whether it has nothing but the names of areas."""
+        return not (self.goals or self.measures or any(one.text for one in self.areas))
+
+    @property
     def goals(self) -> list[YearGoal]:
         """Return the goals of all areas, in their order."""
         return [goal for area in self.areas for goal in area.goals]

@@ -85,9 +85,15 @@ def mean(
 
 
 def months_of(figures: Figures, year: int) -> list[int]:
-    """Return the months of a year that some kommun has figures for."""
-    own = {month for region, _, when, month in figures if when == year and region != NATION}
-    return sorted(own or {month for _, _, when, month in figures if when == year})
+    """Return the months of a year that there are figures for."""
+    return sorted({month for _, _, when, month in figures if when == year})
+
+
+def _whole_months(figures: Figures, places: Collection[str], year: int) -> list[int]:
+    """Return the months that all the kommuner have, so that one ".." does not empty the year."""
+    regions, months = regions_in(figures), months_of(figures, year)
+    ours = among(regions, places) or regions
+    return [one for one in months if mean(figures, ours, year, [one])] or months
 
 
 def months_words(year: int, months: Sequence[int]) -> str:
@@ -122,13 +128,13 @@ def _groups(figures: Figures, places: Collection[str]) -> dict[str, list[str]]:
     regions = regions_in(figures)
     ours = among(regions, places)
     found = {one: [one] for one in regions if one != NATION}
-    found |= {OURS: ours} if len(ours) > 1 else {}
+    found |= {OURS: ours} if len(ours) == len(places) > 1 else {}
     return found | ({NATION: [NATION]} if NATION in regions else {})
 
 
 def exhibits(figures: Figures, places: Collection[str], year: int) -> tuple[Table | Chart, ...]:
     """Return a year beside the same months of the year before; nothing without figures."""
-    months = months_of(figures, year)
+    months = _whole_months(figures, places, year)
     if not months:
         return ()
     shares, counts = [], []
@@ -191,13 +197,14 @@ def contents(figures: Figures) -> Table:
 
 def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
     """Say whether the share in the association's kommuner is lower than a year before."""
-    months, ours = months_of(figures, year), among(regions_in(figures), places)
+    months, ours = _whole_months(figures, places, year), among(regions_in(figures), places)
     now, before = (mean(figures, ours, one, months) for one in (year, year - 1))
     if not (now and before):
         return NOTHING
     count, inhabitants = map(number, now.monthly)
+    where = f" i {listed(ours)}" if len(ours) < len(places) else ""
     return Reading(
-        f"{count} av {inhabitants} invånare ({_share(now).text}) {months_words(year, months)}, "
-        f"mot {_share(before).text} året innan",
+        f"{count} av {inhabitants} invånare{where} ({_share(now).text}) "
+        f"{months_words(year, months)}, mot {_share(before).text} året innan",
         int(now.tenths < before.tenths),
     )

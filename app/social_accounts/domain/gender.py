@@ -85,10 +85,8 @@ def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
     parts = list(zip((pair.women, pair.men), wholes, strict=True))
     women, men = (percent(part, whole) for part, whole in parts)
     even = abs(women - men) <= MOST_POINTS if apart else min(women, men) >= LEAST_SHARE
-    # What comes from a survey has been through the survey's own limit.
-    limit = 1 if source.startswith(goals.ASKED) else least
     of = "svarande" if apart else "personer"
-    read = [goals.of_persons(Result(share(*one, of), *one), limit) for one in parts]
+    read = [goals.of_persons(Result(share(*one, of), *one), least) for one in parts]
     if pair.hidden or (not apart and any(one.hidden for one in read)):
         return Compared(name, HIDDEN, HIDDEN, rule, even)
     return Compared(name, read[0].words, read[1].words, rule, even)

@@ -34,21 +34,22 @@ _BENEFITS = {
     "establishment": r"etablerings\w+",
 }
 # In the order that they are looked for: "män och kvinnor" is neither of the two.
+_VALUES: dict[str, dict[str, str]] = {
+    "content": {
+        "share": r"andel(?: av befolkningen)?",
+        _INHABITANTS: r"folkmängd|befolkning|invånare",
+        **_BENEFITS,
+        _SUM: r"(?:summa |antal |totalt )?helårsekvivalenter",
+    },
+    "gender": {
+        Gender.ALL: r"(?:män och kvinnor|kvinnor och män)(?: totalt)?|totalt|båda könen",
+        Gender.WOMEN: "kvinnor",
+        Gender.MEN: "män",
+    },
+}
 _WORDS = [
     (variable, value, re.compile(rf"(?<![\w-])(?:{pattern})(?![\w-])", re.IGNORECASE))
-    for variable, patterns in {
-        "content": {
-            "share": r"andel(?: av befolkningen)?",
-            _INHABITANTS: r"folkmängd|befolkning|invånare",
-            **_BENEFITS,
-            _SUM: r"(?:summa |antal |totalt )?helårsekvivalenter",
-        },
-        "gender": {
-            Gender.ALL: r"(?:män och kvinnor|kvinnor och män)(?: totalt)?|totalt|båda könen",
-            Gender.WOMEN: "kvinnor",
-            Gender.MEN: "män",
-        },
-    }.items()
+    for variable, patterns in _VALUES.items()
     for value, pattern in patterns.items()
 ]
 _AGE = re.compile(r"\b(\d\d) ?- ?(\d\d) år", re.IGNORECASE)

@@ -16,9 +16,10 @@ from app.budget import queries as budget
 from app.budget.domain.plan import is_contribution
 from app.figures import queries as figures
 from app.figures.domain import Gender
+from app.figures.domain.goals import Result
 from app.figures.domain.showing import number, share
 from app.indicators import queries as indicators
-from app.indicators.domain import KeyFigure
+from app.indicators.domain import KeyFigure, Share
 from app.kernel import clock, db
 from app.reports import queries as reports
 from app.reports.queries import Schedule
@@ -152,13 +153,13 @@ class Sources:
         return {key: replace(one, early=self.runs) for key, one in found.items()}
 
     def _of_surveys(self) -> dict[str, Reading]:
-        shares = {key: one.share for key, one in self.key_figures.items() if one.genders}
-        return {
-            key: Reading(share(one.part, one.whole, "svarande"), one.part, one.whole)
-            if one
-            else goals.TOO_FEW
-            for key, one in shares.items()
-        }
+        def read(found: Share | None) -> Reading:
+            if found is None:
+                return goals.TOO_FEW
+            numbers = found.part, found.whole
+            return goals.of_persons(Result(share(*numbers, "svarande"), *numbers), self.least)
+
+        return {key: read(one.share) for key, one in self.key_figures.items() if one.genders}
 
     def _of_books(self) -> dict[str, Reading]:
         booked = books.outcome(self.session, self.year)

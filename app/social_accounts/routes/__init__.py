@@ -27,6 +27,15 @@ _SHOW_AS = {
     Scale.NUMBER: "Ett antal, till exempel 5.",
     Scale.YES: "",
 }
+_COMES_FROM = {
+    goals.REPORTS: "Resultatet räknas fram när insatserna har rapporterat deltagare för året.",
+    goals.SURVEYS: "Resultatet räknas fram när årets enkät med den frågan är stängd.",
+    goals.BOOKS: "Resultatet räknas fram ur årets bokföring. Budgeten måste vara fastställd.",
+    goals.OWN: (
+        "Jämställdhetsindexet behöver mått med uppgifter. Helårsekvivalenter behövs för samma "
+        "månader i år och förra året."
+    ),
+}
 
 
 def begun(year: int) -> GoalYear:
@@ -115,6 +124,8 @@ def year(year: int) -> Answer:
         areas=areas,
         summary=chapters.summary(goals.goals_in(areas)),
         light=chapters.light,
+        before=queries.last_before(session, year) if plan.is_empty else None,
+        last_year=services.LAST_YEAR,
         lack=goals.lack,
         outdated=values["office"] and plan.final_at and queries.is_outdated(session, plan),
         # The log keeps earlier results as they were typed, small groups too.
@@ -174,7 +185,7 @@ def goal(year: int, goal_id: int | None = None) -> Answer:
     row = None if goal_id is None else one_of(plan.goals, goal_id)
     area_id = row.area_id if row else chosen_id(request.args.get("omrade"))
     form = forms.GoalForm(obj=row, area_id=area_id, **version_of(row))
-    form.area_id.choices = {one.id: one.name for one in plan.areas}
+    form.area_id.choices = {str(one.id): one.name for one in plan.areas}
     form.among(one_of(plan.areas, area_id).goals if row else [], row)
     own = {row.measure: row.aim.yardstick} if row else {}
     offered = goals.YARDSTICKS | questions(db.session(), year)
@@ -236,6 +247,7 @@ def result(year: int, goal_id: int) -> Answer:
         outcome=outcome,
         light=chapters.light(outcome),
         origin=by.origin,
+        awaits=_COMES_FROM.get(by.origin) if outcome.result == goals.NOTHING.words else "",
         how=_SHOW_AS[by.scale],
     )
 

@@ -46,9 +46,12 @@ def _put(rows: list[R], row: R, place: int | None) -> None:
 
 def begin(session: Session, *, actor: Actor, year: int, start: str) -> GoalYear:
     """Begin a year with some usual areas, or with the last year's goals without their results."""
-    if queries.plan(session, year):
+    plan = queries.plan(session, year) or GoalYear(year=year)
+    if not plan.is_empty:
         raise DomainError("social.begun", year=year)
-    plan = GoalYear(year=year)
+    plan.areas = []
+    session.add(plan)
+    session.flush()  # the new areas may have the same names
     before = queries.last_before(session, year) if start == LAST_YEAR else None
     if before:
         plan.areas = [_copy(area) for area in before.areas]
@@ -57,7 +60,6 @@ def begin(session: Session, *, actor: Actor, year: int, start: str) -> GoalYear:
         plan.areas = [GoalArea(name=one, position=n) for n, one in enumerate(USUAL_AREAS[start])]
     else:
         raise DomainError("social.no_start", field="start")
-    session.add(plan)
     source = f" från målen för {before.year}" if before else ""
     _note(session, actor, plan, "begun", f"började på målen för {year}{source}")
     return plan
@@ -104,7 +106,8 @@ def save_area(
         area = GoalArea(**values)
         plan.areas.append(area)
     _put(plan.areas, area, place)
-    _note(session, actor, plan, "area_saved", f"{verb} målområdet {name}", **earlier or {})
+    replaced = earlier["replaced"] if earlier else []
+    _note(session, actor, plan, "area_saved", f"{verb} målområdet {name}", replaced=replaced)
     return area
 
 

@@ -97,9 +97,11 @@ def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_
     send(f"{goal}/resultat", result="3", comment="Ett ställdes in.")
     send(f"{YEAR}/jamstalldhet/nytt", name="Styrelsen", source="seats", women="3", men="2")
 
-    page = client.post(
-        "/mal/2017/borja", data=client.get("/mal/2017").form(), follow_redirects=True
-    )
+    assert client.get("/mal/2017").form()["start"] == "förra"
+    client.post("/mal/2017/borja", data={"start": "styrkort"})  # by mistake
+    again = client.get("/mal/2017").form("/mal/2017/borja")
+
+    page = client.post("/mal/2017/borja", data=again, follow_redirects=True)
 
     assert "Fyra möten Minst 4 Uppgift saknas" in page.words
     assert "ställdes in" not in page.words

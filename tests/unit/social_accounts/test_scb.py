@@ -182,3 +182,7 @@ def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed()
     assert equivalents.reading(figures, OURS, 2020).value == 1
     assert equivalents.reading(figures, OURS, 2019).value is None
     assert equivalents.exhibits(figures, OURS, 2021) == ()
+    del figures["Boden", Gender.MEN, 2020, 2]
+    assert "i Boden och Piteå (10,3\xa0%) januari 2020" in (
+        equivalents.reading(figures, [*OURS, "Luleå"], 2020).words
+    )
