@@ -12,7 +12,7 @@ from app.budget import queries
 from app.budget.domain.sharing import Request, Standing
 from app.budget.models import Budget, BudgetYear, ContributionYear
 from app.documents.engine import prose
-from app.figures.domain.exhibits import Chapter, Paper
+from app.figures.domain.exhibits import Chapter, Paper, Table
 from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.words import capfirst, day_words
@@ -25,9 +25,11 @@ def _case_number(year: BudgetYear | None) -> str:
 def budget_paper(session: Session, row: Budget) -> Paper:
     """Return a version with the members' contributions."""
     plan = queries.plan_of(session, row)
-    chapters = [Chapter("Budget och plan", (*filter(None, [row.comment]), plan.table))]
-    if shares := queries.contributions_table(session, row.year):
-        chapters.append(Chapter("Medlemmarnas bidrag", (shares,)))
+    parts: list[str | Table | None] = [
+        row.comment,
+        plan.table,
+        queries.contributions_table(session, row.year),
+    ]
     return Paper(
         kind="Budget",
         title=f"Budget {row.year}",
@@ -35,18 +37,20 @@ def budget_paper(session: Session, row: Budget) -> Paper:
         state=capfirst(plan.words),
         day=row.decided_on or clock.today(),
         case_number=_case_number(queries.budget_year(session, row.year)),
-        chapters=tuple(chapters),
+        chapters=(Chapter("Budget och plan", tuple(filter(None, parts))),),
     )
 
 
 def views_paper(session: Session, year: int) -> Paper:
-    """Return the members' views, for the board's item."""
+    """Return the members' views, for the board's item; as one chapter, it has no front page."""
+    first, *own = queries.views_chapters(session, year)
+    said = (part for one in own for part in (f"# {one.heading}", *one.parts))
     return Paper(
         kind="Medlemssamråd",
         title=f"Medlemssamråd om budgeten för {year}",
         day=clock.today(),
         case_number=_case_number(queries.budget_year(session, year)),
-        chapters=tuple(queries.views_chapters(session, year)),
+        chapters=(Chapter(first.heading, (*first.parts, *said)),),
     )
 
 

@@ -17,6 +17,7 @@ from app.budget.domain import amount
 from app.budget.domain.plan import (
     FRAME_LINES,
     GROUP_WORDS,
+    LUMP,
     Group,
     Item,
     group_of,
@@ -93,8 +94,11 @@ def _entries(posts: Iterable[Post], lines: Mapping[str, Line]) -> list[Entry]:
     """Sort posts into rows: one for each initiative, and one for each line or the rest of it."""
     found: dict[Item, Entry] = {}
     rows: dict[Item, Item] = {}
-    for post in sorted(posts, key=lambda one: not one.item.initiative_id):
-        item = post.item if post.item.line in FRAME_LINES else Item(post.item.line)
+    every = sorted(posts, key=lambda one: not one.item.initiative_id)
+    lumped = any(one.item.line == LUMP for one in every)  # then no source is parted by member
+    for post in every:
+        line = LUMP if lumped and is_contribution(post.item.line) else post.item.line
+        item = post.item if line in FRAME_LINES else Item(line)
         if item not in rows:
             rows[item] = next((one for one in found if one.is_same(item)), item)
         row = rows[item]
@@ -135,6 +139,22 @@ def _left(entry: Entry) -> Iterator[Post]:
     if known:
         most = max(known, key=known.__getitem__)
         yield Post(entry.item, Column.LEFT, f"Minus {words[most]}", -known[most])
+
+
+def _count_once(entries: Sequence[Entry], column: Column, counted: Column, sign: int) -> None:
+    """Even out what the books have on no initiative against initiatives that they do not name.
+
+    Such initiatives stand in ``column`` with what they have in ``counted``: the same kronor.
+    """
+    frame = [one for one in entries if one.line.key in FRAME_LINES]
+    unbooked = sum(
+        one.sum(counted) or 0 for one in frame if one.item.name and not one.of(Column.BOOKED)
+    )
+    for rest in (one for one in frame if not one.item.name):
+        if (ore := min(unbooked, rest.sum(Column.BOOKED) or 0)) > 0:
+            unbooked -= ore
+            text = "Bokfört utan insats, och redan räknat på insatsernas egna rader"
+            rest.posts.append(Post(rest.item, column, text, sign * ore))
 
 
 @dataclass(frozen=True, slots=True)
@@ -269,6 +289,9 @@ def outlook(
     closed = booked_to == date(year, 12, 31)
     for entry in entries:
         entry.posts += [_forecast(entry, closed=closed), *(_left(entry) if budget else ())]
+    _count_once(entries, Column.FORECAST, Column.FORECAST, -1)
+    if budget:
+        _count_once(entries, Column.LEFT, Column.GRANTED, 1)
     return Outlook(year, entries, booked_to, closed, budget)
 
 

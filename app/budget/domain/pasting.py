@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 
-from app.books.domain.lines import STATE, Line
+from app.books.domain.lines import INDIVIDUAL, STATE, Line
 from app.books.domain.outcome import whole_kronor
-from app.budget.domain.plan import MOST_ROWS, YEARS, Item, folded
+from app.budget.domain.plan import LUMP, MOST_ROWS, YEARS, Item, folded
 from app.kernel import reading
 from app.kernel.errors import DomainError
 
@@ -19,7 +19,11 @@ _SUM = re.compile(
 )
 _NOTHING = re.compile(r"[-–−]?\s*(?:kr)?")
 _LETTER = re.compile(r"[^\W\d]")
-_OF_STATE = ("staten", "försäkringskassan")
+_ALSO_CALLED = {
+    STATE: ("staten", "försäkringskassan"),
+    LUMP: ("medlemsbidrag", "medlemsavgift", "medlemsavgifter", "medlemmarnas bidrag"),
+    INDIVIDUAL: ("nya insatser", "ej fördelat", "ej fördelade medel", "ofördelade medel"),
+}
 
 
 def _years(cells: Sequence[str]) -> dict[int, int]:
@@ -79,7 +83,7 @@ def read(rows: Sequence[Sequence[str]], year: int) -> dict[str, dict[int, int]]:
 
 def names(items: Iterable[Item], lines: Mapping[str, Line]) -> dict[str, Item]:
     """Return the rows of a budget by what a spreadsheet may call them, folded."""
-    found = dict.fromkeys(_OF_STATE, Item(STATE))
+    found = {name: Item(line) for line, called in _ALSO_CALLED.items() for name in called}
     for item in items:
         whole = item.name or lines[item.line].name
         for name in (whole.removeprefix("Driftbidrag från "), whole, item.label(lines)):

@@ -18,6 +18,7 @@ from app.kernel.money import kronor
 K = TypeVar("K")
 YEARS = range(3)  # the year of the budget, and its two plan years
 FRAME_LINES = (INDIVIDUAL, STRUCTURAL)
+LUMP = "contributions"  # the line for contributions that are not told apart by member
 MOST_ROWS = 200
 NOTHING: tuple[int, ...] = (0, 0, 0)
 
@@ -68,7 +69,7 @@ def shown_sign(line: Line) -> int:
 
 def is_contribution(line: str) -> bool:
     """Say whether members' contributions stand on a line."""
-    return line in {STATE, "contributions"} or line.startswith("member-")
+    return line in {STATE, LUMP} or line.startswith("member-")
 
 
 def budgeted(lines: Mapping[str, Line]) -> dict[str, Line]:

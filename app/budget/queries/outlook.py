@@ -132,7 +132,8 @@ def _budgeted(plan: Plan | None, known: _Initiatives) -> Iterator[Post]:
     href = f"/budget/{plan.year}/{plan.number}"
     for item, (ore, *_) in plan.amounts.items():
         if ore:
-            text = f"{item.name or 'Budget'}, {plan.words}"
+            part = "" if item.line in FRAME_LINES else item.name  # an initiative has its own row
+            text = f"{part or 'Budget'}, {plan.words}"
             row = known.by_id.get(item.initiative_id or 0, item)
             yield Post(row, Column.BUDGET, text, ore, href=href)
 

@@ -121,7 +121,7 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert desk.plan().frame() == 5_000_000_00
     page = desk.send(WRITE, page.form())
     assert "vilken rad i årsredovisningen som ”Växtplats”" in page.words
-    desk.send(WRITE, page.form() | {"new-1-line": "structural", "new-0-line": "structural"})
+    desk.send(WRITE, page.form() | {"new-0-line": "structural"})
 
     assert desk.plan().amounts == {
         Item("state"): (4_000_000_00, 4_100_000_00, 0),
@@ -131,6 +131,7 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     new = {"new-0-0": "1", "new-0-line": "individual"}
     assert "vad den nya raden heter" in desk.fill(WRITE, new).words
     assert "finns redan" in desk.fill(WRITE, new | {"new-0-name": "växtplats"}).words
+    assert "personnummer" in desk.fill(WRITE, comment="Lön till 19121212-1212").words
     assert "Lokalhyra 2019: Skriv hela" in desk.fill(WRITE, {"rent-1": "-1"}).words
     assert desk.fill(WRITE, do="add").value("new-3-name") is not None
     for kind in ("xlsx", "docx"):
@@ -146,6 +147,7 @@ def test_of_two_who_write_the_second_sees_both_amounts(desk):
     page = desk.send(WRITE, stale | {"rent-0": "200"})
 
     assert (page.status_code, "Lokalhyra 2018" in page.words) == (409, True)
+    assert "har ändrats" in desk.send("/budget/2018/1", stale | {"do": "ta-bort"}).words
     assert desk.plan().by_line()["rent"] == 100_00
 
 

@@ -43,6 +43,31 @@ def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
 
 
 @pytest.mark.parametrize(
+    ("booked", "booked_to", "sums"),
+    [
+        (200, AUTUMN, "500 250 – 200 250 250"),
+        (280, AUTUMN, "500 250 – 280 280 220"),
+        (200, YEAR_END, "500 250 – 200 200 250"),
+    ],
+)
+def test_books_that_name_no_initiative_are_not_added_to_the_grants(booked, booked_to, sums):
+    every = [
+        *posts(STEPS, budget=300, granted=250),
+        *posts(Item(INDIVIDUAL), budget=200, booked=booked),
+    ]
+
+    assert rows(*every, booked_to=booked_to)["Summa insatser"] == sums
+
+
+def test_contributions_in_a_lump_are_not_added_to_each_members():
+    found = rows(
+        *posts(Item("contributions"), budget=800, booked=400), *posts(Item(STATE), granted=800)
+    )
+
+    assert found["Summa intäkter"] == "800 800 – 400 800 400"
+
+
+@pytest.mark.parametrize(
     ("known", "booked_to", "forecast"),
     [
         ({"said": 200}, AUTUMN, 200),
