@@ -21,7 +21,7 @@ _NAMES = (
 _STRENGTHS = (1, 0.35, 0, 0.65)  # how much of the colour each series has
 _EMU = 635  # to the twip
 _BAR, _BETWEEN, _AROUND, _KEY, _LETTER, _HIGHEST = 220, 210, 100, 480, 92, 9000  # twips
-_TALL = 3500  # twips; a taller chart may end a page, and its table begin the next
+_TALL = 3500  # twips
 _ROOM = 0.22  # of the scale, beyond the longest bar
 _LONGEST = 95  # letters of a label; the table has all of it
 _TYPES = "[Content_Types].xml"
@@ -33,7 +33,7 @@ def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
     run.pictures += 1
     number = len(run.charts)
     said = quoteattr(clean(chart["beskrivning"]))
-    parted = '<w:keepNext w:val="0"/>' if _height(chart) > _TALL else ""
+    parted = '<w:keepNext w:val="0"/>' if is_tall(chart) else ""
     return (
         f"<w:p><w:pPr>{run.look.style('Diagram')}{parted}</w:pPr><w:r><w:drawing>"
         f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_NAMES}>'
@@ -42,6 +42,11 @@ def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
         f'<a:graphic><a:graphicData uri="{_DRAWING}/chart"><c:chart r:id="diagram{number}"/>'
         "</a:graphicData></a:graphic></wp:inline></w:drawing></w:r></w:p>"
     )
+
+
+def is_tall(chart: Mapping[str, Any]) -> bool:
+    """Say whether a chart may end a page, and its table begin the next."""
+    return _height(chart) > _TALL
 
 
 def with_charts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str]) -> Parts:
@@ -128,7 +133,7 @@ def _height(chart: Mapping[str, Any]) -> int:
 
 
 def _above(chart: Mapping[str, Any]) -> int:
-    return _KEY if chart["serier"][1:] else _AROUND
+    return _KEY if chart["nyckel"] else _AROUND
 
 
 def _plot(chart: Mapping[str, Any], width: int) -> str:
@@ -172,6 +177,6 @@ def _part(chart: Mapping[str, Any], run: Run) -> str:
         f'<c:valAx><c:axId val="2"/><c:scaling>{_ends(chart)}</c:scaling>'
         '<c:delete val="1"/><c:axPos val="t"/><c:crossAx val="1"/><c:crosses val="autoZero"/>'
         '<c:crossBetween val="between"/></c:valAx><c:spPr><a:noFill/></c:spPr></c:plotArea>'
-        f'{key if len(places) > 1 else ""}<c:plotVisOnly val="1"/></c:chart>'
+        f'{key if chart["nyckel"] else ""}<c:plotVisOnly val="1"/></c:chart>'
         "<c:spPr><a:noFill/><a:ln><a:noFill/></a:ln></c:spPr></c:chartSpace>"
     )

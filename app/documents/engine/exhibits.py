@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 from xml.sax.saxutils import quoteattr
 
-from app.documents.engine.charts import chart_xml
+from app.documents.engine.charts import chart_xml, is_tall
 from app.documents.engine.vocabulary import KEEP, Run, clean, escape
 
 Data = Mapping[str, Any]
@@ -92,10 +92,15 @@ class _Piece(NamedTuple):
 def exhibit_xml(table: Data, run: Run) -> str:
     """Return a table, under its chart if it has one; one too wide goes on in another below."""
     chart = chart_xml(table["diagram"], run) if "diagram" in table else ""
-    more = _run(f"{table['namn']}, fortsättning")
-    between = f"<w:p><w:pPr>{run.look.style('caption')}</w:pPr>{more}</w:p>"
+    if chart and is_tall(table["diagram"]):
+        chart += _caption(f"{table['namn']} – i siffror", run)
+    between = _caption(f"{table['namn']}, fortsättning", run)
     tables = between.join(_table(table, piece, run) for piece in _pieces(table, run.look.width))
     return chart + tables + ("" if table.get("anmarkning_foljer") else _AFTER)
+
+
+def _caption(text: str, run: Run) -> str:
+    return f"<w:p><w:pPr>{run.look.style('caption')}</w:pPr>{_run(text)}</w:p>"
 
 
 def _length(text: str) -> int:
@@ -111,7 +116,8 @@ def _letters(table: Data, column: int) -> tuple[int, int]:
     words = [_length(word) + 1 for text in (head["rubrik"], *texts) for word in text.split(" ")]
     least = max(min(max(words), _WORDY), longest if head["tal"] else min(longest, _WORDY))
     spare = int(bool(column) and not head["tal"])
-    sentences = longest > _LONG // 2 and not head["tal"]
+    of_figures = all(one["tal"] for one in table["kolumner"][2:])
+    sentences = longest > _LONG // 2 and not head["tal"] and not of_figures
     liked = _LONG * (1 if column else 2) if sentences else longest
     return least + spare, max(least, liked) + spare
 

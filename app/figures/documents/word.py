@@ -119,7 +119,7 @@ def _table(table: Table) -> Block:
 
     def cells(row: Row) -> list[str]:
         said = [_SIGNS.get(cell.mark, "") + cell.text for cell in table.cells_of(row)]
-        return [row.label, *[row.note] * noted, *said]
+        return [row.label, *[row.note] * noted, *(one.replace(" %", "\u00a0%") for one in said)]
 
     return {
         "kolumner": [columns[0], *[_NOTE_COLUMN] * noted, *columns[1:]],
@@ -142,6 +142,7 @@ def _chart(chart: Chart) -> Block:
         "diagram": {
             "beskrivning": chart.description or chart.table.caption,
             "procent": any(cell.unit is Unit.PER_CENT for cell in cells),
+            "nyckel": len(chart.series) > 1 or sum(chart.table.numeric) > 1,
             "etiketter": [label for label, _ in rows],
             "serier": [
                 {
