@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association import queries as association
 from app.books import queries as books
-from app.books.domain.outcome import Outcome, is_year_end
+from app.books.domain.outcome import Outcome
 from app.budget import queries as budget
 from app.budget.domain.outlook import Column
 from app.budget.domain.plan import Plan
@@ -59,15 +59,20 @@ def statements(
     )
 
 
-def closing(session: Session, year: int) -> Statements:
-    """Return the tables of money as far as a year is booked: all of it, or else its first part."""
-    days = [day for day in _periods(session, year) if day.year == year]
-    kind = Kind.INTERIM if days and not is_year_end(days[-1]) else Kind.ANNUAL
+def closing(session: Session, year: int, *, overview: bool = True) -> Statements:
+    """Return the tables of money as far as a year is booked: all of it, or else its first part.
+
+    A page that shows no tables does without the ``overview``, which reads five years' books.
+    """
+    found = booked(session, year)
+    kind = Kind.INTERIM if found and not found.whole_year else Kind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
-    return of_money(session, kind, year, signed=signed)
+    return of_money(session, kind, year, signed=signed, overview=overview)
 
 
-def of_money(session: Session, kind: Kind, year: int, *, signed: Sequence[Table]) -> Statements:
+def of_money(
+    session: Session, kind: Kind, year: int, *, signed: Sequence[Table], overview: bool = True
+) -> Statements:
     """Return what the books and the budget give an årsredovisning or a delårsrapport."""
     whole = kind is Kind.ANNUAL
     found, plan = _books(session, year, whole=whole), budget.plan(session, year)
@@ -75,7 +80,10 @@ def of_money(session: Session, kind: Kind, year: int, *, signed: Sequence[Table]
     # Without a budget the forecast would only be what is booked so far.
     forecast = _forecast(session, year) if planned and not whole else None
     names = _names(session)
-    exhibits = _exhibits(session, found, planned, forecast, names) if found else {}
+    exhibits = _exhibits(found, planned, forecast, names) if found else {}
+    if found and whole and overview:
+        years = books.key_figures(session, range(year, year - OVERVIEW_YEARS, -1))
+        exhibits["overview"] = (operations.overview([*years.values()]),)
     made = Statements(kind, year, {key: exhibits[key] for key in EXHIBITS[kind] if key in exhibits})
     lines = books.lines(session)
     own = [*fields.of_books(made.tables)]
@@ -110,6 +118,13 @@ def _periods(session: Session, year: int) -> dict[date, Outcome]:
     )
 
 
+def booked(session: Session, year: int) -> Outcome | None:
+    """Return the books that a year's tables are made of, as far as they go."""
+    return next(
+        (one for one in reversed(_periods(session, year).values()) if one.year == year), None
+    )
+
+
 def _books(session: Session, year: int, *, whole: bool) -> Books | None:
     every = _periods(session, year)
     own = [one for one in every.values() if one.year == year and one.whole_year is whole]
@@ -128,15 +143,12 @@ def _forecast(session: Session, year: int) -> Expected:
 
 
 def _exhibits(
-    session: Session,
     found: Books,
     planned: Expected | None,
     forecast: Expected | None,
     names: Mapping[int, str],
 ) -> dict[str, tuple[Part, ...]]:
-    years = range(found.now.year, found.now.year - OVERVIEW_YEARS, -1)
     return {
-        "overview": (operations.overview([*books.key_figures(session, years).values()]),),
         "operating": (operations.operating(found, planned, forecast),),
         "investments": (accounts.investments(found),),
         "income_statement": (accounts.income_statement(found),),
@@ -149,34 +161,34 @@ def _exhibits(
 
 def _faults(
     session: Session,
-    booked: Outcome,
+    outcome: Outcome,
     tables: Sequence[Table],
     signed: Sequence[Table],
     names: Mapping[int, str],
 ) -> Iterator[Fault]:
-    year = booked.year
+    year = outcome.year
     yield from checks.added(tables)
     if waiting := books.waiting(session, year):
         yield checks.unplaced([*map(waiting.ledger.called, waiting.unplaced)], waiting.place)
-    if not booked.compared:
+    if not outcome.compared:
         yield from checks.broken(year, books.breaks(session, year))
     yield from checks.changed(tables, signed, year)
-    if not booked.compared:  # the comparison figures of a file seldom have projects
-        yield from checks.unbooked(booked, _paid(session, booked), names)
-    if booked.whole_year:
+    if not outcome.compared:  # the comparison figures of a file seldom have projects
+        yield from checks.unbooked(outcome, _paid(session, outcome), names)
+    if outcome.whole_year:
         yield from checks.large_equity(tables, association.charter(session).equity_percent)
 
 
-def _paid(session: Session, booked: Outcome) -> dict[int, int]:
+def _paid(session: Session, outcome: Outcome) -> dict[int, int]:
     """Return öre paid of the year's grants, by each initiative whose payments are known.
 
     What is paid after the turn of the year belongs to the year's books all the same.
     """
-    until = date.max if booked.whole_year else booked.ends_on
+    until = date.max if outcome.whole_year else outcome.ends_on
     paid = (
         select(func.sum(PaymentPart.ore))
         .join(Payment)
-        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == booked.year)
+        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == outcome.year)
         .where(Payment.paid_on <= until, Payment.struck_on.is_(None))
     )
     known = select(Initiative.id, paid.scalar_subquery()).where(

@@ -134,6 +134,8 @@ def _planning(facts: Facts) -> Iterator[Step]:
     asked, adopted = facts.duties[DutyKind.BUDGET], facts.budget_adopted_on
     written = Kind.PLAN in facts.documents
     begun = facts.has_budget or written
+    if facts.has_budget and not facts.is_over:  # it says itself how far it has come
+        asked = replace(asked, done_on=None, reference="")
     budget = _by_duty(Stage.BUDGET, asked, begun=begun, passed=facts.is_over)
     if adopted:
         budget = Step(Stage.BUDGET, "done", adopted)
@@ -260,6 +262,8 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
         yield Want(text, f"/samrad/{year}", label)
     if stage in {Stage.PLAN, Stage.BUDGET} and Kind.PLAN not in facts.documents:
         yield _begin(Kind.PLAN, year, "Verksamhetsplanen är inte påbörjad.", "Skriv planen")
+    if stage is Stage.BUDGET and Kind.PLAN not in facts.documents:
+        yield Want(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
     if stage is Stage.INTERIM and facts.booked_to is None:
         text = f"Ingen bokföring för {year} är inläst."
         yield Want(text, "/bokforing", "Läs in bokföringen")

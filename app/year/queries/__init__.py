@@ -83,7 +83,7 @@ def years(session: Session, *also: int) -> list[int]:
 def events(session: Session, year: int) -> Sequence[AuditEntry]:
     """Return the log of the year's budget, books, documents and duties, the newest first."""
     duties = (and_(DutyDone.kind == one, DutyDone.year == duty_year(year, one)) for one in DutyKind)
-    own = [
+    own: list[tuple[Any, ColumnElement[bool]]] = [
         (Book, _during(Book.ends_on, year)),
         (DutyDone, or_(*duties)),
         *(

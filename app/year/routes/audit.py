@@ -45,7 +45,7 @@ def show(year: int) -> Answer:
     written = documents.of_year(session, known_year(year))
     frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
     report = frozen.get(Kind.ANNUAL)
-    booked, payments = books.outcome(session, year), queries.payments(session, year)
+    booked, payments = statements.booked(session, year), queries.payments(session, year)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
     places = places_of(session, acting(), set(cited.values()))
     return render_template(
@@ -54,7 +54,7 @@ def show(year: int) -> Answer:
         years=other_years("audit.show", year),
         report=report,
         papers=[document_link(frozen[kind]) for kind in Kind if kind in frozen],
-        found=statements.closing(session, year) if booked else None,
+        found=statements.closing(session, year, overview=False) if booked else None,
         balances=balances(booked) if booked else None,
         payments=payments,
         places={key: places.get(one, "") for key, one in cited.items()},

@@ -41,7 +41,8 @@ def show(year: int) -> Answer:
     """Show how far a year has come, and what is missing."""
     session, handles = db.session(), acting().may(HANDLE_YEAR)
     found = queries.of_year(session, known_year(year))
-    closing = statements.closing(session, year) if found.facts.booked_to else None
+    booked = found.facts.booked_to is not None
+    closing = statements.closing(session, year, overview=False) if booked else None
     facts = replace(found.facts, disagrees=closing is not None and closing.disagrees)
     every = steps.steps(facts)
     now = steps.current(every)

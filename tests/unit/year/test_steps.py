@@ -55,6 +55,12 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
             "✓✓●·····",
             "Skriv planen",
         ),
+        (facts("2026-01-10", done={DutyKind.BUDGET: "§ 39"}), "✓–✓●····", "Läs in bokföringen"),
+        (
+            facts("2025-12-01", has_budget=True, consulting=True, done={DutyKind.BUDGET: "§ 39"}),
+            "✓●······",
+            "Följ samrådet",
+        ),
         (facts("2026-01-10", has_budget=True, plan=DRAFT), "✓–●·····", None),
         (facts("2026-02-01", **BUDGET), "✓–✓●····", "Läs in bokföringen"),
         (
