@@ -22,7 +22,8 @@ _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
     """Return the text with today's figures; a page about one section does without ``annexes``."""
-    computed = statements(session, found.kind, found.year)
+    signed = queries.signed_tables(session, found.year - 1)
+    computed = statements(session, found.kind, found.year, signed=signed)
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
     return Draft(
         [

@@ -124,6 +124,23 @@ def test_rule_add_nothing_is_frozen_without_books(db_session, world, refusal):
     assert refusal(services.freeze, make.written(db_session, world)) == "flawed"
 
 
+def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
+    office, db_session, world, clock, refusal, sign_in
+):
+    make.signed(db_session, world)
+    clock.stop("2018-02-15T12:00")
+    make.book(db_session, world, costs=950_000)
+    make.book(db_session, world, 2017, equity=250_000)
+    found = make.written(db_session, world, year=2017)
+    sign_in(office, world.director)
+    page = office.get(f"{found.path}/avvikelser")
+    assert "950 000" in page.words
+    for text in ("Fel.", "", "En faktura för {{ar}} kom sent."):
+        office.post(f"{found.path}/avvikelser", data=page.form() | {"text": text})
+    assert "En faktura för 2017 kom sent." in printed(office.get(f"{found.path}/dokument.docx"))
+    assert refusal(services.explain, found, key="annan", text="Nej") == "check_gone"
+
+
 def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_session, world):
     make.book(db_session, world)
     found = make.written(db_session, world)
