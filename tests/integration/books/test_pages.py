@@ -131,6 +131,9 @@ def test_next_year_only_the_new_account_is_asked_about(office):
     assert (placing.value("rad-6420"), placing.value("rad-4010")) == ("audit", "structural")
 
     office.send(placing, rad_4010="individual", everywhere="y")
+    version = queries.version(office.session, 2)
+    office.fill(placing.request.path)
+    assert queries.version(office.session, 2) == version
     assert queries.outcome(office.session, 2016).lines["individual"] == 70_000
 
 
@@ -355,3 +358,24 @@ def test_the_command_prints_what_was_understood(app):
         "6:203"
     ] == "596000.00"
     assert "varav 203 SÖKA" in run(args=args).stdout
+
+
+def test_ten_years_are_asked_for_in_as_many_statements_as_one(office, counting):
+    for year in range(2009, 2019):
+        book = services.add(
+            office.session, actor=office.actor, brought=services.read("bok.se", sie(year=year))
+        )
+        on = {"actor": office.actor, "book": book}
+        period = services.Period(date(year, 12, 31), book.chart, "")
+        services.confirm(office.session, **on, version=book.version_id, period=period)
+        places = queries.suggestions(office.session, book)
+        services.place(office.session, **on, version=book.version_id, places=places)
+        services.use(office.session, **on, version=book.version_id)
+    office.session.flush()
+    office.session.expire_all()
+
+    with counting() as asked:
+        found = queries.key_figures(office.session, range(2009, 2019))
+
+    assert [one.result for one in found.values()] == [30_000] * 10
+    assert len(asked) == 4
