@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -24,7 +25,7 @@ from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
 from app.reports.domain.results import COLUMNS
-from app.reports.queries.results import SoFar, so_far
+from app.reports.queries.results import SoFar, situation, so_far
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -121,11 +122,23 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
     )
     own = reports.schedule(session, found)
     # The very figures of the initiative's own public page: two periods could be subtracted.
-    results = so_far(session, own, own.accepted, least=association.charter(session).smallest_group)
+    least = association.charter(session).smallest_group
+    results = so_far(session, own, own.accepted, least=least)
+    if results:
+        results = _as_in_the_year(session, found.id, year, results)
     secret = reports.is_marked(session, found, list(own.accepted.values()))  # rule O3
     reported = _reported(found.id, results) if results and not secret else ()
     texts = map(without_numbers, filter(None, [purpose, said]))
-    return [Chapter("Syfte, pengar och resultat", (*texts, *reported))]
+    return [Chapter("Om insatsen", (*texts, *reported))]
+
+
+def _as_in_the_year(session: Session, initiative_id: int, year: int, found: SoFar) -> SoFar:
+    """Hide what the year's table of initiatives hides: its sums may be public (rule SMALL)."""
+    every, least = reports.every_schedule(session), found.results.least
+    table = situation(session, every, year=year, today=clock.today(), least=least).results
+    line = table.lines.get(initiative_id, {})
+    whole = {key: None if line.get(key, 0) is None else n for key, n in found.results.whole.items()}
+    return replace(found, results=replace(found.results, whole=whole, lines={initiative_id: whole}))
 
 
 def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:

@@ -81,8 +81,9 @@ def _column(at: int, heading: str, before: Column) -> Column | None:
 
 def ours(columns: Sequence[Column], source: Source, year: int) -> list[Column]:
     """Return the columns to read: not other years', not the other source's, and none twice."""
-    riket_named = any(one.whose is Source.NATIONAL and one.gender is Gender.ALL for one in columns)
-    unnamed = source is Source.OWN or not riket_named
+    totals = {one.whose for one in columns if one.has_figures and one.gender is Gender.ALL}
+    # Beside a column that is called riket's, those that are called nothing are the association's.
+    unnamed = source is Source.OWN or Source.NATIONAL not in totals or totals == {Source.NATIONAL}
     kept: dict[tuple[str, Gender], Column] = {}
     for one in columns:
         of_source = one.whose is source or (one.whose is None and unnamed)

@@ -61,7 +61,10 @@ def understand(text: str, source: Source, year: int) -> Understood:
 def _rows(text: str) -> list[list[str]]:
     if text.count("\n") > MOST_ROWS:
         raise UnreadableError(f"Tabellen har fler än {MOST_ROWS} rader. Klistra in en del i taget.")
-    sign = next((one for one in "\t;|" if one in text), ",")
+    lines = [one for one in text.splitlines() if one.strip()]
+    sign = next(
+        (one for one in "\t;|" if 3 * sum(one in line for line in lines) >= len(lines)), ","
+    )
     read = csv.reader(io.StringIO(text, newline=None), delimiter=sign, skipinitialspace=True)
     return [[texts.one_line(texts.folded(cell)) for cell in row] for row in read]
 
@@ -204,11 +207,8 @@ class _Reader:
         self, where: str, names: Sequence[tuple[str, str]], given: _Cells, *, known: bool
     ) -> None:
         for role, name in names:
-            if role == "group" and not _group_in(name) and not re.match(_TOTAL, name):
-                if name != REGISTER.group_word:
-                    raise UnreadableError(f"Gruppen ”{name[:40]}” finns inte i indikatorerna.")
-            elif role == "initiative" or (role == "year" and name != str(self.year)):
-                raise UnreadableError(f"Raden gäller {name[:40]}, inte hela {self.year}.")
+            if not re.match(_TOTAL, name):
+                self._check_name(role, name)
         short = [name.lower() for _, name in names if name.count(" ") <= 1]  # "varav män"
         gender = columns.gender_in(" ".join(short))
         if not known and gender is Gender.ALL:
@@ -216,6 +216,8 @@ class _Reader:
             return
         written = self._written(self.about.key(), given)
         ask, wording = ASKS.get(written.key), self.about.question
+        if not (ask or wording) and any(one.role == "indicator" for one in self.columns):
+            raise UnreadableError("Indikatorn eller frågan saknas.")
         if ask and wording and wording not in LABELS and _likeness(ask.text, wording) < _ALIKE:
             written.remarks.append(f"Frågan har andra ord och läses som ”{ask.text}”")
         if gender is not Gender.ALL:  # a row for each gender, and not a column
@@ -225,6 +227,15 @@ class _Reader:
         if kept is not written and kept.parts.keys() & written.parts.keys():
             raise UnreadableError(f"Samma fråga står redan på {first.partition(' (')[0].lower()}.")
         kept.parts, kept.wholes = {**kept.parts, **written.parts}, {**kept.wholes, **written.wholes}
+
+    def _check_name(self, role: str, name: str) -> None:
+        """Refuse a row that names something else, so that it is not taken for the one above."""
+        if role == "group" and not _group_in(name) and name != REGISTER.group_word:
+            raise UnreadableError(f"Gruppen ”{name[:40]}” finns inte i indikatorerna.")
+        if role == "indicator" and _About.named(name, numbered=True) == _About():
+            raise UnreadableError(f"”{name[:40]}” är inget nummer på en indikator.")
+        if role == "initiative" or (role == "year" and name != str(self.year)):
+            raise UnreadableError(f"Raden gäller {name[:40]}, inte hela {self.year}.")
 
     def _check_total(self, names: Sequence[tuple[str, str]], given: _Cells) -> None:
         if not any(re.match(_TOTAL, name) for _, name in names):

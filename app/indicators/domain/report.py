@@ -17,6 +17,7 @@ from app.kernel.words import counted, listed
 from app.surveys.domain.catalogue import INDICATORS, SOURCE
 
 SUMMARY, OWN = "sammanfattning", "egna"  # the keys of chapters, beside the indicators' numbers
+_QUESTION = "indikator-"  # how the key of a question's table begins
 _NONE = Cell("–")
 _ARROWS = {Trend.UP: f"↑{HARD_SPACE}Högre", Trend.DOWN: f"↓{HARD_SPACE}Lägre"}
 _FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
@@ -115,7 +116,7 @@ class Report:
         figures = [one for one in self.now.answered if chapter_key(one.ask) == key]
         parts: list[str | Table | Chart] = []
         for at, figure in enumerate(figures, start=1):
-            parts += [self._table(f"indikator-{key}-{at}", figure)] if figure.ask.positive else []
+            parts += [self._table(f"{_QUESTION}{key}-{at}", figure)] if figure.ask.positive else []
             if key == OWN:
                 parts.append(self._spread(f"svar-{at}", figure))
         if key == OWN:
@@ -249,6 +250,19 @@ class Report:
         ]
         table = Table(key, f"{_caption(ask)} Alla svar", ("Svar", "Andel", "Antal"), tuple(rows))
         return Chart(table, (0,), "Hur svaren fördelar sig.")
+
+
+def sheets(chapters: Iterable[Chapter]) -> list[Table]:
+    """Return the tables for a workbook: those of the questions stand together, on one sheet."""
+    tables = list(tables_in(chapters))
+    questions = [one for one in tables if one.key.startswith(_QUESTION)]
+    rows = tuple(
+        row
+        for one in questions
+        for row in (Row(one.key, f"{one.caption} {one.remark}", weight=Weight.HEADING), *one.rows)
+    )
+    together = [Table("fragor", "Per kön och insats", one.columns, rows) for one in questions[:1]]
+    return [*(one for one in tables if one not in questions), *together]
 
 
 def _caption(ask: Ask) -> str:

@@ -81,7 +81,8 @@ class Written:
             return reading.whole(found[1]), reading.whole(found[2])
         beside = plain(self.wholes.get(gender, ""))
         whole = count(beside) if beside else None
-        if self.key not in ASKS or (self.counted and not re.search(r"[%.,]|procent", text)):
+        bare = text if self.fractions else re.sub(r"[.,]00?$", "", text)  # as programs write 20
+        if self.key not in ASKS or (self.counted and not re.search(r"[%.,]|procent", bare)):
             return count(text), whole
         share = self._per_cent(text)
         if whole:

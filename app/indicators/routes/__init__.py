@@ -9,7 +9,7 @@ from app.figures import services as figures
 from app.figures.domain.exhibits import tables_in
 from app.indicators import documents, queries, services
 from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS
-from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading
+from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
 from app.indicators.domain.results import doubts
 from app.indicators.forms import CommentForm
 from app.kernel import clock, db, history
@@ -158,5 +158,5 @@ def excel(year: int) -> Answer:
     paper = documents.paper(db.session(), year)
     if not paper.chapters:
         raise NotFound
-    content = figures.as_workbook(paper.title, tables_in(paper.chapters))
+    content = figures.as_workbook(paper.title, sheets(paper.chapters))
     return download(content, filename=f"{paper.title}.xlsx", media_type=XLSX)

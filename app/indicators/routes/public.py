@@ -6,6 +6,7 @@ from app.figures import services as figures
 from app.figures.domain.exhibits import tables_in
 from app.indicators import queries, services
 from app.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer
+from app.indicators.domain.report import sheets
 from app.indicators.forms import PublicForm
 from app.indicators.routes import pages
 from app.kernel import db
@@ -74,7 +75,7 @@ def part(year: int, key: str) -> Answer:
 def excel(year: int, key: str) -> Answer:
     """Give its tables."""
     offer = db.required(_chosen(year).get(key))
-    tables = list(tables_in(offer.chapters()))
+    tables = sheets(offer.chapters())
     if not tables:
         raise NotFound
     content = figures.as_workbook(f"{offer.title} {year}", tables)

@@ -7,6 +7,7 @@ import docx
 import pytest
 from openpyxl import load_workbook
 
+from app.devtools.demo.reporting import invented
 from app.indicators import queries, services
 from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW
 from app.indicators.domain.entries import Entry, Source
@@ -14,6 +15,8 @@ from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
+from app.reports import queries as reports
+from app.reports import services as reporting
 from tests.factories.indicators import closed_survey
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import create_initiative, send_report
@@ -148,6 +151,16 @@ def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_cli
     shown = everybody.get(f"/resultat/2017/insats.{found.id}").words
     assert "Rapporterna omfattar 31 deltagare" in shown
     assert "Bedömning" in shown
+
+    few = create_initiative(db_session, office, "Liten")
+    sheet = reports.sheet(db_session, reports.schedule(db_session, few), 1)
+    answers = {key: one for key, one in invented(sheet).items() if not key.startswith("why-")}
+    answers |= {"ended-women": 3, "ended-men": 0, "why-work-women": 3}
+    which = {"actor": office, "initiative": few, "number": 1}
+    row = reporting.save(db_session, version=0, answers=answers, **which)
+    reporting.send(db_session, version=row.version_id, **which)
+    # Those who ended in all initiatives, less this one's, would tell the other's three.
+    assert "Avslutade dolt" in everybody.get(f"/resultat/2017/insats.{found.id}").words
 
     mark = Confidentiality("OSL 26 kap. 1 §", "Förbundet", date(2017, 8, 21))
     registry.mark_case(db_session, actor=office, case_id=found.case_id, mark=mark)

@@ -35,6 +35,11 @@ def test_ordinary_shapes_of_a_table(text):
     assert (list(found.entries.values()), found.left) == ([Entry("1.ongoing", 87)], [])
 
 
+def test_columns_in_any_order():
+    found = understand("Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024)
+    assert found.entries["1.ongoing"] == Entry("1.ongoing", 75, women_part=76, men_part=73)
+
+
 def test_merged_cells_and_a_row_for_each_gender():
     text = "Indikator\tGrupp\tKön\tRiket\n1\tPågående\tKvinnor\t0,9\n\t\tMän\t0,8\n"
     text += "\tPågående\tTotalt\t0,85\n\tVid avslut\t\t1\n11\t\t\t0,4"
@@ -49,6 +54,7 @@ def test_merged_cells_and_a_row_for_each_gender():
     ("text", "entry"),
     [
         (COUNTS + "20;25;13 av 14;7/11", Entry("1.ongoing", 20, 25, 13, 14, 7, 11)),
+        (COUNTS + "20.0;25.0", Entry("1.ongoing", 20, 25)),
         (COUNTS + "0,8;25", Entry("1.ongoing", 20, 25)),
         ("Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8", Entry("1.ongoing", 20, 25)),
         ("Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %", Entry("svar.staff", 22, 31)),
@@ -71,6 +77,8 @@ def test_own_counts(text, entry):
         ("Kod\tÅr\tRiket\n1.ongoing\t2023\t50", NATIONAL, "gäller 2023"),
         ("Kod\tRiket\tKvinnor\n1.ongoing\t\t50", NATIONAL, "Talet för alla saknas"),
         ("\tSvar\nPersonal\t22\nSAMKRAFT\t8", OWN, "vilken grupp och fråga"),
+        ("Indikator;Grupp;Positiva;Svar\n;Personal;20;25", OWN, "frågan saknas"),
+        ("Indikator;Grupp;Positiva;Svar\nn/a;Personal;20;25", OWN, "inget nummer"),
         (COUNTS + "26;25", OWN, "större än helheten"),
         (COUNTS + "20", OWN, "Antalet svar saknas"),
         (COUNTS + ";25", OWN, "Resultatet saknas"),
