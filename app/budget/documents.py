@@ -44,7 +44,7 @@ def budget_paper(session: Session, row: Budget) -> Paper:
 def views_paper(session: Session, year: int) -> Paper:
     """Return the members' views, for the board's item; as one chapter, it has no front page."""
     first, *own = queries.views_chapters(session, year)
-    said = (part for one in own for part in (f"# {one.heading}", *one.parts))
+    said = (part for one in own for part in (f"**{one.heading}**", *one.parts))
     return Paper(
         kind="Medlemssamråd",
         title=f"Medlemssamråd om budgeten för {year}",
