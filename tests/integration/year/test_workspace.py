@@ -19,7 +19,7 @@ from app.planning import services as duties
 from app.planning.domain import NOT_OURS, DutyKind
 from app.statements import queries as statements
 from app.statements.domain import EXHIBITS, Kind
-from tests.factories import cycle
+from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 from tests.factories.statements import plain, printed
 
@@ -171,3 +171,27 @@ def test_the_pages_of_a_year_ask_as_much_after_ten_years_as_after_one(
     # These two also read last year's budget or file, which a first year does not have.
     assert grown.keys() <= {"the year's money in one table", "the year's books"}
     assert max(grown.values(), default=0) <= 2
+
+
+@pytest.mark.usefixtures("clock")
+def test_a_signed_report_leads_the_auditor_on_and_binds_next_years_column(
+    client, sign_in, db_session
+):
+    world = create_world(db_session)
+    year_documents.signed(db_session, world)
+    sign_in(client, Role.AUDITOR)
+    assert "Gå till revisionen" in words(client, "/aret/2016")
+    page = client.get("/aret/2016/revision")
+    assert "§ 7 den 15 februari 2017" in plain(page.words)
+    (way,) = page.tree.xpath("//a[.='Lämna revisionsberättelsen']/@href")
+    assert client.get(way).status_code == 200
+
+    office = cycle.office(world)
+    year_documents.book(db_session, world, costs=900_500)
+    part = "#FLAGGA 0\n#UB 0 1930 50\n#RES 0 3010 -50"
+    book = read_in(db_session, office, part, date(2017, 1, 31))
+    books.use(db_session, actor=office, book=book, version=book.version_id)
+    said = words(client, "/aret/2017/bokslut")
+    assert "är nu 900 500 kr, men i den underskrivna årsredovisningen för 2016 står 900 000" in said
+    sign_in(client, Role.DIRECTOR)
+    assert "Skicka till revisorer och medlemmar" in words(client, "/aret/2016")
