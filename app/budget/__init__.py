@@ -35,7 +35,7 @@ def init_app(app: Flask) -> None:
             label,
             f"{name}.index",
             order=order,
-            needed=policies.FOLLOW_BUDGET,
+            needed=policies.SEE_BUDGET,
             lists=(f"{name}.year",),
             covers=(f"{name}.", *more),
         )

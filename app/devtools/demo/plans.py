@@ -126,13 +126,3 @@ def plan_the_years(session: Session, actor: Actor, today: date) -> None:
             done_on=reported,
             reference="§ 5",
         )
-    planned = date(today.year, 11, 20)
-    if planned < today:
-        planning.mark_duty(
-            session,
-            actor=actor,
-            year=today.year,
-            kind=DutyKind.BUDGET,
-            done_on=planned,
-            reference="§ 39",
-        )

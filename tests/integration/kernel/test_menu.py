@@ -22,8 +22,8 @@ def links(page, name):
     [
         (Role.DIRECTOR, DOORS),
         (Role.AUDITOR, DOORS),
-        (Role.CHAIR, ("Översikt", "Möten", "Insatser", "Året")),
-        (Role.REGULAR, ("Översikt", "Möten", "Insatser", "Året")),
+        (Role.CHAIR, ("Översikt", "Möten", "Insatser", "Ekonomi", "Året")),
+        (Role.REGULAR, ("Översikt", "Möten", "Insatser", "Ekonomi", "Året")),
         (Role.APPLICANT, ("Översikt", "Insatser")),
     ],
 )
