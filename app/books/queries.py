@@ -2,14 +2,15 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
+from functools import cache
 from itertools import product
-from typing import Self
+from typing import NamedTuple, Self
 
-from sqlalchemy import func, select
-from sqlalchemy.orm import Session, defer, joinedload
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import Session
 
 from app.applications.domain import Direction
 from app.association.domain.charter import PartyType
@@ -27,7 +28,7 @@ from app.books.domain.lines import (
     own_key,
 )
 from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing
-from app.books.models import Book, OwnLine, TypedYear
+from app.books.models import Book, OwnLine, Placement, TypedYear
 from app.economy.models import Payment, PaymentPart
 from app.followup.models import Initiative
 from app.kernel import db
@@ -49,30 +50,60 @@ def _lines(session: Session) -> dict[str, Line]:
     return all_lines([*added, *(Line(own_key(one.id), one.name, one.section) for one in own)])
 
 
-def _in_use(session: Session, first: int, last: int) -> Sequence[Book]:
-    asked = (
-        select(Book)
-        .where(Book.state == BookState.IN_USE)
-        .where(Book.ends_on.between(date(first, 1, 1), date(last, 12, 31)))
-        .order_by(Book.ends_on)
-    )
+@dataclass(frozen=True, slots=True)
+class _Placed:
+    """A book with its places, which are quicker to read for many books at once than as entities."""
 
-    def ask() -> Sequence[Book]:
-        found = session.scalars(asked).all()
-        # Apart, or a book's whole content would be read once for each of its places.
-        places = asked.options(defer(Book.content), joinedload(Book.placements))
-        session.scalars(places).unique().all()
-        return found
+    book: Book
+    places: Mapping[str, Place]
 
-    return db.remembered(session, f"books in use {first}-{last}", ask)
+
+class _PlaceRow(NamedTuple):
+    book_id: int
+    key: str
+    line: str | None
+    initiative_id: int | None
+
+
+@db.prepared
+def _used(*, first: date, last: date) -> Select[Book]:
+    within = Book.ends_on.between(first, last)
+    return select(Book).where(Book.state == BookState.IN_USE, within).order_by(Book.ends_on)
+
+
+@db.prepared
+def _placements(*, book_ids: Sequence[int]) -> db.Statement:
+    said = Placement.book_id, Placement.key, Placement.line, Placement.initiative_id
+    return select(*said).where(Placement.book_id.in_(book_ids))
+
+
+def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
+    """Return the books in use of some years, in order; a page reads each year's once."""
+    read: dict[int, list[_Placed]] = db.remembered(session, "books in use", dict)
+    if unread := [year for year in range(first, last + 1) if year not in read]:
+        asked = _used(first=date(unread[0], 1, 1), last=date(unread[-1], 12, 31))
+        found = db.ask(session, asked).scalars().all()
+        places: dict[int, dict[str, Place]] = {one.id: {} for one in found}
+        place = cache(Place)  # most accounts stand on the same few lines
+        for one in db.read(session, _PlaceRow, _placements(book_ids=[*places])):
+            places[one.book_id][one.key] = place(one.line, one.initiative_id)
+        for year in unread:
+            own = (book for book in found if book.ends_on.year == year)
+            read[year] = [_Placed(book, places[book.id]) for book in own]
+    return [one for year in range(first, last + 1) for one in read[year]]
 
 
 def of_book(book: Book, known: dict[str, Line], *, before: bool = False) -> Outcome | None:
     """Return what a book says of its year, or of the year ``before``; None if it says nothing."""
+    return _outcome(_Placed(book, book.places), known, before=before)
+
+
+def _outcome(placed: _Placed, known: dict[str, Line], *, before: bool = False) -> Outcome | None:
+    book = placed.book
     balances = book.ledger.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
         return None
-    placing = Placing(book.places, known, book.ledger.names, book.dimension)
+    placing = Placing(placed.places, known, book.ledger.names, book.dimension)
     year = book.ends_on.year - before
     ends_on = date(year, 12, 31) if before else book.ends_on
     opening = None
@@ -90,10 +121,10 @@ def periods(session: Session, years: Collection[int]) -> dict[date, Outcome]:
     books = _in_use(session, min(years), max(years) + 1) if years else ()
     known = lines(session) if books else {}
     found: dict[date, Outcome] = {}
-    for before, book in product((False, True), reversed(books)):
-        own = db.required(book.ends_on)
+    for before, used in product((False, True), reversed(books)):
+        own = db.required(used.book.ends_on)
         day = date(own.year - 1, 12, 31) if before else own
-        if day.year in years and day not in found and (one := of_book(book, known, before=before)):
+        if day.year in years and day not in found and (one := _outcome(used, known, before=before)):
             found[day] = one
     return dict(sorted(found.items()))
 
@@ -162,9 +193,14 @@ def in_use_to(session: Session, day: date | None) -> Book | None:
 
 def waiting(session: Session, year: int) -> Book | None:
     """Return the latest file of a year that has been read and is not used yet."""
-    within = Book.ends_on.between(date(year, 1, 1), date(year, 12, 31))
-    asked = select(Book).where(Book.state.in_(WAITING), within).order_by(Book.id.desc())
-    return session.scalars(asked.limit(1)).first()
+    asked = _waiting(first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.ask(session, asked).scalars().first()
+
+
+@db.prepared
+def _waiting(*, first: date, last: date) -> Select[Book]:
+    asked = select(Book).where(Book.state.in_(WAITING), Book.ends_on.between(first, last))
+    return asked.order_by(Book.id.desc()).limit(1)
 
 
 def stranger(session: Session, found: Book) -> bool:
@@ -290,25 +326,32 @@ def own_line(session: Session, line_id: int) -> OwnLine:
 def breaks(session: Session, year: int) -> list[checks.Break]:
     """Return where the year's latest book begins otherwise than the last year's ended."""
     found = _in_use(session, year, year)
-    return breaks_of(session, found[-1]) if found else []
+    return _breaks(session, found[-1]) if found else []
 
 
 def breaks_of(session: Session, found: Book) -> list[checks.Break]:
     """Return the same of one book (rule BOOKS); nothing when either side is unknown."""
+    return _breaks(session, _Placed(found, found.places))
+
+
+def _breaks(session: Session, placed: _Placed) -> list[checks.Break]:
+    found = placed.book
     opened = found.ledger.years[found.year_index].opening
-    last = found.ends_on and in_use_to(session, date(found.ends_on.year - 1, 12, 31))
-    if not (last and opened):
+    if not (found.ends_on and opened):
         return []
-    known = lines(session)
-    sections = {
-        key: known[place.line].section
-        for key, place in (last.places | found.places).items()
-        if place.line
-    }
+    end = date(found.ends_on.year - 1, 12, 31)
+    earlier = [one for one in _in_use(session, end.year, end.year) if one.book.ends_on == end]
+    if not earlier:
+        return []
+    last, known = earlier[0].book, lines(session)
     closed = last.ledger.years[last.year_index].closing
     if closed.keys() & opened.keys() and last.chart is found.chart:
-        equity = [key for key, section in sections.items() if section is Section.EQUITY]
+        equity = [
+            key
+            for key, place in {**earlier[0].places, **placed.places}.items()
+            if place.line and known[place.line].section is Section.EQUITY
+        ]
         return checks.breaks(closed, opened, last.ledger.names | found.ledger.names, equity)
     # Somebody else keeps the books now, on other accounts: only the sums can be compared.
-    was, now = db.required(of_book(last, known)), db.required(of_book(found, known)).opening
-    return checks.breaks_by_section(was, db.required(now))
+    was, now = db.required(_outcome(earlier[0], known)), db.required(_outcome(placed, known))
+    return checks.breaks_by_section(was, db.required(now.opening))

@@ -1,7 +1,7 @@
 """Every question about earlier minutes, with a deterministic order."""
 
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import date
 from typing import NamedTuple
 
@@ -149,10 +149,10 @@ def about(session: Session, case_number: str) -> list[DecisionRow]:
     return _decisions(session, EarlierParagraph.case_number == case_number)
 
 
-def cited(session: Session, day: date, number: int) -> DecisionRow | None:
-    """Return the § that is cited by its day and number."""
-    found = _decisions(session, EarlierMinutes.held_on == day, EarlierParagraph.number == number)
-    return found[0] if found else None
+def cited(session: Session, days: Collection[date]) -> dict[tuple[date, int], DecisionRow]:
+    """Return the §§ of some days as they are cited: by day and number."""
+    found = _decisions(session, EarlierMinutes.held_on.in_(days)) if days else []
+    return {(one.held_on, one.number): one for one in reversed(found)}
 
 
 def _decisions(session: Session, *among: ColumnElement[bool]) -> list[DecisionRow]:

@@ -128,8 +128,9 @@ def decision_places(
     session: Session, actor: Actor, cited: Collection[DecisionCited]
 ) -> dict[DecisionCited, str]:
     """Return where somebody reads §§ from before Klubba, if their minutes came along."""
+    known = queries.cited(session, {one.earlier_on for one in cited if one.earlier_on})
     rows = {
-        one: queries.cited(session, one.earlier_on, int(number))
+        one: known.get((one.earlier_on, int(number)))
         for one in cited
         if one.earlier_on and (number := one.paragraph_label.removeprefix("§ ")).isdecimal()
     }

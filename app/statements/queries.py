@@ -108,8 +108,12 @@ def _by_name(*every: Field) -> dict[str, Field]:
 
 
 def _names(session: Session) -> dict[int, str]:
-    named = select(Initiative.id, Initiative.name).order_by(Initiative.name, Initiative.id)
-    return dict(session.execute(named).all())
+    return dict(db.rows(session, _named()).all())
+
+
+@db.prepared
+def _named() -> db.Statement:
+    return select(Initiative.id, Initiative.name).order_by(Initiative.name, Initiative.id)
 
 
 def _periods(session: Session, year: int) -> dict[date, Outcome]:
@@ -185,16 +189,21 @@ def _paid(session: Session, outcome: Outcome) -> dict[int, int]:
     What is paid after the turn of the year belongs to the year's books all the same.
     """
     until = date.max if outcome.whole_year else outcome.ends_on
+    found = db.rows(session, _paid_until(year=outcome.year, until=until))
+    return {key: int(ore or 0) for key, ore in found.all()}
+
+
+@db.prepared
+def _paid_until(*, year: int, until: date) -> db.Statement:
     paid = (
         select(func.sum(PaymentPart.ore))
         .join(Payment)
-        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == outcome.year)
+        .where(Payment.initiative_id == Initiative.id, PaymentPart.year == year)
         .where(Payment.paid_on <= until, Payment.struck_on.is_(None))
     )
-    known = select(Initiative.id, paid.scalar_subquery()).where(
+    return select(Initiative.id, paid.scalar_subquery()).where(
         Initiative.payments_missing.is_not(True)
     )
-    return {key: int(ore or 0) for key, ore in session.execute(known)}
 
 
 def _lacks(

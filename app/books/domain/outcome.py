@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from app.books.domain.ledger import Balances, dimension_of
 from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, Line, Section
@@ -42,8 +42,10 @@ class Place:
     initiative_id: int | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class Post:
+_NOWHERE = Place()
+
+
+class Post(NamedTuple):
     """What an account has on one object, or on none."""
 
     account: str
@@ -115,7 +117,7 @@ class Outcome:
         """Return the posts of verksamhetens kostnader."""
         return [one for one in self.posts if one.line.section is Section.COST]
 
-    @property
+    @cached_property
     def initiatives(self) -> dict[int, int]:
         """Return the costs that are booked on each initiative, by its id (rule PAID)."""
         return _summed((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
@@ -160,15 +162,16 @@ class Placing:
     def _parted(
         self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]
     ) -> Iterator[Post]:
-        place, name = self.places.get(account, Place()), self.names.get(account, "")
+        place, name = self.places.get(account, _NOWHERE), self.names.get(account, "")
         line = self.lines.get(place.line or "")
         if line is None:
             return
         sign = line.section.sign
         for key, amounts in objects.items():
-            own = self.places.get(key, Place())
+            if not (part := amounts.get(account)):
+                continue
+            own = self.places.get(key, _NOWHERE)
             wanted = self.lines.get(own.line or "", line)
-            part = amounts.get(account, 0)
             ore -= part
             yield Post(
                 account,

@@ -29,6 +29,9 @@ class Cell:
     mark: str = ""  # a shape beside the word, as `mark` has them: done, rejected, warning
 
 
+_EMPTY = Cell("")
+
+
 class Weight(StrEnum):
     """What a row is in its table."""
 
@@ -66,18 +69,19 @@ class Table:
     @property
     def numeric(self) -> tuple[bool, ...]:
         """Say of each column after the labels whether it holds numbers, and so stands right."""
-        return tuple(self._numbers_in(place) for place in range(len(self.columns) - 1))
+        rows = [self.cells_of(row) for row in self.rows]
+        return tuple(_are_numbers([row[at] for row in rows]) for at in range(len(self.columns) - 1))
 
     def cells_of(self, row: Row) -> tuple[Cell, ...]:
         """Return a cell for each column after the labels; those that the row lacks are empty."""
         wanted = len(self.columns) - 1
-        return (row.cells + (Cell(""),) * wanted)[:wanted]
+        return (row.cells + (_EMPTY,) * wanted)[:wanted]
 
-    def _numbers_in(self, place: int) -> bool:
-        cells = [self.cells_of(row)[place] for row in self.rows]
-        return any(cell.value is not None and not cell.mark for cell in cells) or all(
-            not cell.mark and _FIGURE.fullmatch(cell.text) for cell in cells
-        )
+
+def _are_numbers(cells: Sequence[Cell]) -> bool:
+    return any(cell.value is not None and not cell.mark for cell in cells) or all(
+        not cell.mark and _FIGURE.fullmatch(cell.text) for cell in cells
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,19 +103,22 @@ class Chart:
             return []
         return [self.table.cells_of(row)[place] for place in self.series]
 
-    def spans(self, row: Row) -> list[tuple[int, int]]:
-        """Return where each bar of a row begins and how long it is, in per cent of the width.
+    @property
+    def spans(self) -> list[list[tuple[int, int]]]:
+        """Return row by row where each bar begins and how long it is, in per cent of the width.
 
         Shares are drawn against the whole, and what is below zero goes to the left.
         """
-        cells = [cell for one in self.table.rows for cell in self.drawn(one)]
+        rows = [self.drawn(row) for row in self.table.rows]
+        cells = [cell for row in rows for cell in row]
         whole = 100 if any(cell.unit is Unit.PER_CENT for cell in cells) else 0
         values = [0, whole, *(cell.value or 0 for cell in cells)]
         least, width = min(values), (max(values) - min(values)) or 1
-        return [
-            (100 * (min(value, 0) - least) // width, -(-100 * abs(value) // width))
-            for value in (cell.value or 0 for cell in self.drawn(row))
-        ]
+
+        def span(value: int) -> tuple[int, int]:
+            return 100 * (min(value, 0) - least) // width, -(-100 * abs(value) // width)
+
+        return [[span(cell.value or 0) for cell in row] for row in rows]
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,8 @@ from app.kernel.words import day_words
 from app.statements.domain import HEADINGS, Part
 from app.statements.domain.sheet import Column, Item, heading, table, total
 
+_PRINTED = tuple(one.value for one in Section if one is not Section.CLOSING)
+
 
 @dataclass(frozen=True, slots=True)
 class Books:
@@ -52,7 +54,7 @@ def period(booked: Outcome) -> str:
 
 def links(booked: Outcome, behind: Mapping[str, str]) -> dict[str, str]:
     """Return where the accounts behind each line, section and initiative are."""
-    own = {key: key for key in {*booked.lines, *Section} - {Section.CLOSING}}
+    own = {key: key for key in (*booked.lines, *_PRINTED) if key != Section.CLOSING}
     start = f"/bokforing/{booked.year}"
     return {row: f"{start}/rader/{key}" for row, key in {**own, **behind}.items()} | {
         initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
+from typing import NamedTuple
 
 from app.books.domain.checks import Break
 from app.books.domain.outcome import Outcome, whole_kronor
@@ -67,8 +68,7 @@ _SAME = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Spot:
+class Spot(NamedTuple):
     """One cell as a term of a sum; ``value`` is None where the table does not know it."""
 
     table: Table
@@ -80,7 +80,7 @@ class Spot:
     sign: int = 1
 
     def __neg__(self) -> Spot:
-        return replace(self, sign=-self.sign)
+        return self._replace(sign=-self.sign)
 
     @property
     def key(self) -> str:

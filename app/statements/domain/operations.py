@@ -172,6 +172,7 @@ class _Initiatives:
     def __init__(self, names: Mapping[int, str]) -> None:
         self._labels = {initiative_key(key): name for key, name in names.items()}
         self._keys = {plan.folded(name): key for key, name in self._labels.items()}
+        self._rows: set[str] = set()  # those that some column has
 
     def key(self, item: plan.Item) -> str:
         """Return the row that something stands on; a new name gets one."""
@@ -187,17 +188,20 @@ class _Initiatives:
         """Return öre by row, and their sum."""
         found: Counter[str] = Counter()
         for item, ore in amounts:
-            found.update({self.key(item): ore, "total": ore})
+            found[self.key(item)] += ore
+            found["total"] += ore
+        self._rows.update(found)
         return found
 
     def filled(self, column: Column) -> Column:
         """Return a column with nought for each initiative that only the others have."""
-        return replace(column, ore={one.key: column.ore.get(one.key, 0) for one in self.items})
+        return replace(column, ore={**dict.fromkeys((*self._rows, "total"), 0), **column.ore})
 
     @property
     def items(self) -> list[Item]:
         """Return the rows, by name."""
-        named = sorted(self._labels.items(), key=lambda one: plan.folded(one[1]))
+        used = (one for one in self._labels.items() if one[0] in self._rows)
+        named = sorted(used, key=lambda one: plan.folded(one[1]))
         return [*(Item(key, label, rare=True) for key, label in named), *_REST]
 
 

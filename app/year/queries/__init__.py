@@ -17,7 +17,7 @@ from app.budget import queries as budget
 from app.budget.models import Budget, BudgetYear, Consultation, ContributionYear
 from app.earlier.models import EarlierMinutes
 from app.economy.models import Payment, PaymentPart, PaymentRequest
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.history import AuditEntry
 from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState
@@ -82,9 +82,19 @@ def years(session: Session, *also: int) -> list[int]:
 
 def events(session: Session, year: int) -> Sequence[AuditEntry]:
     """Return the log of the year's budget, books, documents and duties, the newest first."""
-    duties = (and_(DutyDone.kind == one, DutyDone.year == duty_year(year, one)) for one in DutyKind)
+    days = {"first": date(year, 1, 1), "last": date(year, 12, 31)}
+    asked = _events(year=year, before=year - 1, after=year + 1, **days)
+    return db.ask(session, asked).scalars().all()
+
+
+@db.prepared
+def _events(*, year: int, before: int, after: int, first: date, last: date) -> db.Statement:
+    duties = (
+        and_(DutyDone.kind == one, DutyDone.year == (after if duty_year(0, one) > 0 else before))
+        for one in DutyKind
+    )
     own: list[tuple[Any, ColumnElement[bool]]] = [
-        (Book, _during(Book.ends_on, year)),
+        (Book, Book.ends_on.between(first, last)),
         (DutyDone, or_(*duties)),
         *(
             (one, one.year == year)
@@ -97,8 +107,7 @@ def events(session: Session, year: int) -> Sequence[AuditEntry]:
         for model, wanted in own
     )
     asked = select(AuditEntry).where(or_(*about))
-    newest = asked.order_by(AuditEntry.at.desc(), AuditEntry.id.desc())
-    return session.scalars(newest.limit(_EVENTS)).all()
+    return asked.order_by(AuditEntry.at.desc(), AuditEntry.id.desc()).limit(_EVENTS)
 
 
 def payments(session: Session, year: int) -> Sequence[Payment]:

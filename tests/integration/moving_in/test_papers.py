@@ -267,7 +267,7 @@ def test_two_meetings_of_a_day_stay_two_and_a_number_outside_any_series_is_kept(
 
     numbers = [case.number for case in register.standing(db_session)]
     assert numbers == ["Protokoll 2025-02-14", "Protokoll 2025-02-14 (2)", "A"]
-    assert earlier.cited(db_session, date(2025, 2, 14), 2).heading == "Val"
+    assert earlier.cited(db_session, [day := date(2025, 2, 14)])[day, 2].heading == "Val"
 
 
 def test_an_old_register_does_not_change_how_this_years_cases_are_numbered(db_session, office):

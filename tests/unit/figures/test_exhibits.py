@@ -51,8 +51,8 @@ def test_numbers_stand_to_the_right_and_words_do_not(cells, right):
 def test_bars_begin_at_zero_and_shares_are_drawn_against_the_whole(cells, spans):
     chart = Chart(column(*cells), (0,), "")
 
-    assert [span for row in chart.table.rows for span in chart.spans(row)] == spans
-    assert chart.spans(Row("sum", "Summa", (Cell("", 9),), Weight.SUM)) == []
+    assert [span for row in chart.spans for span in row] == spans
+    assert chart.drawn(Row("sum", "Summa", (Cell("", 9),), Weight.SUM)) == []
 
 
 def test_an_annex_keeps_its_tables_one_level_down():
