@@ -1,18 +1,19 @@
 """Questions about surveys. Only :func:`counted` reads what has been answered (rule ANON)."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
 from datetime import date
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
+from sqlalchemy.orm import Session, contains_eager, selectinload
 
 from app.applications.domain import Direction
 from app.followup.models import Initiative
 from app.followup.queries import owned_by
 from app.kernel import clock, db
-from app.surveys.domain import COUNTED, Question, SurveyState
+from app.surveys.domain import COUNTED, Questionnaire, SurveyState, questions_to
 from app.surveys.domain.counting import Answered, Counted, RegisterFigure, together
-from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
+from app.surveys.models import Survey, SurveyInvitation
 
 
 def every(session: Session) -> Sequence[Survey]:
@@ -43,31 +44,38 @@ def overdue(session: Session) -> Sequence[Survey]:
     return session.scalars(late).all()
 
 
-def invitation(session: Session, code: str) -> SurveyInvitation | None:
-    """Return the link that has a code, with its survey."""
-    found: SurveyInvitation | None = db.ask(session, _invitation(code=code)).scalar()
-    return found
+@dataclass(frozen=True, slots=True)
+class Link:
+    """A link as those who answer meet it, with what its survey says and is just now."""
+
+    id: int
+    code: str
+    name: str
+    group: str
+    survey_id: int
+    state: SurveyState
+    last_day: date | None
+    intro: str
+    translations: dict[str, dict[str, str]]
+
+
+def link(session: Session, code: str) -> Link | None:
+    """Return the link that has a code."""
+    return db.read_one(session, Link, _link(code=code))
 
 
 @db.prepared
-def _invitation(*, code: str) -> db.Statement:
-    found = select(SurveyInvitation).where(SurveyInvitation.code == code)
-    return found.options(joinedload(SurveyInvitation.survey))
+def _link(*, code: str) -> db.Statement:
+    this = SurveyInvitation
+    own = (this.id, this.code, this.name, this.group.label("group"), this.survey_id)
+    said = (Survey.state, Survey.last_day, Survey.intro, Survey.translations)
+    return select(*own, *said).join(Survey).where(this.code == code)
 
 
-def questions(session: Session, survey_id: int, group: str) -> tuple[Question, ...]:
-    """Return one group's questions, in their order; everybody who answers asks for them."""
-    rows = db.rows(session, _questions(survey_id=survey_id, group=group))
-    return tuple(Question(**row._asdict() | {"answers": tuple(row.answers)}) for row in rows)
-
-
-@db.prepared
-def _questions(*, survey_id: int, group: str) -> db.Statement:
-    return (
-        select(*(getattr(SurveyQuestion, name).label(name) for name in Question.__match_args__))
-        .where(SurveyQuestion.survey_id == survey_id, SurveyQuestion.group == group)
-        .order_by(SurveyQuestion.place)
-    )
+def questionnaire(session: Session, survey_id: int, group: str) -> Questionnaire:
+    """Return a group with its questions, in their order."""
+    found = survey(session, survey_id)
+    return Questionnaire(found.groups[group], tuple(questions_to(group, found.questions)))
 
 
 def open_links(session: Session, initiative_id: int) -> Sequence[SurveyInvitation]:

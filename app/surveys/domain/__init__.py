@@ -86,6 +86,14 @@ class Question:
     help: str = ""
 
 
+@dataclass(frozen=True, slots=True)
+class Questionnaire:
+    """What one group is asked; it stands from when the survey opens."""
+
+    group: Group
+    questions: tuple[Question, ...]
+
+
 class SurveyState(StrEnum):
     """Where a survey is."""
 

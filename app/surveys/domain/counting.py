@@ -39,6 +39,16 @@ def together(*parts: Counts) -> Counts:
     return whole
 
 
+def chosen_in(sent: Mapping[str, str], questions: Iterable[Question]) -> dict[str, int]:
+    """Return the place of the answer to each question that a form has one of its answers to."""
+    return {
+        one.key: at
+        for one in questions
+        for at in range(len(one.answers))
+        if sent.get(one.key) == str(at)
+    }
+
+
 def one_sheet(gender: Gender, chosen: Mapping[str, int]) -> Counts:
     """Return what one person adds, who chose these answers by their place (rule ANON)."""
     return {gender.value: {SHEETS: [1]} | {key: [0] * at + [1] for key, at in chosen.items()}}
@@ -46,8 +56,8 @@ def one_sheet(gender: Gender, chosen: Mapping[str, int]) -> Counts:
 
 def marked(marks: str, ticket: str) -> str | None:
     """Return the marks with that of a form's random number; None when it has been sent before."""
-    mark, earlier = sha256(ticket.encode()).hexdigest()[:_MARK], marks.split()
-    return None if mark in earlier else " ".join([mark, *earlier[: REMEMBERED - 1]])
+    mark = sha256(ticket.encode()).hexdigest()[:_MARK]
+    return None if mark in marks else f"{mark} {marks}"[: REMEMBERED * (_MARK + 1)]
 
 
 def sheets_in(counts: Counts) -> int:

@@ -3,36 +3,35 @@
 from __future__ import annotations
 
 import secrets
+from functools import lru_cache
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 
-from flask import Blueprint, render_template, request
+from flask import Blueprint, request
 from sqlalchemy.orm import Session
 
-from app.figures.domain import Gender
-from app.kernel import clock, db
+from app.kernel import clock, db, ui
 from app.kernel.authz import PUBLIC, nameless, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.web import Answer, see_other
 from app.surveys import domain, queries
-from app.surveys.domain import SurveyState, wording
+from app.surveys.domain import Questionnaire, SurveyState, counting, wording
 from app.surveys.services import answering
 
 if TYPE_CHECKING:
-    from app.surveys.models import Survey, SurveyInvitation
+    from app.surveys.models import Survey
 
 pages = Blueprint("answering", __name__, url_prefix="/svara")
 
 
-def shown(session: Session, survey: Survey, group: str) -> dict[str, Any]:
+def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]:
     """Return what a group's pages are made of, in the language that the address asks for."""
-    questions = queries.questions(session, survey.id, group)
-    languages = wording.offered(survey.translations, questions)
-    asked = (one for one in languages if one.code == request.args.get("sprak"))
-    language = next(asked, wording.SWEDISH)
+    languages = wording.offered(survey.translations, asked.questions)
+    wanted = (one for one in languages if one.code == request.args.get("sprak"))
+    language = next(wanted, wording.SWEDISH)
     return {
-        "group": survey.groups[group],
-        "questions": questions,
+        "group": asked.group,
+        "questions": asked.questions,
         "intro": survey.intro,
         "languages": languages,
         "say": wording.Voice(language, survey.translations.get(language.code, {})),
@@ -41,11 +40,32 @@ def shown(session: Session, survey: Survey, group: str) -> dict[str, Any]:
     }
 
 
-def _link(session: Session, code: str) -> SurveyInvitation:
-    link = queries.invitation(session, code.lower().rstrip(".,)"))  # as it is copied from a text
+def _link(session: Session, code: str) -> queries.Link:
+    link = queries.link(session, code.lower().rstrip(".,)"))  # as it is copied from a text
     if link is None:
         raise NotFound("Kontrollera adressen, eller fråga den som gav dig länken.")
     return link
+
+
+@lru_cache(maxsize=256)
+def _standing(code: str) -> tuple[int, Questionnaire]:
+    """Return a link's id and questions, which never change once its survey has opened."""
+    # Read beside the request's session: on SQLite that one may keep everybody else from writing.
+    with db.new_session(read_only=True) as reading:
+        link = _link(reading, code)
+        if link.state is SurveyState.DRAFT:
+            raise DomainError("survey.not_open")  # and so nothing is remembered
+        return link.id, queries.questionnaire(reading, link.survey_id, link.group)
+
+
+def _page(name: str, link: queries.Link, **values: Any) -> str:
+    if link.state is SurveyState.DRAFT:
+        asked = queries.questionnaire(db.session(), link.survey_id, link.group)
+    else:
+        _, asked = _standing(link.code)
+    (association,) = ui.association_of_page()
+    values |= shown(link, asked)
+    return ui.part(f"surveys/{name}.html", association=association, link=link, **values)
 
 
 @pages.get("/<code>")
@@ -54,11 +74,9 @@ def _link(session: Session, code: str) -> SurveyInvitation:
 def form(code: str) -> Answer:
     """Show the questions; each page has a random number of its own, by which it counts once."""
     link = _link(db.session(), code)
-    survey = link.survey
-    values = {"link": link, **shown(db.session(), survey, link.group)}
-    if survey.state is not SurveyState.OPEN or domain.is_overdue(survey.last_day, clock.today()):
-        return render_template("surveys/closed.html", **values)
-    return render_template("surveys/answer.html", ticket=secrets.token_hex(16), **values)
+    if link.state is not SurveyState.OPEN or domain.is_overdue(link.last_day, clock.today()):
+        return _page("closed", link)
+    return _page("answer", link, ticket=secrets.token_hex(16))
 
 
 @pages.post("/<code>")
@@ -66,30 +84,23 @@ def form(code: str) -> Answer:
 @nameless
 def send(code: str) -> Answer:
     """Count what was answered; what is no answer to one of the questions is passed over."""
-    # Read beside the request's session: on SQLite that one keeps everybody else from writing.
-    with db.new_session(read_only=True) as reading:
-        link = _link(reading, code)
-        values = {"link": link, **shown(reading, link.survey, link.group)}
     sent = request.form
     ticket = sent.get("ticket") or secrets.token_hex(16)
-    chosen = {
-        one.key: at
-        for one in values["questions"]
-        for at in range(len(one.answers))
-        if sent.get(one.key) == str(at)
-    }
-    if not chosen:
-        page = render_template("surveys/answer.html", ticket=ticket, empty=True, **values)
-        return page, HTTPStatus.UNPROCESSABLE_ENTITY
-    genders: tuple[Gender, ...] = values["group"].genders
-    gender = next((one for one in genders if one == sent.get("kon")), genders[-1])
     try:
+        link_id, asked = _standing(code)
+        if not (chosen := counting.chosen_in(sent, asked.questions)):
+            page = _page("answer", _link(db.session(), code), ticket=ticket, empty=True)
+            return page, HTTPStatus.UNPROCESSABLE_ENTITY
+        genders = asked.group.genders
+        gender = next((one for one in genders if one == sent.get("kon")), genders[-1])
         with db.transaction() as session:
-            new = answering.answer(session, link=link, gender=gender, chosen=chosen, ticket=ticket)
+            new = answering.answer(
+                session, link_id=link_id, gender=gender, chosen=chosen, ticket=ticket
+            )
     except DomainError:
-        return render_template("surveys/closed.html", lost=True, **values), HTTPStatus.CONFLICT
+        return _page("closed", _link(db.session(), code), lost=True), HTTPStatus.CONFLICT
     language = request.args.get("sprak")
-    return see_other("answering.thanks", code=link.code, sprak=language, igen=None if new else 1)
+    return see_other("answering.thanks", code=code, sprak=language, igen=None if new else 1)
 
 
 @pages.get("/<code>/tack")
@@ -97,6 +108,4 @@ def send(code: str) -> Answer:
 @nameless
 def thanks(code: str) -> Answer:
     """Thank, and be ready for the next person."""
-    link = _link(db.session(), code)
-    values = {"link": link, **shown(db.session(), link.survey, link.group)}
-    return render_template("surveys/thanks.html", again="igen" in request.args, **values)
+    return _page("thanks", _link(db.session(), code), again="igen" in request.args)

@@ -98,7 +98,7 @@ def link(year: int, survey_id: int, link_id: int) -> Answer:
         picture=segno.make(target, error="m").svg_data_uri(scale=10, light="#fff"),
         overdue=domain.is_overdue(survey.last_day, clock.today()),
         sheets_in=counting.sheets_in,
-        **shown(db.session(), survey, one.group),
+        **shown(survey, queries.questionnaire(db.session(), survey_id, one.group)),
     )
 
 
@@ -117,7 +117,7 @@ def remove_link(year: int, survey_id: int, link_id: int) -> Answer:
 def paper(year: int, survey_id: int, link_id: int) -> Answer:
     """Give the paper form, in one of the link's languages."""
     one, session = _link(year, survey_id, link_id), db.session()
-    page = shown(session, one.survey, one.group)
+    page = shown(one.survey, queries.questionnaire(session, survey_id, one.group))
     context = documents.form_context(
         page["questions"],
         page["group"],

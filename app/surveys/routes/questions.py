@@ -7,7 +7,7 @@ from flask import render_template, request
 from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, see_other
-from app.surveys import domain, forms
+from app.surveys import domain, forms, queries
 from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, Group, Question, catalogue, wording
 from app.surveys.routes import BOTH, SURVEY, back, found, pages
 from app.surveys.routes.answering import shown
@@ -40,7 +40,7 @@ def preview(year: int, survey_id: int, key: str) -> Answer:
     """Show the page as the group gets it, with nothing to send it by."""
     survey = found(year, survey_id)
     db.required(survey.groups.get(key))
-    values = shown(db.session(), survey, key)
+    values = shown(survey, queries.questionnaire(db.session(), survey_id, key))
     return render_template("surveys/answer.html", survey=survey, preview=True, **values)
 
 

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Mapping
+from typing import Any
 
-from sqlalchemy import select, update
+from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
 from app.figures.domain import Gender
@@ -19,13 +20,22 @@ from app.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.surveys.services import lock, note
 
 
+# Put together once, and run without the session's work on entities: thousands may answer at once.
+_THIS = SurveyInvitation.id == bindparam("link_id")
+_KEPT = select(SurveyInvitation.counts, SurveyInvitation.marks).where(_THIS).with_for_update()
+_ADDED = update(SurveyInvitation).where(_THIS)
+# Asked when the link is ours: a closing has then either happened, or waits for us.
+_ADDED_IF_OPEN = _ADDED.where(
+    exists().where(
+        Survey.id == SurveyInvitation.survey_id,
+        Survey.state == SurveyState.OPEN,
+        or_(Survey.last_day.is_(None), Survey.last_day >= bindparam("today")),
+    )
+)
+
+
 def answer(
-    session: Session,
-    *,
-    link: SurveyInvitation,
-    gender: Gender,
-    chosen: Mapping[str, int],
-    ticket: str,
+    session: Session, *, link_id: int, gender: Gender, chosen: Mapping[str, int], ticket: str
 ) -> bool:
     """Add one person's answers to the counts; False when this very form has been counted before.
 
@@ -34,22 +44,20 @@ def answer(
     Raises:
         DomainError: ``survey.not_open``.
     """
-    is_new = _add(session, link, counting.one_sheet(gender, chosen), ticket)
-    # Asked now that the link is ours: a closing has then either happened, or waits for us.
-    state = session.scalar(select(Survey.state).where(Survey.id == link.survey_id))
-    if state is not SurveyState.OPEN or domain.is_overdue(link.survey.last_day, clock.today()):
+    added = _added(session, link_id, counting.one_sheet(gender, chosen), ticket)
+    if added is None:
+        return False
+    if not session.connection().execute(_ADDED_IF_OPEN, added | {"today": clock.today()}).rowcount:
         raise DomainError("survey.not_open")
-    return is_new
+    return True
 
 
-def _add(session: Session, link: SurveyInvitation, counts: Counts, ticket: str) -> bool:
-    this = SurveyInvitation.id == link.id
-    kept = select(SurveyInvitation.counts, SurveyInvitation.marks).where(this).with_for_update()
-    so_far, earlier = session.execute(kept).one()
-    if marks := counting.marked(earlier, ticket):
-        added = counting.together(so_far, counts)
-        session.execute(update(SurveyInvitation).where(this).values(counts=added, marks=marks))
-    return marks is not None
+def _added(session: Session, link_id: int, counts: Counts, ticket: str) -> dict[str, Any] | None:
+    """Take a link's lock, and return its row with these counts too; None when it has them."""
+    this = {"link_id": link_id}
+    so_far, earlier = session.connection().execute(_KEPT, this).one()
+    marks = counting.marked(earlier, ticket)
+    return this | {"counts": counting.together(so_far, counts), "marks": marks} if marks else None
 
 
 def _check(link: SurveyInvitation, counts: Counts) -> int:
@@ -77,8 +85,9 @@ def add_bundle(
     lock(session, link.survey)
     sheets = _check(link, counts)
     ticket = ticket or secrets.token_hex()
-    if not _add(session, link, counts if sheets == 1 else {}, ticket):
+    if (added := _added(session, link.id, counts if sheets == 1 else {}, ticket)) is None:
         return None
+    session.connection().execute(_ADDED, added)
     if sheets == 1:
         note(session, actor, link.survey, "typed", f"skrev in en blankett: {link.label}")
         return None
