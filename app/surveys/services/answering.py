@@ -19,7 +19,6 @@ from app.surveys.domain.counting import Counts
 from app.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.surveys.services import lock, note
 
-
 # Put together once, and run without the session's work on entities: thousands may answer at once.
 _THIS = SurveyInvitation.id == bindparam("link_id")
 _KEPT = select(SurveyInvitation.counts, SurveyInvitation.marks).where(_THIS).with_for_update()
