@@ -11,22 +11,23 @@ from app.surveys.domain import Group, Question
 from app.surveys.domain.pasting import SHEETS_WORD
 from app.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
 
-_SHORT = 32  # characters of a box with its words
+_LINE = 85  # characters; a line that breaks would put the best answer under the worst
 
 
 def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
     """Return boxes to tick; the Swedish word stays beside another, for whoever counts them."""
     boxes = [f"☐ {one}" if say(one) == one else f"☐ {say(one)} – {one}" for one in answers]
     # From right to left, boxes on one line would change places with the Swedish words.
-    if say.language.direction == "rtl" or max(map(len, boxes)) > _SHORT:
-        return boxes
-    return ["     ".join(one.replace(" ", "\u00a0") for one in boxes)]
+    line = "     ".join(one.replace(" ", "\u00a0") for one in boxes)
+    return boxes if say.language.direction == "rtl" or len(line) > _LINE else [line]
 
 
 def _worded(text: str, say: Voice) -> str:
     """Return a text; a Swedish one among those from right to left keeps its full stop last."""
     foreign = text and say.lacks(text) and say.language.direction == "rtl"
-    return f"{text}\u200e" if foreign else say(text)
+    return (
+        "\n".join(f"{line}\u200e" for line in text.splitlines() if line) if foreign else say(text)
+    )
 
 
 def form_context(
@@ -46,7 +47,7 @@ def form_context(
     ]
     if group.asks_gender:  # first, since the forms are sorted by it
         asked.insert(0, (_worded(WORDS["gender"], say), "", tuple(GENDER_ANSWERS.values())))
-    told = " ".join(_worded(WORDS[name], say) for name in ("nameless", "free", "paper"))
+    told = [_worded(WORDS[name], say) for name in ("nameless", "free", "paper")]
     return {
         "forbund": letterhead(association),
         "dokumenttyp": "Enkät",
@@ -56,7 +57,7 @@ def form_context(
         "rubrik": _worded(WORDS["heading"], say),
         "galler": about,
         "fran_hoger": say.language.direction == "rtl",
-        "inledning": [*filter(None, _worded(intro, say).splitlines()), told],
+        "inledning": [*filter(None, _worded(intro, say).splitlines()), *told],
         "fragor": [
             {"fraga": text, "forklaring": explained, "svar": _boxes(answers, say)}
             for text, explained, answers in asked

@@ -5,7 +5,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
-from typing import Any
+from typing import Any, Self
 
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField, TextAreaField
 from wtforms.validators import InputRequired, NumberRange, Optional
@@ -13,8 +13,9 @@ from wtforms.validators import InputRequired, NumberRange, Optional
 from app.figures.domain import GENDERS, Gender
 from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Day, Form, LongText, Text, ValidationError, Version, Whole, chosen_id
+from app.kernel.texts import BULLET
 from app.surveys.domain import Group, Question, catalogue, counting, pasting
-from app.surveys.domain.counting import SHEETS, Counts, RegisterFigure
+from app.surveys.domain.counting import SHEETS, Counts
 from app.surveys.domain.wording import field_of
 
 _MOST = 100_000
@@ -52,22 +53,9 @@ class GroupForm(Form):
     asks_gender = BooleanField("Fråga om kön, så att kvinnor och män kan redovisas för sig")
 
 
-class QuestionForm(Form):
-    """One question with its answers."""
+class KeyFigureForm(Form):
+    """How a question is counted, which those who answer never see."""
 
-    text = Text("Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord.")
-    help = Text("Förklaring", description="Står under frågan, till exempel på enklare svenska.")
-    scale = RadioField(
-        "Svarsalternativ",
-        [InputRequired("Välj svarsalternativ.")],
-        choices={key: ", ".join(one.answers) for key, one in catalogue.SCALES.items()}
-        | {_OWN: "Egna, som jag skriver här nedanför"},
-    )
-    answers = LongText(
-        "Egna svarsalternativ",
-        limit=1000,
-        description="Ett på varje rad, från det sämsta till det bästa.",
-    )
     positive = Whole(
         "Hur många av de bästa svaren räknas till nyckeltalet?",
         _COUNT,
@@ -89,7 +77,7 @@ class QuestionForm(Form):
     version = Version()
 
     @classmethod
-    def of(cls, question: Question, version: int) -> QuestionForm:
+    def of(cls, question: Question, version: int) -> Self:
         """Return the form, filled from a question when nothing has been sent."""
         scales = {one.answers: key for key, one in catalogue.SCALES.items()}
         usual = question.positive == _usually_positive(question.answers)
@@ -103,6 +91,30 @@ class QuestionForm(Form):
             version=version,
         )
 
+    def question(self, before: Question) -> Question:
+        """Return the question as it was typed."""
+        typed = self.positive.data
+        positive = _usually_positive(before.answers) if typed is None else typed
+        return replace(before, positive=positive, indicator=self.indicator.data or None)
+
+
+class QuestionForm(KeyFigureForm):
+    """One question with its answers."""
+
+    text = Text("Fråga", "Skriv frågan.", description="Fråga om en sak i taget, med vanliga ord.")
+    help = Text("Förklaring", description="Står under frågan, till exempel på enklare svenska.")
+    scale = RadioField(
+        "Svarsalternativ",
+        [InputRequired("Välj svarsalternativ.")],
+        choices={key: ", ".join(one.answers) for key, one in catalogue.SCALES.items()}
+        | {_OWN: "Egna, som jag skriver här nedanför"},
+    )
+    answers = LongText(
+        "Egna svarsalternativ",
+        limit=1000,
+        description="Ett på varje rad, från det sämsta till det bästa.",
+    )
+
     def validate_answers(self, field: Field) -> None:
         """Do not let answers that somebody has written be passed over in silence."""
         if field.data and self.scale.data != _OWN:
@@ -110,17 +122,16 @@ class QuestionForm(Form):
 
     def question(self, before: Question) -> Question:
         """Return the question as it was typed."""
-        typed = tuple(filter(None, map(str.strip, (self.answers.data or "").splitlines())))
+        typed = tuple(filter(None, map(_plain, (self.answers.data or "").splitlines())))
         answers = typed if self.scale.data == _OWN else catalogue.SCALES[self.scale.data].answers
-        positive = self.positive.data
-        return replace(
-            before,
-            text=self.text.data or "",
-            help=self.help.data or "",
-            answers=answers,
-            positive=_usually_positive(answers) if positive is None else positive,
-            indicator=self.indicator.data or None,
-        )
+        text, explained = _plain(self.text.data or ""), _plain(self.help.data or "")
+        return super().question(replace(before, text=text, help=explained, answers=answers))
+
+
+def _plain(line: str) -> str:
+    """Return a line without Word's bullet and hard spaces: the same words are the same question."""
+    bullet = BULLET.match(line := line.strip())
+    return " ".join(line[bullet.end() if bullet else 0 :].split())
 
 
 def _usually_positive(answers: Sequence[str]) -> int:
@@ -152,24 +163,6 @@ class LinkForm(AskedForm):
         """Refuse a name that the initiative's would take the place of."""
         if field.data and self.initiative_id.data:
             raise ValidationError("Välj antingen en insats eller en annan indelning.")
-
-
-class RegisterForm(Form):
-    """The eleventh indicator."""
-
-    text = Text(
-        "Vad har räknats?",
-        description="Till exempel: deltagare som arbetar eller studerar ett år efter avslut.",
-    )
-    part = Whole("Antal", _COUNT)
-    whole = Whole("Av hur många", _COUNT)
-
-    def figure(self) -> RegisterFigure | None:
-        """Return what was typed; what lacks a number is no figure that can be saved."""
-        if self.part.data is None and self.whole.data is None:
-            return None
-        part = -1 if self.part.data is None else self.part.data
-        return RegisterFigure(self.text.data or "", part, self.whole.data or 0)
 
 
 def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> Any:

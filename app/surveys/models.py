@@ -18,11 +18,7 @@ class Survey(Base):
     """Questions to some groups in one year."""
 
     __tablename__ = "survey"
-    __table_args__ = (
-        in_enum("state", SurveyState),
-        UniqueConstraint("year", "title"),
-        CheckConstraint("register_part BETWEEN 0 AND register_whole", name="part_of_whole"),
-    )
+    __table_args__ = (in_enum("state", SurveyState), UniqueConstraint("year", "title"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int]
@@ -33,9 +29,6 @@ class Survey(Base):
     group_list: Mapped[list[Any]] = mapped_column(default=list)  # the fields of each Group
     # By language: {Swedish text: translation}. A text that is changed has none until it gets one.
     translations: Mapped[dict[str, Any]] = mapped_column(default=dict)
-    register_text: Mapped[str] = mapped_column(default="")
-    register_part: Mapped[int | None]
-    register_whole: Mapped[int | None]
     version_id: Mapped[int] = mapped_column()
 
     question_rows: Mapped[list[SurveyQuestion]] = relationship(

@@ -12,7 +12,7 @@ from app.followup.models import Initiative
 from app.followup.queries import owned_by
 from app.kernel import clock, db
 from app.surveys.domain import COUNTED, Questionnaire, SurveyState, questions_to
-from app.surveys.domain.counting import Answered, Counted, RegisterFigure, together
+from app.surveys.domain.counting import Answered, Counted, together
 from app.surveys.models import Survey, SurveyInvitation
 
 
@@ -148,14 +148,6 @@ def counted(session: Session, *years: int) -> list[Counted]:
                 )
                 for link in one.invitations
             ),
-            register_figure(one),
         )
         for one in found
     ]
-
-
-def register_figure(found: Survey) -> RegisterFigure | None:
-    """Return the eleventh indicator, when it has been typed."""
-    if found.register_part is None or found.register_whole is None:
-        return None
-    return RegisterFigure(found.register_text, found.register_part, found.register_whole)

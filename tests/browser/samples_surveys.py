@@ -32,7 +32,7 @@ def _codes(session: Session) -> Iterable[dict[str, Any]]:
 BY_ENDPOINT: dict[str, Maker] = {
     **{
         f"surveys.{page}": _surveys()
-        for page in ("survey", "details", "register", "remove", "language", "new_link")
+        for page in ("survey", "details", "remove", "language", "new_link")
     },
     **{f"surveys.{page}": _surveys(key="ongoing") for page in ("group", "preview", "edit_group")},
     **{f"surveys.{page}": _surveys(link=True) for page in ("link", "paper", "tally_sheet")},

@@ -51,6 +51,11 @@ def test_a_participant_answers_on_a_phone_and_hands_it_to_the_next(
         large.evaluate("document.documentElement.style.fontSize = '200%'")
         assert large.evaluate("document.documentElement.scrollWidth") <= 320
 
+    large.get_by_role("radio").first.check()
+    large.keyboard.press("Enter")  # as many do to choose; it must not send
+    large.wait_for_timeout(300)
+    expect(large.get_by_role("radio", checked=True)).to_have_count(1)
+
     found = surveys.closed(db_session, director, link)
     assert (found.sheets(), found.sheets(Gender.WOMEN)) == (2, 1)
     assert (found.answers(FIRST), found.answers(YES_OR_NO)) == ([1, 0, 0, 0, 0, 1], [0, 0])

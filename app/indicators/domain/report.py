@@ -9,7 +9,7 @@ from app.figures.domain import GENDERS, Gender
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight, tables_in
 from app.figures.domain.showing import HIDDEN, number, percent
 from app.indicators.domain import Ask, KeyFigure, Share
-from app.indicators.domain.entries import ASKS, REGISTER, per_cent
+from app.indicators.domain.entries import ASKS, per_cent
 from app.indicators.domain.hiding import Margin, Place
 from app.indicators.domain.results import Results, Trend, Turnout, trend
 from app.kernel.money import HARD_SPACE
@@ -121,9 +121,7 @@ class Report:
                 parts.append(self._spread(f"svar-{at}", figure))
         if key == OWN:
             return Chapter(heading(key), (*parts, *self._comment(key)))
-        about = self.now.register_text if key == REGISTER.key else ""
-        about = f"{about or self.titles[key]}.".replace("..", ".")
-        return Chapter(heading(key), (about, *parts, *self._comment(key)))
+        return Chapter(heading(key), (f"{self.titles[key]}.", *parts, *self._comment(key)))
 
     def method(self) -> Chapter:
         """Return how the figures are to be read."""
@@ -232,7 +230,7 @@ class Report:
         highest = " eller ".join(f"”{one}”" for one in ask.answers[-ask.positive :])
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in ASKS.values():
-            remark += " Frågan är ändrad och jämförs därför inte med riket."
+            remark += " Frågan är inte den nationella och jämförs därför inte med riket."
         gone = [_label(one) for one in shares if one not in margins]
         if gone and figure.share:
             remark += f" Resultatet är {HIDDEN} för: {', '.join(gone)}."

@@ -59,7 +59,6 @@ class Results:
     least: int
     figures: Mapping[Ask, KeyFigure]
     turnouts: Mapping[str, Turnout]
-    register_text: str = ""
 
     @property
     def answered(self) -> list[KeyFigure]:
@@ -127,14 +126,11 @@ def results(
     least: int,
 ) -> Results:
     """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows."""
-    heap, register_text = _Heap(), ""
+    heap = _Heap()
     for entry in own:
         heap.add_entry(entry)
     for survey in surveys:
         heap.add_survey(survey, secret)
-        if survey.register and REGISTER not in heap.cells:
-            heap.add_entry(Entry(REGISTER.key, survey.register.part, survey.register.whole))
-            register_text = survey.register.text
     riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
     figures = {
         ask: _figure(ask, heap, riket.get(ask.key, {}) if ask in ASKS.values() else {}, least)
@@ -145,7 +141,7 @@ def results(
         for group in heap.words
         if heap.asked[group]
     }
-    return Results(year, least, figures, turnouts, register_text)
+    return Results(year, least, figures, turnouts)
 
 
 def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.followup import queries as followup
 from app.indicators.domain import FEWEST, Ask, KeyFigure
-from app.indicators.domain.entries import ASKS, REGISTER, Entry, Source, ask_of
+from app.indicators.domain.entries import ASKS, Entry, Source, ask_of
 from app.indicators.domain.report import Report
 from app.indicators.domain.results import Results, results
 from app.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
@@ -92,7 +92,7 @@ def asks(session: Session, year: int) -> list[Ask]:
 def surveyed(session: Session, year: int) -> set[str]:
     """Return the keys of the entries that a closed survey has answers to already."""
     found = results(year, surveys=surveys.counted(session, year), least=FEWEST)
-    return {one.ask.key for one in found.answered} - {REGISTER.key}
+    return {one.ask.key for one in found.answered}
 
 
 def chosen(session: Session) -> Mapping[int, list[str]]:

@@ -1,5 +1,6 @@
 """What a survey is made of, its life, and who may do what. Pure."""
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
@@ -30,12 +31,15 @@ SENTENCES = {
     "survey.group_unasked": "Gruppen har inga frågor i den här enkäten.",
     "survey.answers": "Skriv 2–10 olika svarsalternativ, ett på varje rad.",
     "survey.positive": "Nyckeltalet kan inte räkna alla svarsalternativ. Skriv högst {most}.",
+    "survey.no_grade": (
+        "”{answer}” är varken bra eller dåligt och kan inte ingå i ett nyckeltal. Ta bort det: den "
+        "som inte vet hoppar över frågan. Eller skriv 0 nedan, så blir det inget nyckeltal."
+    ),
     "survey.no_sheets": "Skriv hur många blanketter bunten har.",
     "survey.counts": "En fråga har fler svar än det finns blanketter.",
     "survey.single_sheet": (
         "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."
     ),
-    "survey.register": "Skriv vad som har räknats och båda talen. Delen kan inte vara störst.",
     "paste.nothing": "Det finns inga antal i det som klistrades in.",
     "paste.unknown": (
         "”{row}” är ingen av gruppens frågor. Börja raden med hela frågan eller med till exempel "
@@ -53,6 +57,11 @@ SENTENCES = {
     "paste.number": "”{cell}” är inget antal. Klistra in hela tal, inte procent.",
 }
 MOST_ANSWERS = 10
+_NO_GRADE = re.compile(
+    r"\b(?:vet (?:ej|inte)|(?:ej|inte) (?:aktuell|relevant|tillämp)|ingen (?:uppfattning|åsikt)"
+    r"|(?:vill|kan) (?:ej|inte) (?:svara|bedöma|uppge|ta ställning)|minns (?:ej|inte)|avstår)",
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +93,11 @@ class Question:
     positive: int
     indicator: int | None = None
     help: str = ""
+
+    @property
+    def highest(self) -> tuple[str, ...]:
+        """Return the answers that its key figure counts."""
+        return self.answers[len(self.answers) - self.positive :]
 
 
 @dataclass(frozen=True, slots=True)
@@ -177,6 +191,8 @@ def check_question(question: Question, others: Sequence[Question]) -> None:
         raise DomainError("survey.answers", field="answers")
     if not 0 <= question.positive < different:
         raise DomainError("survey.positive", field="positive", most=different - 1)
+    if question.positive and (aside := next(filter(_NO_GRADE.search, question.answers), "")):
+        raise DomainError("survey.no_grade", field="answers", answer=aside)
     beside = [one for one in questions_to(question.group, others) if one.key != question.key]
     if question.text.casefold() in {one.text.casefold() for one in beside}:
         raise DomainError("survey.question_twice", field="text")

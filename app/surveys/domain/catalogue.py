@@ -13,7 +13,8 @@ SOURCE = (
 )
 NOT_QUOTED = (
     "Källan anger bara de högre svarsalternativen. Aldrig, Sällan, Ibland och Inte alls är Klubbas "
-    "ord, liksom förklaringarna under frågorna. Källan har inga frågor till remittenter."
+    "ord, liksom förklaringarna under frågorna. Källan har inga frågor till remittenter: "
+    "de får personalens fråga om indikator 6."
 )
 
 REGISTER_STUDY = 11  # no survey measures it, and the source gives it no wording
@@ -236,6 +237,8 @@ QUESTIONS = (
         "Har ni integrerat jämställdhet, jämlikhet och mångfald i förbundets verksamhetsplanering?",
     ),
 )
+# The source wants the referrers' view on indicator 6, and has no question to them.
+SUGGESTED = (Question("own.referrers", "referrers", _PLANNED, MUCH.answers, MUCH.positive, 6),)
 NATIONAL = {one.key: one for one in QUESTIONS}
 
 

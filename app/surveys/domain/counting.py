@@ -100,15 +100,6 @@ class Answered:
 
 
 @dataclass(frozen=True, slots=True)
-class RegisterFigure:
-    """The eleventh indicator, as part and whole (rule SHARE)."""
-
-    text: str  # what was counted, among whom
-    part: int
-    whole: int
-
-
-@dataclass(frozen=True, slots=True)
 class Counted:
     """A survey that has closed, with all its counts; nothing small is hidden yet."""
 
@@ -119,4 +110,3 @@ class Counted:
     groups: tuple[Group, ...]
     questions: tuple[Question, ...]
     links: tuple[Answered, ...]
-    register: RegisterFigure | None

@@ -14,13 +14,13 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
 from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import listed
 from app.surveys import domain, forms, queries, services
 from app.surveys.domain import (
     HANDLE_SURVEYS,
     SEE_SURVEYS,
     SurveyEvent,
     SurveyState,
-    catalogue,
     counting,
     wording,
 )
@@ -134,8 +134,6 @@ def survey(year: int, survey_id: int) -> Answer:
         languages=wording.LANGUAGES,
         texts={*wording.page_texts(one.intro), *wording.question_texts(one.questions)},
         links=sorted(one.invitations, key=lambda link: list(one.groups).index(link.group)),
-        register=queries.register_figure(one),
-        catalogue=catalogue,
         events=history.events(session, one),
     )
 
@@ -160,19 +158,6 @@ def details(year: int, survey_id: int) -> Answer:
     return form.rendered("surveys/details.html", survey=one)
 
 
-@pages.route(f"{SURVEY}/indikator-11", methods=BOTH)
-@requires(HANDLE_SURVEYS)
-def register(year: int, survey_id: int) -> Answer:
-    """Type the figure of the register study."""
-    one = found(year, survey_id)
-    form = forms.RegisterForm(obj=queries.register_figure(one))
-    if form.validate_on_submit() and form.does(
-        services.set_register, actor=acting(), survey=one, figure=form.figure()
-    ):
-        return back("Indikator 11 är sparad.", one)
-    return form.rendered("surveys/register.html", survey=one)
-
-
 @pages.route(f"{SURVEY}/steg/<name>", methods=BOTH)
 @requires(HANDLE_SURVEYS)
 def step(year: int, survey_id: int, name: str) -> Answer:
@@ -181,7 +166,11 @@ def step(year: int, survey_id: int, name: str) -> Answer:
     if event not in domain.SURVEY_MACHINE.allowed(one.state):
         return see_other("surveys.survey", year=year, survey_id=survey_id)
     if request.method != "POST":
-        return render_template("surveys/step.html", survey=one, event=event)
+        asked = services.readiness(one).asked if event is SurveyEvent.OPEN else one.groups
+        unasked = [group.name for key, group in one.groups.items() if key not in asked]
+        return render_template(
+            "surveys/step.html", survey=one, event=event, unasked=unasked and listed(unasked)
+        )
     with db.transaction() as session:
         services.advance(session, actor=acting(), survey=one, event=event)
     return back(done, one)

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel import clock, db, ui
 from app.kernel.authz import PUBLIC, nameless, requires
-from app.kernel.errors import DomainError, NotFound
+from app.kernel.errors import DomainError
 from app.kernel.web import Answer, see_other
 from app.surveys import domain, queries
 from app.surveys.domain import Questionnaire, SurveyState, counting, wording
@@ -41,10 +41,7 @@ def shown(survey: Survey | queries.Link, asked: Questionnaire) -> dict[str, Any]
 
 
 def _link(session: Session, code: str) -> queries.Link:
-    link = queries.link(session, code.lower().rstrip(".,)"))  # as it is copied from a text
-    if link is None:
-        raise NotFound("Kontrollera adressen, eller fråga den som gav dig länken.")
-    return link
+    return db.required(queries.link(session, code.lower().strip().rstrip(".,)")))  # as it is copied
 
 
 @lru_cache(maxsize=256)

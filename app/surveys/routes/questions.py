@@ -7,8 +7,17 @@ from flask import render_template, request
 from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, see_other
+from app.kernel.words import listed
 from app.surveys import domain, forms, queries
-from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, Group, Question, catalogue, wording
+from app.surveys.domain import (
+    HANDLE_SURVEYS,
+    SEE_SURVEYS,
+    Group,
+    Question,
+    SurveyState,
+    catalogue,
+    wording,
+)
 from app.surveys.routes import BOTH, SURVEY, back, found, pages
 from app.surveys.routes.answering import shown
 from app.surveys.services import designing
@@ -88,24 +97,25 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     own = {one.key: one for one in domain.questions_to(key, survey.questions)}
     new = Question("", key, "", catalogue.MUCH.answers, catalogue.MUCH.positive)
     before = db.required((quoted | own | {_NEW: new}).get(name))
-    form, actor, do = (
-        forms.QuestionForm.of(before, survey.version_id),
-        acting(),
-        request.form.get("do"),
-    )
+    whole = survey.state is SurveyState.DRAFT or name not in own
+    form = (forms.QuestionForm if whole else forms.KeyFigureForm).of(before, survey.version_id)
+    actor, do = acting(), request.form.get("do")
     if do == "remove":
         if form.does(designing.remove_question, actor=actor, survey=survey, key=name):
             return back("Frågan är borttagen.", survey, "group", key=key)
     elif do == "national" or form.validate_on_submit():
         restores = do == "national"
+        typed = db.required(quoted.get(name)) if restores else form.question(before)
         if form.does(
             designing.save_question,
             actor=actor,
             survey=survey,
-            question=db.required(quoted.get(name)) if restores else form.question(before),
+            question=typed,
             version=survey.version_id if restores else form.version.data or 0,
         ):
-            return back("Frågan är sparad.", survey, "group", key=key)
+            counted = listed(f"”{one}”" for one in typed.highest) if typed.positive else ""
+            told = f"Nyckeltalet räknar {counted}." if counted else "Den har inget nyckeltal."
+            return back(f"Frågan är sparad. {told}", survey, "group", key=key)
     return form.rendered(
         "surveys/question.html",
         survey=survey,

@@ -16,7 +16,6 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain, queries
 from app.surveys.domain import SURVEY_MACHINE, Group, Question, SurveyEvent, SurveyState, counting
-from app.surveys.domain.counting import RegisterFigure
 from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 note = history.Noting("survey")
@@ -172,22 +171,6 @@ def set_asked(session: Session, *, actor: Actor, link: SurveyInvitation, asked: 
         before, link.asked = link.asked, asked
         told = f"angav {'inget antal' if asked is None else asked} tillfrågade: {link.label}"
         note(session, actor, link.survey, "asked", told, before=before)
-
-
-def set_register(
-    session: Session, *, actor: Actor, survey: Survey, figure: RegisterFigure | None
-) -> None:
-    """Type the eleventh indicator, or take it away; raises ``survey.register``, ``.published``."""
-    lock(session, survey)
-    if figure and not (figure.text and 0 <= figure.part <= figure.whole > 0):
-        raise DomainError("survey.register")
-    if figure == (before := queries.register_figure(survey)):
-        return
-    typed = (figure.text, figure.part, figure.whole) if figure else ("", None, None)
-    survey.register_text, survey.register_part, survey.register_whole = typed
-    told = f"angav {figure.part} av {figure.whole} för" if figure else "tog bort"
-    earlier = asdict(before) if before else {}
-    note(session, actor, survey, "register", f"{told} indikator 11", before=earlier)
 
 
 def readiness(survey: Survey) -> domain.Readiness:

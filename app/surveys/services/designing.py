@@ -24,7 +24,7 @@ def start(session: Session, *, actor: Actor, year: int, title: str, national: bo
 
     Participants get a link for each of the year's initiatives, other groups one each.
     """
-    questions = catalogue.QUESTIONS if national else ()
+    questions = (*catalogue.QUESTIONS, *catalogue.SUGGESTED) if national else ()
     made = create(
         session, actor=actor, year=year, title=title, groups=catalogue.GROUPS, questions=questions
     )
@@ -79,7 +79,13 @@ def save_question(
     Raises:
         DomainError: ``survey.not_draft``, what :func:`domain.check_question` raises, a conflict.
     """
-    lock(session, survey, draft=True)
+    lock(session, survey)
+    # How a question is counted is never shown to those who answer, and can be put right later.
+    positive, indicator = question.positive, question.indicator
+    if question not in (
+        replace(q, positive=positive, indicator=indicator) for q in survey.questions
+    ):
+        lock(session, survey, draft=True)
     group = db.required(survey.groups.get(question.group))
     question = replace(question, key=question.key or _own_key())
     domain.check_question(question, survey.questions)
@@ -93,6 +99,7 @@ def save_question(
         both = ("text", "Fråga", question.text, row.text)
         editing.ensure_current(session, survey, version=version, fields=[both])
         before = [("Fråga", row.text), ("Svarsalternativ", ", ".join(row.answers))]
+        before.append(("Nyckeltal", ", ".join(row.question.highest)))
         for name, value in asdict(question).items():
             setattr(row, name, value)
         flag_modified(survey, "title")  # a new version, for whoever has the old words before them

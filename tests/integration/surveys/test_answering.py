@@ -115,7 +115,8 @@ def test_a_link_says_when_it_takes_no_answers(
     link.survey.last_day = date(2017, 2, 15)
     page = phone.get(f"/svara/{link.code}")
     assert "har inte öppnat" in phone.get(f"/svara/{draft.code}").words
-    assert phone.get("/svara/finnsinte").status_code == 404
+    assert "felskriven" in phone.get("/svara/finnsinte").words
+    assert phone.post(f"/svara/{draft.code}%20", without_token=True).status_code == 409
     assert "Stäng eller förläng" not in client.get("/oversikt").words
 
     clock.stop("2017-02-16T00:01")

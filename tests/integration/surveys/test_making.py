@@ -1,5 +1,6 @@
 """Making a survey, and who reaches its links."""
 
+from dataclasses import replace
 from datetime import date
 from functools import partial
 
@@ -12,8 +13,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.settings import full_address
 from app.surveys import queries, services
 from app.surveys.domain import SurveyEvent, catalogue
-from app.surveys.domain.counting import RegisterFigure
-from app.surveys.services import answering
+from app.surveys.services import answering, designing
 from tests.factories import surveys
 from tests.factories.reports import create_initiative
 from tests.factories.surveys import FIRST, page_of, survey_page
@@ -43,7 +43,7 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
 
     page = send(client, "/enkater/ny")
     (first,) = queries.every(db_session)
-    assert first.questions == list(catalogue.QUESTIONS)
+    assert first.questions == [*catalogue.QUESTIONS, *catalogue.SUGGESTED]
     assert links(first)[:3] == [
         ("ongoing", "Vägen vidare"),
         ("ended", "Vägen vidare"),
@@ -84,6 +84,7 @@ def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, clien
     client.post(f"{group}/ordning", data={"order": f"{food.key},{again.key}"})
     assert "1. Mat? Dålig God" in client.get(f"{group}/prova").words
 
+    assert "Remittenter och Styrelse har inga frågor" in client.get(f"{home}/steg/oppna").words
     assert "Enkäten är öppen" in send(client, f"{home}/steg/oppna").words
     assert "går inte längre" in send(client, new, text="En till?").words
     assert client.post(f"{home}/ta-bort").status_code == 422
@@ -154,20 +155,47 @@ def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, 
             remove(db_session, actor=director)
 
 
-def test_the_eleventh_indicator_is_typed_as_part_and_whole(db_session, client, director, link):
-    address = f"{survey_page(link)}/indikator-11"
-    for wrong in ({"part": "9", "whole": "8"}, {"whole": "8"}, {"part": "0", "whole": "0"}):
-        assert send(client, address, text="I arbete", **wrong).status_code == 422
+def test_a_national_question_that_is_pasted_from_word_is_still_national(
+    db_session, client, director
+):
+    link = surveys.drafted(db_session, director)
+    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    points = "\n".join(f"•\t{one}".replace(" ", "\u00a0") for one in FIRST.answers)
 
-    assert (
-        "I arbete: 28 av 92" in send(client, address, text="I arbete", part="28", whole="92").words
+    page = send(
+        client, address, text=FIRST.text.replace(" ", "\u202f"), scale="own", answers=points
     )
-    send(client, address)
 
-    surveys.closed(db_session, director, link)
-    assert queries.counted(db_session, 2017)[0].register == RegisterFigure("I arbete", 28, 92)
-    send(client, address, part="", whole="")
-    assert queries.counted(db_session, 2017)[0].register is None
+    assert link.survey.questions[0] == FIRST
+    assert "Nyckeltalet räknar ”För det mesta” och ”Alltid”." in page.words
+
+
+def test_those_who_do_not_know_are_never_counted_as_the_best_answer(db_session, client, director):
+    link = surveys.drafted(db_session, director)
+    address = f"{survey_page(link)}/grupp/staff/fraga/ny"
+    typed = {"text": "Hur var det?", "scale": "own", "answers": "Dåligt\nBra\nVet ej."}
+
+    assert "”Vet ej.” är varken bra eller dåligt" in send(client, address, **typed).words
+    assert "Den har inget nyckeltal" in send(client, address, positive="0", **typed).words
+
+
+def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
+    db_session, client, director, link
+):
+    address = f"{survey_page(link)}/grupp/ongoing/fraga/{FIRST.key}"
+    assert address in client.get(f"{survey_page(link)}/grupp/ongoing").text
+
+    client.post(address, data=client.get(address).form() | {"positive": "3", "text": "Annat?"})
+
+    assert link.survey.questions[0] == replace(FIRST, positive=3)
+    with pytest.raises(DomainError, match="not_draft"):
+        designing.save_question(
+            db_session,
+            actor=director,
+            survey=link.survey,
+            question=replace(FIRST, text="Annat?"),
+            version=link.survey.version_id,
+        )
 
 
 def test_an_owner_reaches_the_links_of_their_own_initiative_only(
