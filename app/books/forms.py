@@ -1,5 +1,6 @@
 """The forms of the books: a file, its period, its places, an own line and a typed year."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
@@ -17,6 +18,7 @@ from app.books.queries import PlaceNames
 from app.books.services import NEW_LINE, TYPED_WORDS, Period
 from app.kernel.forms import Day, Form, Money, Text, Version, Whole, chosen_id
 
+_PLANNED = "budget:"
 _ANY = [Optional()]
 _NOT_NEGATIVE = [Optional(), NumberRange(0, message="Skriv det utan minus.")]
 
@@ -28,6 +30,11 @@ class FileForm(Form):
         "Fil från den som bokför",
         [FileRequired("Välj en fil.")],
         description="SIE-fil (helst typ 4) eller saldolista i Excel eller CSV, högst 25 MB.",
+    )
+    keep = BooleanField(
+        "Spara själva filen åt revisorerna",
+        default=True,
+        description="Verifikationerna kan nämna personer. Bara kansliet och revisorerna ser filen.",
     )
 
 
@@ -107,21 +114,26 @@ class PlacingForm(ActForm):
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
     rows: list[PlaceRow]
+    planned: Mapping[str, str]
 
     def places(self) -> dict[str, Place]:
         """Return what was chosen, by key."""
-        return {
-            row.key: Place(
-                row.line.data or None,
-                (chosen_id(row.initiative.data) or None) if row.initiative else None,
-            )
-            for row in self.rows
-            if row.line.raw_data
-        }
+        return {row.key: self._place(row) for row in self.rows if row.line.raw_data}
+
+    def _place(self, row: PlaceRow) -> Place:
+        line, chosen = row.line.data or None, (row.initiative and row.initiative.data) or ""
+        if not chosen.startswith(_PLANNED):
+            return Place(line, chosen_id(chosen) or None)
+        name = chosen.removeprefix(_PLANNED)
+        return Place(self.planned.get(name, line), None, name)  # or the two would never meet
 
 
 def placing_form(
-    book: Book, suggested: dict[str, Place], names: PlaceNames, near: dict[int, str]
+    book: Book,
+    suggested: dict[str, Place],
+    names: PlaceNames,
+    near: dict[int, str],
+    planned: Mapping[str, str],
 ) -> PlacingForm:
     """Return the form of one book, with ``suggested`` where nobody has answered."""
     places, ledger = suggested | book.places, book.ledger
@@ -139,14 +151,17 @@ def placing_form(
             for one, name in names.initiatives.items()
             if (is_cost and one in near) or one == place.initiative_id
         }
+        for name in filter(None, (*(planned if is_cost else ()), place.planned)):
+            offered[_PLANNED + name] = f"{name} (i budgeten)"
         if offered:
             fields[_field("insats", key)] = SelectField(
                 f"Insats för {called}",
                 [Optional()],
                 choices={"": "Ingen"} | offered,
-                default=str(place.initiative_id or ""),
+                default=str(place.initiative_id or (place.planned and _PLANNED + place.planned)),
             )
     form: PlacingForm = type("Placing", (PlacingForm,), fields)(version=book.version_id)
+    form.planned = planned
     for field in form:
         field.flags.optional = False
     year = ledger.years[book.year_index]

@@ -4,8 +4,16 @@ from datetime import date
 from functools import cached_property
 from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
-from sqlalchemy.orm import Mapped, mapped_column, relationship
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    ForeignKey,
+    Index,
+    LargeBinary,
+    UniqueConstraint,
+    text,
+)
+from sqlalchemy.orm import Mapped, column_property, mapped_column, relationship
 
 from app.books.domain import STATE_TAGS, BookState, Chart, charts
 from app.books.domain.ledger import Ledger, dimension_of
@@ -17,7 +25,7 @@ _IN_USE = text("state = 'in_use'")
 
 
 class Book(Base):
-    """The balances of one file. The file itself is not kept: its vouchers may name people."""
+    """The balances of one file."""
 
     __tablename__ = "book"
     __table_args__ = (
@@ -34,6 +42,9 @@ class Book(Base):
     filename: Mapped[str]
     sha256: Mapped[str]
     content: Mapped[dict[str, Any]]  # a ``Ledger``
+    # The file itself, packed, if the office wanted it kept. Here, so that it goes with the book.
+    packed: Mapped[bytes | None] = mapped_column(LargeBinary, deferred=True)
+    has_file: Mapped[bool] = column_property(packed.is_not(None))
     read_on: Mapped[date]
     read_by: Mapped[str]
     ends_on: Mapped[date | None]  # None until somebody has said whose books these are, and when
@@ -54,7 +65,7 @@ class Book(Base):
     @property
     def places(self) -> dict[str, Place]:
         """Return where its accounts and objects belong, by their keys."""
-        return {one.key: Place(one.line, one.initiative_id) for one in self.placements}
+        return {one.key: Place(one.line, one.initiative_id, one.planned) for one in self.placements}
 
     @property
     def to_place(self) -> list[str]:
@@ -109,6 +120,7 @@ class Placement(Base):
     key: Mapped[str]
     line: Mapped[str | None]
     initiative_id: Mapped[int | None] = mapped_column(ForeignKey("initiative.id"), index=True)
+    planned: Mapped[str] = mapped_column(default="")
 
 
 class OwnLine(Base):

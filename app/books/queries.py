@@ -9,7 +9,7 @@ from functools import cache
 from itertools import product
 from typing import NamedTuple, Self
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import Select, func, literal, null, select, union_all
 from sqlalchemy.orm import Session
 
 from app.applications.domain import Direction
@@ -40,14 +40,29 @@ def lines(session: Session) -> dict[str, Line]:
 
 
 def _lines(session: Session) -> dict[str, Line]:
-    members = session.execute(
-        select(MemberOrganisation.id, MemberOrganisation.name)
-        .where(MemberOrganisation.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY]))
-        .order_by(MemberOrganisation.position)
+    return all_lines(
+        Line(own_key(one.id), one.name, one.section)
+        if one.section
+        else member_line(one.id, one.name)
+        for one in db.rows(session, _added_lines())
     )
-    added = [member_line(member_id, name) for member_id, name in members]
-    own = session.scalars(select(OwnLine).order_by(OwnLine.id))
-    return all_lines([*added, *(Line(own_key(one.id), one.name, one.section) for one in own)])
+
+
+@db.prepared
+def _added_lines() -> db.Statement:
+    """Return the members, who have no section of their own choice, and then the own lines."""
+    member = MemberOrganisation
+    own = select(
+        OwnLine.id,
+        OwnLine.name,
+        OwnLine.section,
+        literal(1).label("kind"),
+        OwnLine.id.label("place"),
+    )
+    members = select(member.id, member.name, null(), literal(0), member.position).where(
+        member.party_type.in_([PartyType.REGION, PartyType.MUNICIPALITY])
+    )
+    return union_all(own, members).order_by("kind", "place")
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +78,7 @@ class _PlaceRow(NamedTuple):
     key: str
     line: str | None
     initiative_id: int | None
+    planned: str
 
 
 @db.prepared
@@ -74,7 +90,7 @@ def _used(*, first: date, last: date) -> Select[Book]:
 @db.prepared
 def _placements(*, book_ids: Sequence[int]) -> db.Statement:
     said = Placement.book_id, Placement.key, Placement.line, Placement.initiative_id
-    return select(*said).where(Placement.book_id.in_(book_ids))
+    return select(*said, Placement.planned).where(Placement.book_id.in_(book_ids))
 
 
 def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
@@ -86,7 +102,7 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
         places: dict[int, dict[str, Place]] = {one.id: {} for one in found}
         place = cache(Place)  # most accounts stand on the same few lines
         for one in db.read(session, _PlaceRow, _placements(book_ids=[*places])):
-            places[one.book_id][one.key] = place(one.line, one.initiative_id)
+            places[one.book_id][one.key] = place(one.line, one.initiative_id, one.planned)
         for year in unread:
             own = (book for book in found if book.ends_on.year == year)
             read[year] = [_Placed(book, places[book.id]) for book in own]
@@ -226,8 +242,11 @@ def earlier_places(session: Session, found: Book) -> dict[str, Place]:
     return places
 
 
-def suggestions(session: Session, found: Book) -> dict[str, Place]:
-    """Return where the accounts and objects that are new probably belong."""
+def suggestions(
+    session: Session, found: Book, planned: Mapping[str, str] | None = None
+) -> dict[str, Place]:
+    """Return where what is new probably belongs; ``planned`` is the budget's lines by name."""
+    planned = planned or {}
     known, ledger, near = lines(session), found.ledger, _near(session, found)
     running = {one.id: one.name for one in near}
     kinds = {
@@ -242,6 +261,9 @@ def suggestions(session: Session, found: Book) -> dict[str, Place]:
         if initiative_id and not charts.says_direction(ledger, key):
             line = kinds[initiative_id]
         places[key] = Place(line, initiative_id)
+        row = charts.suggested_initiative(name, {one: one for one in planned})
+        if row and not initiative_id:
+            places[key] = Place(planned[row], None, row)
     return places
 
 
@@ -310,7 +332,8 @@ class PlaceNames:
     def __call__(self, place: Place) -> str:
         """Return a place in words."""
         line = self.lines[place.line].name if place.line else "Samma rad som kontot"
-        return ", ".join(filter(None, (line, self.initiatives.get(place.initiative_id or 0))))
+        initiative = self.initiatives.get(place.initiative_id or 0, place.planned)
+        return ", ".join(filter(None, (line, initiative)))
 
 
 def own_lines(session: Session) -> Sequence[OwnLine]:

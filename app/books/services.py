@@ -2,6 +2,7 @@
 
 import hashlib
 import re
+import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import date
@@ -36,6 +37,8 @@ TYPED_WORDS = {
 
 # Asked with the key of an own line: what else has amounts on it ("budgeten för 2027"), or nothing.
 line_users: Hook[[Session, str], str] = Hook("line_users")
+# Asked with a year: the line of each initiative that its budget has by name only.
+planned_initiatives: Hook[[Session, int], Mapping[str, str]] = Hook("planned_initiatives")
 _note = history.Noting("book")
 
 
@@ -46,12 +49,20 @@ class Brought:
     filename: str
     sha256: str
     ledger: Ledger
+    packed: bytes | None
 
 
-def read(filename: str, content: bytes) -> Brought:
+def read(filename: str, content: bytes, *, keep: bool = True) -> Brought:
     """Return what a book would hold of a file; raises DomainError with the cause."""
     ledger = checks.to_keep(documents.read(content))
-    return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), ledger)
+    packed = zlib.compress(content) if keep else None
+    return Brought(clean_filename(filename), hashlib.sha256(content).hexdigest(), ledger, packed)
+
+
+def planned(session: Session, book: Book) -> dict[str, str]:
+    """Return the line of each initiative that only the budget of a book's year has."""
+    answers = planned_initiatives(session, book.ends_on.year) if book.ends_on else ()
+    return {name: line for answer in answers for name, line in answer.items()}
 
 
 def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
@@ -80,6 +91,7 @@ def add(session: Session, *, actor: Actor, brought: Brought) -> Book:
         filename=brought.filename,
         sha256=brought.sha256,
         content=ledger.stored(),
+        packed=brought.packed,
         read_on=clock.today(),
         read_by=actor.name,
         chart=charts.chart_of(ledger),
@@ -136,7 +148,7 @@ def _put(book: Book, key: str, place: Place) -> None:
     row = next((one for one in book.placements if one.key == key), None)
     if row is None:
         book.placements.append(row := Placement(key=key))
-    row.line, row.initiative_id = place.line, place.initiative_id
+    row.line, row.initiative_id, row.planned = place.line, place.initiative_id, place.planned
 
 
 def _placed_if_done(session: Session, actor: Actor, book: Book) -> None:
@@ -227,6 +239,13 @@ def remove(session: Session, *, actor: Actor, book: Book, version: int) -> None:
         raise DomainError("transition.not_allowed")
     _note(session, actor, book, "remove", f"tog bort filen {book.filename}", gone=True)
     session.delete(book)
+
+
+def forget_file(session: Session, *, actor: Actor, book: Book, version: int) -> None:
+    """Remove the file itself with its vouchers; the balances stay."""
+    _lock(session, book, version)
+    book.packed = None
+    _note(session, actor, book, "forget", f"gallrade filen {book.filename}; saldona finns kvar")
 
 
 def _refuse_twice(session: Session, name: str, section: Section, own: str = "") -> None:

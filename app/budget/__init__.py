@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.applications.queries.deciding import budgeted
-from app.books.services import line_users
+from app.books.services import line_users, planned_initiatives
 from app.budget import domain, policies, queries
 from app.budget.routes import consulting, contributions, outlook, versions
 from app.budget.services import adopting
@@ -26,6 +26,7 @@ def init_app(app: Flask) -> None:
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
     line_users.subscribe(queries.line_used)
+    planned_initiatives.subscribe(queries.planned)
     tasks.subscribe(versions.tasks)
     case_panels.subscribe(versions.case_panel)
     for label, name, order, more in _PLACES:

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, TypeAlias, TypeVar
 
 from werkzeug.datastructures import MultiDict
-from wtforms import BooleanField, Field, RadioField, SelectField
+from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.books.domain.lines import Line
-from app.budget.domain import pasting, sharing
+from app.budget.domain import SENTENCES, pasting, sharing
 from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
-from app.budget.domain.plan import MOST_ROWS, YEARS, Amounts, Item, folded
+from app.budget.domain.plan import FRAME_LINES, MOST_ROWS, YEARS, Amounts, Item, folded
 from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, Request, Standing
 from app.economy.domain import GIROS
 from app.kernel import clock, reading
-from app.kernel.errors import DomainError
 from app.kernel.forms import (
     Day,
     EmailAddress,
@@ -34,6 +33,7 @@ F = TypeVar("F", bound=Form)
 Sent: TypeAlias = "MultiDict[str, str] | None"
 _MESSAGE, _VIEW = 2000, 10_000  # characters
 _NAME = 120
+_TWICE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn."
 
 
 def _with(kind: type[F], fields: Mapping[str, Field], *args: Any, **data: Any) -> F:
@@ -67,47 +67,70 @@ class BudgetForm(ActForm):
     )
     whole = BooleanField("Tabellen är hela budgeten: töm de rader som inte finns med", default=True)
 
+    stated = HiddenField()  # the result that a pasted table says it has, in öre
+
     items: Sequence[Item]
     lines: Mapping[str, Line]
     extra: range
+    planned: Sequence[Item]
 
     def _years(self, names: Iterable[str]) -> tuple[int, ...]:
         return tuple(self[name].data or 0 for name in names)
 
-    def amounts(self) -> Amounts:
-        """Return what is typed; raises DomainError on a new row that cannot be told apart."""
+    def typed(self) -> dict[str, Any]:
+        """Return what is typed; what is wrong with the new rows is told beside their fields."""
         found = {item: self._years(map(item.field, YEARS)) for item in self.items}
+        reserved = [item.name for item in self.planned if self[f"own-{item.key}"].data]
+        there = {_choice(item): item for item in self.items if item.name}
         for row in (f"new-{number}" for number in self.extra):
             years = self._years(f"{row}-{at}" for at in YEARS)
-            item = Item(self[f"{row}-line"].data or "", self[f"{row}-name"].data or "")
+            name, line = self[f"{row}-name"], self[f"{row}-line"]
+            item = Item(line.data or "", name.data or "")
             if not any(years):
                 continue
-            if not item.name:
-                raise DomainError("budget.no_name", field=f"{row}-name")
-            if not item.line:
-                raise DomainError("budget.no_line", field=f"{row}-line", row=item.name)
-            if any(one == item or one.is_same(item) for one in found):
-                raise DomainError("budget.twice", field=f"{row}-name", row=item.name)
-            found[item] = years
-        return found
+            if known := there.get(item.line):
+                found[known] = tuple(map(sum, zip(found[known], years, strict=True)))
+            elif not item.name:
+                name.errors = ["Skriv vad den nya raden heter."]
+            elif not item.line:
+                line.errors = [SENTENCES["budget.no_line"].format(row=item.name)]
+            elif any(one == item or one.is_same(item) for one in found):
+                name.errors = [_TWICE.format(row=item.name)]
+            else:
+                found[item] = years
+                reserved += [item.name] * self[f"{row}-own"].data
+        return {"amounts": found, "reserved": reserved, "comment": self.comment.data or ""}
 
-    def with_pasted(self, sent: MultiDict[str, str], rows: Mapping[str, Mapping[int, int]]) -> Any:
+    def with_pasted(self, sent: MultiDict[str, str], pasted: pasting.Pasted) -> Any:
         """Return what was sent with pasted rows in their places; unknown ones become new rows."""
         typed, known = MultiDict(sent), pasting.names(self.items, self.lines)
-        typed["pasted"], years = "", {at for one in rows.values() for at in one}
+        typed["pasted"], years = "", {at for one in pasted.rows for at in one.amounts}
+        typed["stated"] = (
+            str(pasted.result) if self.whole.data and pasted.result is not None else ""
+        )
         if self.whole.data:
             for name in (item.field(at) for item in self.items for at in years):
                 typed[name] = ""
         free = max((at + 1 for at in self.extra if typed.get(f"new-{at}-name")), default=0)
         sums: dict[str, int] = {}
-        for label, amounts in rows.items():
-            if (item := known.get(folded(label))) is None:
-                typed[f"new-{free}-name"], free = label, free + 1
-            for at, ore in amounts.items():
-                name = item.field(at) if item else f"new-{free - 1}-{at}"
-                sums[name] = sums.get(name, 0) + ore
+        rows: dict[tuple[str, bool], str] = {}
+        for row in pasted.rows:
+            item = None if row.odd else known.get(folded(row.label))
+            if item is None and (row.label, row.odd) not in rows:
+                new = rows[row.label, row.odd] = f"new-{free}"
+                likely, free = pasting.likely(row, self.items, self.lines), free + 1
+                typed[f"{new}-name"] = row.label
+                typed[f"{new}-line"] = _choice(likely) if likely else ""
+            for at, ore in row.amounts.items():
+                name = item.field(at) if item else f"{rows[row.label, row.odd]}-{at}"
+                sums[name] = sums.get(name, 0) + abs(ore)
                 typed[name] = kronor(sums[name], unit=False) if sums[name] else ""
         return typed
+
+
+def _choice(item: Item) -> str:
+    """Return a line, or an initiative on it, as a new row chooses it."""
+    return f"{item.line}:{item.key}" if item.name else item.line
 
 
 def _whole_kronor(_form: Form, field: Field) -> None:
@@ -133,6 +156,7 @@ def budget_form(
     lines: Mapping[str, Line],
     sent: Sent,
     more: int,
+    reserved: Collection[str],
     **data: Any,
 ) -> BudgetForm:
     """Return the form with a row for each of ``amounts``, and at least ``more`` new rows."""
@@ -144,13 +168,25 @@ def budget_form(
         for at in YEARS
     }
     choices = {"": "Välj rad"} | {key: one.name for key, one in lines.items()}
+    named = [item for item in amounts if item.name and item.line in FRAME_LINES]
+    choices |= {_choice(item): f"Insatsen {item.name}" for item in named}
+    planned = [item for item in named if item.is_planned]
+    for item in planned:
+        fields[f"own-{item.key}"] = BooleanField(item.name, default=item.name in reserved)
     for number in extra:
+        fields[f"new-{number}-own"] = BooleanField("En insats som inte söks")
         fields[f"new-{number}-name"] = Text(f"Namn på ny rad {number + 1}", limit=_NAME)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
         fields |= {f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in YEARS}
     form = _with(BudgetForm, fields, sent, **data)
-    form.items, form.lines, form.extra = list(amounts), lines, extra
+    form.items, form.lines, form.extra, form.planned = list(amounts), lines, extra, planned
     return form
+
+
+class TieForm(Form):
+    """What a row of the budget is called by a § or in the books."""
+
+    same_as = SelectField("Är samma insats som", default="")
 
 
 class ProposeForm(ActForm):
@@ -268,10 +304,10 @@ def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: 
     return _with(SendOutForm, fields, **data)
 
 
-class LinkForm(ActForm):
-    """Where a new link goes."""
+class AddressForm(ActForm):
+    """Where a reminder or a new link goes."""
 
-    email = EmailAddress("E-post", "Skriv adressen som länken ska gå till.")
+    email = EmailAddress("E-post", "Skriv adressen som mejlet ska gå till.")
 
 
 class AnswerForm(ActForm):

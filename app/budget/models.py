@@ -54,6 +54,7 @@ class Budget(Base):
     number: Mapped[int]
     state: Mapped[BudgetState] = mapped_column(default=BudgetState.DRAFT)
     comment: Mapped[str] = mapped_column(default="")
+    reserved: Mapped[list[Any]] = mapped_column(default=list)  # as ``Plan`` has it
     clause: Mapped[str] = mapped_column(default="")  # that it was put before the board with
     held: Mapped[bool] = mapped_column(default=False)  # by a frozen verksamhetsplan
     reference: Mapped[str] = mapped_column(default="")  # "§ 45"
@@ -92,6 +93,7 @@ class BudgetLine(Base):
     initiative_id: Mapped[int | None] = mapped_column(
         ForeignKey("initiative.id", ondelete="SET NULL"), index=True
     )
+    same_as: Mapped[str] = mapped_column(default="")  # may change when the version is adopted
     ore: Mapped[int] = mapped_column(BigInteger)
     next_ore: Mapped[int] = mapped_column(BigInteger)
     last_ore: Mapped[int] = mapped_column(BigInteger)
@@ -99,7 +101,7 @@ class BudgetLine(Base):
     @property
     def item(self) -> Item:
         """Return the row."""
-        return Item(self.line, self.name, self.initiative_id)
+        return Item(self.line, self.name, self.initiative_id, self.same_as)
 
 
 class ContributionYear(Base):
@@ -187,7 +189,7 @@ class Consultation(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     year: Mapped[int] = mapped_column(ForeignKey("budget_year.year"), unique=True)
     budget_id: Mapped[int] = mapped_column(ForeignKey("budget.id"))
-    amounts: Mapped[list[Any]]  # [line, name, öre of three years]
+    amounts: Mapped[list[Any]]  # [line, name, initiative, öre of three years]
     proposal_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
     message: Mapped[str]
     sent_on: Mapped[date]

@@ -41,6 +41,23 @@ def mail_request(
     queue_letter(session, letter, found, _attached(file))
 
 
+def mail_reminder(
+    session: Session, found: ContributionYear, email: str, file: FileVersion, ore: int
+) -> None:
+    """Mail what is still owed of a request, which is attached again."""
+    said = file.data or {}
+    letter = _to_member(
+        said["mottagare"],
+        email,
+        f"Påminnelse om medlemsbidrag för {found.year}",
+        f"{kronor(ore)} av ert bidrag för {found.year} skulle ha betalats senast den "
+        f"{said['senast']}, men har inte kommit in. Betala till {found.giro.lower()} och märk "
+        f"betalningen ”{said['referens']}”.",
+        "Har ni redan betalat kan ni bortse från det här. Vår begäran är bifogad.",
+    )
+    queue_letter(session, letter, found, _attached(file))
+
+
 def mail_withdrawn(
     session: Session, found: ContributionYear, entry: ContributionEntry, member: str
 ) -> None:

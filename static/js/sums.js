@@ -10,7 +10,7 @@ export function start(place) {
   const all = (/** @type {string} */ name) => /** @type {HTMLElement[]} */ ([...place.querySelectorAll(name)]);
   const count = () => {
     const rows = all("[data-line]").map((row) => ({
-      line: row.dataset.line || row.querySelector("select").value,
+      line: row.dataset.line || row.querySelector("select").value.split(":")[0],
       years: [...row.querySelectorAll("input.input-num")].map((one) => ore(/** @type {HTMLInputElement} */ (one).value) ?? NaN),
     }));
     for (const sum of all("[data-signs]")) {

@@ -30,7 +30,7 @@ def _initiatives(session: Session) -> list[dict[str, Any]]:
 
 
 BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
-    **dict.fromkeys(("books.show", "books.period", "books.place"), _books),
+    **dict.fromkeys(("books.show", "books.period", "books.place", "books.original"), _books),
     **dict.fromkeys(("books.year", "books.workbook", "books.type_year"), _years),
     "books.line": _lines,
     "books.initiative": _initiatives,

@@ -43,7 +43,9 @@ BY_ENDPOINT: dict[str, Callable[[Session], Values]] = {
         for name in ("show", "write", "propose", "enter", "workbook", "word")
     },
     **dict.fromkeys(("contributions.share_out", "contributions.ask"), _in(1)),
-    **dict.fromkeys(("contributions.member", "contributions.decide"), _members(0)),
+    **dict.fromkeys(
+        ("contributions.member", "contributions.decide", "contributions.remind"), _members(0)
+    ),
     "contributions.letter": _letters,
     "consultation.year": _in(0, 1),
     **dict.fromkeys(("consultation.proposal", "consultation.annex"), _in(1)),

@@ -47,7 +47,10 @@ _ACCOUNT = re.compile(
 _SUM = re.compile(r"(?:del)?summa\b|s:a\b|total|beräknat resultat", re.IGNORECASE)
 _CREDIT = re.compile(r"\((.+)\)(?: ?kr)?|(.*\d) ?(?:-|k|cr)(?: ?kr)?")
 # As a spreadsheet writes what it has computed: -69312.10000000001, 2.28249E+05.
-_COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{7,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
+_COMPUTED = re.compile(r"-?\d{1,13}(?:[.,]\d{4,}|(?:[.,]\d+)?e[-+]?\d\d?)", re.ASCII)
+_GROUPS = re.compile(
+    r"(?<![\d.,])\d{1,3}(?:[ .,']\d{3})+(?=[.,]\d{4})"
+)  # of thousands, before such decimals
 _DAY = re.compile(r"\b(?:20\d\d-\d\d-\d\d|20\d{6}|\d\d?[/.]\d\d?[/. ]20\d\d)\b")
 _MONTH = re.compile(r"\b(20\d\d)-?(0[1-9]|1[0-2])\b")
 _YEAR = re.compile(r"\b20\d\d\b")
@@ -129,8 +132,9 @@ def _ore(cell: str) -> int:
         return 0
     credit = _CREDIT.fullmatch(text)
     text = (credit[1] or credit[2]) if credit else text
-    if _COMPUTED.fullmatch(text):
-        text = f"{Decimal(text.replace(',', '.')):.4f}".removesuffix("00")
+    plain = _GROUPS.sub(lambda found: re.sub(r"\D", "", found[0]), text.removesuffix(" kr"), 1)
+    if _COMPUTED.fullmatch(plain):
+        text = f"{Decimal(plain.replace(',', '.')):.4f}".removesuffix("00")
     ore = reading.ore(f"{text} kr" if text[-1].isdigit() else text)
     return -abs(ore) if credit else ore
 

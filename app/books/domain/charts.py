@@ -2,11 +2,13 @@
 
 import re
 from collections.abc import Mapping
+from typing import TypeVar
 
 from app.books.domain import Chart
 from app.books.domain.ledger import Ledger, dimension_of, is_balance
 from app.books.domain.lines import NOTES, Line, Section, all_lines, is_member
 
+K = TypeVar("K")
 # How an account's number begins, by line; the longest beginning wins.
 _BOTH = {
     "fixed_assets": "10 11 12 13",
@@ -76,11 +78,12 @@ _WORDS = {
     "structural": r"struktur",
     "individual": r"individ|insats|köp av (?:huvud)?verksamhet",
     "audit": r"revis",
-    "accounting": r"redovisning|bokföring",
+    "accounting": r"redovisning|bokföring|ekonomitjänst",
     "board": r"styrelse",
     "education": r"utbildning|konferens",
     "rent": r"lokal",
-    "administration": r"\badm",
+    "administration": r"\badm|^kansli\w*$",
+    "staff": r"^(?:personal|löner?)$",
     "vat": r"moms",
     "suppliers": r"leverantör",
     "prepaid": r"förutbetal\w+ (?:bidrag|intäkt)",
@@ -128,16 +131,28 @@ def fitting(ledger: Ledger, key: str, lines: Mapping[str, Line]) -> list[Line]:
 def suggested_line(ledger: Ledger, chart: Chart, key: str, lines: Mapping[str, Line]) -> str | None:
     """Return the key of a line; an object gets one by its name only."""
     section, name = section_of(ledger, chart, key), ledger.names.get(key, "").lower()
-    among = [line for line in lines.values() if line.section is section and section in NOTES]
-    named = [line.key for line in among if line.name.lower() == name] or _members(name, among)
-    if len(named) == 1:
-        return named[0]
-    if dimension_of(key):
-        return "state" if section is Section.INCOME and re.search(_WORDS["state"], name) else None
+    if not dimension_of(key):
+        numbered = _by_number(chart, key)
+        return line_by_name(name, section, lines) or (numbered.key if numbered else None)
+    is_state = section is Section.INCOME and re.search(_WORDS["state"], name)
+    return _named(name, _among(section, lines)) or ("state" if is_state else None)
+
+
+def line_by_name(name: str, section: Section | None, lines: Mapping[str, Line]) -> str | None:
+    """Return the line of a section that a name in lower case points at."""
+    among = _among(section, lines)
     keys = {line.key for line in among}
     worded = (one for one, words in _WORDS.items() if one in keys and re.search(words, name))
-    numbered = _by_number(chart, key)
-    return next(worded, numbered.key if numbered else None)
+    return _named(name, among) or next(worded, None)
+
+
+def _among(section: Section | None, lines: Mapping[str, Line]) -> list[Line]:
+    return [line for line in lines.values() if line.section is section and section in NOTES]
+
+
+def _named(name: str, among: list[Line]) -> str | None:
+    named = [line.key for line in among if line.name.lower() == name] or _members(name, among)
+    return named[0] if len(named) == 1 else None
 
 
 def _members(name: str, among: list[Line]) -> list[str]:
@@ -161,7 +176,7 @@ def says_direction(ledger: Ledger, key: str) -> bool:
     return any(re.search("(?i)individ|struktur", ledger.names.get(one, "")) for one in accounts)
 
 
-def suggested_initiative(name: str, initiatives: Mapping[int, str]) -> int | None:
+def suggested_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
     """Return the one initiative that is called as the account or object is, or is named in it."""
     said = _stems(name)
     stems = {key: _stems(one) for key, one in initiatives.items()}

@@ -40,6 +40,7 @@ class Place:
 
     line: str | None = None
     initiative_id: int | None = None
+    planned: str = ""  # instead: the name of an initiative that only the budget has
 
 
 _NOWHERE = Place()
@@ -180,9 +181,9 @@ class Placing:
                 wanted if wanted.section is line.section else line,
                 sign * part,
                 own.initiative_id or place.initiative_id,
-                self.names.get(key) or key.partition(":")[2],
+                own.planned or self.names.get(key) or key.partition(":")[2],
             )
-        yield Post(account, name, line, sign * ore, place.initiative_id)
+        yield Post(account, name, line, sign * ore, place.initiative_id, place.planned)
 
 
 @dataclass(frozen=True, slots=True)

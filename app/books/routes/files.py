@@ -1,5 +1,6 @@
 """A file's way in: dropped, said what it is of, placed, and taken into use."""
 
+import zlib
 from collections.abc import Callable
 from typing import Any
 
@@ -9,12 +10,12 @@ from app.books import forms, queries, services
 from app.books.domain import CHART_WORDS, SENTENCES, WAITING, BookState, checks, showing
 from app.books.domain.outcome import period_words
 from app.books.models import Book
-from app.books.policies import KEEP_BOOKS, SEE_BOOKS
+from app.books.policies import FETCH_FILE, KEEP_BOOKS, SEE_BOOKS
 from app.books.routes import pages
 from app.documents.domain import MAX_UPLOAD
 from app.kernel import db, history
 from app.kernel.authz import acting, requires
-from app.kernel.web import Answer, says_when_too_large, see_done, see_other
+from app.kernel.web import Answer, download, says_when_too_large, see_done, see_other
 from app.kernel.words import capfirst, counted, day_words
 
 _FILE = "/filer/<int:book_id>"
@@ -36,7 +37,8 @@ def bring() -> Answer:
     form = forms.FileForm()
     if form.validate_on_submit():
         with form.refusals():
-            brought = services.read(form.file.data.filename, form.file.data.read())
+            file = form.file.data
+            brought = services.read(file.filename, file.read(), keep=form.keep.data)
             with db.transaction() as session:
                 book = services.add(session, actor=acting(), brought=brought)
             return _onwards(book)
@@ -107,11 +109,13 @@ def place(book_id: int) -> Answer:
     book = queries.book(session, book_id)
     if book.ends_on is None:
         return _onwards(book)
+    planned = services.planned(session, book)
     form = forms.placing_form(
         book,
-        queries.suggestions(session, book),
+        queries.suggestions(session, book, planned),
         queries.PlaceNames.of(session),
         queries.initiatives_near(session, book),
+        planned,
     )
     if form.validate_on_submit() and form.does(
         services.place,
@@ -153,6 +157,15 @@ def show(book_id: int) -> Answer:
     )
 
 
+@pages.get(f"{_FILE}/fil")
+@requires(FETCH_FILE)
+def original(book_id: int) -> Answer:
+    """Give the file as it came."""
+    book = queries.book(db.session(), book_id)
+    content = zlib.decompress(db.required(book.packed))
+    return download(content, filename=book.filename, media_type="application/octet-stream")
+
+
 def _did(act: Callable[..., Any], book_id: int) -> Book:
     book, form = queries.book(db.session(), book_id), forms.ActForm()
     with db.transaction() as session:
@@ -175,6 +188,14 @@ def withdraw(book_id: int) -> Answer:
     """Take a book out of use."""
     _did(services.withdraw, book_id)
     return see_done("Filen används inte längre.", ".show", book_id=book_id)
+
+
+@pages.post(f"{_FILE}/gallra")
+@requires(KEEP_BOOKS)
+def forget(book_id: int) -> Answer:
+    """Remove the file itself, and keep its balances."""
+    _did(services.forget_file, book_id)
+    return see_done("Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id)
 
 
 @pages.post(f"{_FILE}/ta-bort")

@@ -21,8 +21,6 @@ SENTENCES = {
     "budget.negative": "Skriv beloppet för {row} utan minustecken, också när det är en kostnad.",
     "budget.ore": "Skriv beloppet för {row} i hela kronor.",
     "budget.no_line": "Välj vilken rad i årsredovisningen som ”{row}” hör till.",
-    "budget.no_name": "Skriv vad den nya raden heter.",
-    "budget.twice": "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn.",
     "budget.many": "En budget kan ha högst {most} rader.",
     "budget.held": (
         "Versionen ingår i Verksamhetsplan och budget, som är låst. Lås upp dokumentet först."

@@ -5,8 +5,10 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
+from app.budget.domain.plan import Plan
 from app.figures.domain.exhibits import Cell, Chapter, Row, Table
-from app.kernel.words import day_words
+from app.kernel.money import kronor
+from app.kernel.words import day_words, listed
 
 
 class Stance(StrEnum):
@@ -54,7 +56,26 @@ def summary(answers: Sequence[Answer | None]) -> str:
     return f"{len(given)} av {len(answers)} medlemmar har svarat{': ' if said else ''}{said}."
 
 
-def chapters(year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]]) -> list[Chapter]:
+def changes(sent: Plan, now: Plan) -> str:
+    """Say that the answers are about other amounts than the version now has, or nothing."""
+    then, since = ({item[:2]: ore for item, ore in one.amounts.items()} for one in (sent, now))
+    if then == since:
+        return ""
+    results = [
+        f"{year} från {kronor(sent.result(year))} till {kronor(now.result(year))}"
+        for year in now.years
+        if sent.result(year) != now.result(year)
+    ]
+    what = f"har ändrats: {listed(results)}" if results else "är detsamma"
+    return (
+        "Budgeten har ändrats sedan förslaget gick ut, och svaren gäller förslaget som det var då. "
+        f"Resultatet {what}."
+    )
+
+
+def chapters(
+    year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]], changed: str = ""
+) -> list[Chapter]:
     """Return the annex: who said what, and every member's own words."""
     rows = tuple(
         Row(
@@ -68,8 +89,8 @@ def chapters(year: int, sent_on: date, views: Sequence[tuple[str, Answer | None]
     )
     lead = (
         f"Förslaget till budget för {year} gick ut till medlemmarna den {day_words(sent_on)}. "
-        f"{summary([one for _, one in views])}"
-    )
+        f"{summary([one for _, one in views])} {changed}"
+    ).strip()
     table = Table("views", "Medlemmarnas svar", ("Medlem", "Svar", "Datum", "Lämnat av"), rows)
     own = [Chapter(member, (one.text,), level=2) for member, one in views if one and one.text]
     return [Chapter("Medlemssamråd", (lead, table)), *own]

@@ -20,6 +20,7 @@ from app.budget.domain.plan import (
     LUMP,
     Group,
     Item,
+    are_alike,
     group_of,
     in_order,
     is_contribution,
@@ -74,11 +75,6 @@ class Entry:
     line: Line
     label: str
     posts: list[Post] = field(default_factory=list)
-
-    @property
-    def key(self) -> str:
-        """Return its name in an address."""
-        return self.item.field(0).removesuffix("-0")
 
     def of(self, column: Column) -> list[Post]:
         """Return the posts of one cell."""
@@ -167,6 +163,12 @@ class Sum:
     weight: Weight = Weight.SUM
     columns: Sequence[Column] = tuple(COLUMN_WORDS)
 
+    @property
+    def planned(self) -> Item | None:
+        """Return the budget's row, if this is one initiative that the budget has by name only."""
+        own = self.posts(Column.BUDGET) if self.weight is Weight.PLAIN else ()
+        return next((post.item for _, post, _ in own if post.item.is_planned), None)
+
     def posts(self, column: Column) -> list[tuple[Entry, Post, int]]:
         """Return the posts of one cell, each with the öre that it counts for."""
         parts = self.parts if column in self.columns else ()
@@ -196,6 +198,22 @@ class Outlook:
             return f"{budget} Ingen bokföring är inläst."
         return f"{budget} Bokfört till och med {self.booked_to}."
 
+    @property
+    def unbudgeted(self) -> list[str]:
+        """Return the initiatives that are granted or booked, and that the budget has no row for."""
+        return [one.label for one in self.entries if one.item.name and not one.of(Column.BUDGET)]
+
+    @property
+    def doubles(self) -> list[tuple[Entry, str]]:
+        """Return rows that only the budget has, each with such an initiative of a similar name."""
+        alone = [
+            one
+            for one in self.entries
+            if one.item.is_planned and not (one.of(Column.GRANTED) or one.of(Column.BOOKED))
+        ]
+        others = self.unbudgeted
+        return [(one, name) for one in alone for name in others if are_alike(one.label, name)]
+
     def by_line(self, column: Column = Column.FORECAST) -> dict[str, int]:
         """Return a column by the key of the line."""
         found: dict[str, int] = {}
@@ -224,7 +242,7 @@ class Outlook:
             own = [(e, shown_sign(e.line)) for e in self.entries if group_of(e.line) is group]
             if own:
                 found.append(Sum(f"{group}-rubrik", heading, (), Weight.HEADING))
-                found += [Sum(one.key, one.label, [(one, sign)], Weight.PLAIN) for one, sign in own]
+                found += [Sum(e.item.key, e.label, [(e, sign)], Weight.PLAIN) for e, sign in own]
                 found.append(Sum(group, f"Summa {heading.lower()}", own))
             if group is Group.OWN:
                 costs = [(one, 1) for one in self.entries if one.line.section is Section.COST]
@@ -239,7 +257,7 @@ class Outlook:
         facts = [Column.BUDGET, Column.GRANTED, Column.PAID, Column.BOOKED]
         rows = tuple(
             Row(
-                entry.key,
+                entry.item.key,
                 entry.label,
                 (
                     Cell(COLUMN_WORDS[column]),

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Iterable, Iterator, Mapping
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
@@ -83,29 +84,49 @@ def folded(name: str) -> str:
     return " ".join(name.casefold().split())
 
 
+def are_alike(name: str, other: str) -> bool:
+    """Say whether one name has all the words of the other."""
+    own, others = (set(re.findall(r"\w+", one.casefold())) for one in (name, other))
+    return own <= others or others <= own
+
+
 class Item(NamedTuple):
     """A row of a budget: a whole line, or a named part of it, such as an initiative."""
 
     line: str
     name: str = ""
     initiative_id: int | None = None
+    same_as: str = ""  # what a planned initiative has come to be called by a § or in the books
+
+    @property
+    def key(self) -> str:
+        """Return its name in a form or an address, which no change of the other rows can shift."""
+        if not self.name:
+            return self.line
+        part = self.initiative_id or hashlib.sha256(self.name.encode()).hexdigest()[:10]
+        return f"{self.line}-{part}"
 
     def field(self, at: int) -> str:
-        """Return its name in a form, which no change of the other rows can shift."""
-        part = self.initiative_id or hashlib.sha256(self.name.encode()).hexdigest()[:10]
-        return f"{self.line}-{part}-{at}" if self.name else f"{self.line}-{at}"
+        """Return the name of its field for one of the three years."""
+        return f"{self.key}-{at}"
 
     def label(self, lines: Mapping[str, Line]) -> str:
         """Return what it is called."""
         whole = lines[self.line].name
         return self.name or (f"{whole}, ej fördelat" if self.line in FRAME_LINES else whole)
 
+    @property
+    def is_planned(self) -> bool:
+        """Say whether it is an initiative that has a name, but no agreement in Klubba."""
+        return self.line in FRAME_LINES and bool(self.name) and not self.initiative_id
+
     def is_same(self, other: Item) -> bool:
         """Say whether two are one initiative; it is known by its name until it has been signed."""
         if self.initiative_id and other.initiative_id:
             return self.initiative_id == other.initiative_id
         both = {self.line, other.line} <= set(FRAME_LINES)
-        return both and bool(self.name) and folded(self.name) == folded(other.name)
+        own, others = (folded(one.same_as or one.name) for one in (self, other))
+        return both and bool(own) and (own == others or folded(self.name) == folded(other.name))
 
 
 Amounts = Mapping[Item, tuple[int, ...]]
@@ -165,6 +186,7 @@ class Plan:
     decided_on: date | None
     amounts: Amounts
     lines: Mapping[str, Line]
+    reserved: Collection[str] = ()  # the names of the planned initiatives that nobody applies for
 
     @property
     def adopted(self) -> bool:
@@ -198,9 +220,7 @@ class Plan:
 
     def by_name(self, year: int | None = None) -> dict[str, int]:
         """Return öre of the initiatives that are only planned, or are not followed in Klubba."""
-        return self._summed(
-            year, lambda one: one.name if one.line in FRAME_LINES and not one.initiative_id else ""
-        )
+        return self._summed(year, lambda one: one.name if one.is_planned else "")
 
     def total(self, section: Section, year: int | None = None) -> int:
         """Return the sum of a row of the resultaträkning."""
@@ -210,9 +230,14 @@ class Plan:
         """Return the budgeted result: less than nothing for a loss."""
         return -sum(section.sign * self.total(section, year) for section in RESULTS)
 
-    def frame(self, year: int | None = None) -> int:
-        """Return what it leaves for initiatives (rule FRAME)."""
+    def for_initiatives(self, year: int | None = None) -> int:
+        """Return what all initiatives have together."""
         return sum(ore for item, ore in self._of(year) if item.line in FRAME_LINES)
+
+    def frame(self, year: int | None = None) -> int:
+        """Return what of that can be granted to applications (rule FRAME)."""
+        own = self.by_name(year)
+        return self.for_initiatives(year) - sum(own.get(name, 0) for name in self.reserved)
 
     def contributions(self, year: int | None = None) -> int:
         """Return what it expects of the members."""
@@ -230,8 +255,8 @@ class Plan:
         return (
             f"fastställa budgeten för {self.year}{which} med intäkter på "
             f"{kronor(self.total(Section.INCOME))} och kostnader på "
-            f"{kronor(self.total(Section.COST))}, varav {kronor(self.frame())} till insatser, och "
-            f"planen för {self.year + 1}–{self.year + 2}"
+            f"{kronor(self.total(Section.COST))}, varav {kronor(self.for_initiatives())} till "
+            f"insatser, och planen för {self.year + 1}–{self.year + 2}"
         )
 
     @property
@@ -267,6 +292,19 @@ class Plan:
 
 def _row(key: str, label: str, years: Iterable[int], weight: Weight = Weight.PLAIN) -> Row:
     return Row(key, label, tuple(map(amount, years)), weight)
+
+
+def shortfalls(plan: Plan, granted: Amounts) -> Iterator[tuple[int, str]]:
+    """Yield the years in which a version has less than is granted, each with a sentence."""
+    for at, year in enumerate(plan.years):
+        if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
+            frame = f"men budgetens ram är {kronor(plan.frame(year))}"
+            yield year, f"{kronor(taken)} är redan beviljat för {year}, {frame}."
+    for item, (ore, *_) in () if plan.adopted else granted.items():
+        has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
+        if has < ore:
+            own = f"{kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"
+            yield plan.year, f"{item.name} har beviljats {kronor(ore)} för året, men har {own}."
 
 
 def rolled(before: Plan, year: int) -> dict[Item, tuple[int, ...]]:

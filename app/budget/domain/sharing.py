@@ -175,11 +175,15 @@ class Standing:
         """Return what has yet to come."""
         return max(self.decided - self.received, 0)
 
+    def overdue(self, today: date) -> int:
+        """Return what should have come before a day, and has not."""
+        return max(sum(ore for due_on, ore in self.requests if due_on < today) - self.received, 0)
+
     def tag(self, today: date) -> tuple[str, str]:
         """Return how far it has come, as a shape and a word."""
         if not self.to_receive:
             return "done", "Betalt"
-        if sum(ore for due_on, ore in self.requests if due_on < today) > self.received:
+        if self.overdue(today):
             return "late", "Försenat"
         if self.requested > self.received:
             return "current", "Begärt"

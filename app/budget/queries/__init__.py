@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from datetime import date
 
-from sqlalchemy import func, select, union
-from sqlalchemy.orm import Session, lazyload
+from sqlalchemy import case, func, null, select, union, union_all
+from sqlalchemy.orm import Session
 
 from app.accounts.domain import hash_token
 from app.applications.models import ApplicationDecision, GrantLine
 from app.applications.queries.deciding import IN_EFFECT
 from app.association import queries as association
+from app.association.models import MemberOrganisation
 from app.books import queries as books
 from app.books.domain.lines import Line
 from app.books.models import Book
@@ -24,6 +26,7 @@ from app.budget.models import (
     BudgetYear,
     Consultation,
     Contribution,
+    ContributionEntry,
     ContributionYear,
     MemberView,
 )
@@ -93,9 +96,8 @@ def latest_until(session: Session, year: int, *, adopted_only: bool = True) -> B
 def as_plan(row: Budget, lines: Mapping[str, Line]) -> Plan:
     """Return a version as the rules read it."""
     amounts = {one.item: (one.ore, one.next_ore, one.last_ore) for one in row.lines}
-    return Plan(
-        row.id, row.year, row.number, row.state, row.reference, row.decided_on, amounts, lines
-    )
+    decided = row.state, row.reference, row.decided_on
+    return Plan(row.id, row.year, row.number, *decided, amounts, lines, row.reserved)
 
 
 def plan_of(session: Session, row: Budget) -> Plan:
@@ -129,6 +131,12 @@ def line_used(session: Session, key: str) -> str:
     return f"budgeten för {year}" if year else ""
 
 
+def planned(session: Session, year: int) -> dict[str, str]:
+    """Return the line of each initiative that a year's latest budget has only by its name."""
+    found = plan(session, year, newest=True)
+    return {one.name: one.line for one in (found.amounts if found else ()) if one.is_planned}
+
+
 def meetings(session: Session) -> list[MeetingAhead]:
     """Return the board's meetings whose agenda can still be written."""
     board = association.board(session).name
@@ -136,10 +144,37 @@ def meetings(session: Session) -> list[MeetingAhead]:
     return [one for answer in ahead for one in answer if one.body_name == board]
 
 
-def undecided(session: Session) -> Sequence[Budget]:
-    """Return the open versions whose attested § the office has not stated the meaning of."""
-    asked = select(Budget).where(Budget.state != BudgetState.ADOPTED).order_by(Budget.year)
-    return [one for one in session.scalars(asked.options(lazyload(Budget.lines))) if one.heard]
+@dataclass(frozen=True, slots=True)
+class Waiting:
+    """A § whose meaning the office has not stated, or else a member that is late with money."""
+
+    year: int
+    name: str
+    member_id: int | None
+
+
+def waiting(session: Session, today: date) -> list[Waiting]:
+    """Return both kinds in one statement, since the overview asks every capability."""
+    return db.read(session, Waiting, _waiting(today=today))
+
+
+@db.prepared
+def _waiting(*, today: date) -> db.Statement:
+    entry, heard = ContributionEntry, Budget.heard["reference"].as_string()
+    owed = case(
+        (entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0
+    )
+    late = (
+        select(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
+        .join_from(entry, Contribution)
+        .join(ContributionYear)
+        .join(MemberOrganisation)
+        .where(entry.struck_on.is_(None))
+        .group_by(ContributionYear.year, MemberOrganisation.name, Contribution.member_id)
+        .having(func.sum(owed) > 0)
+    )
+    unstated = select(Budget.year, heard, null()).where(heard.is_not(None))
+    return union_all(late, unstated).order_by("year", "name")
 
 
 def members(session: Session, year: int) -> list[Member]:
@@ -199,10 +234,13 @@ def contributions_table(session: Session, year: int) -> Table | None:
     return sharing.table(year, found, money=False) if found else None
 
 
-def addresses(session: Session) -> dict[int, str]:
-    """Return where each member was last written to about samråd, by its id."""
-    asked = select(MemberView.member_id, MemberView.email).where(MemberView.email != "")
-    return {row.member_id: row.email for row in session.execute(asked.order_by(MemberView.id))}
+def addresses(session: Session, *, money: bool = False) -> dict[int, str]:
+    """Return where each member was last written to, by its id; first about the same matter."""
+    found: dict[int, str] = {}
+    for kind in (MemberView, Contribution) if money else (Contribution, MemberView):
+        asked = select(kind.member_id, kind.email).where(kind.email != "").order_by(kind.id)
+        found |= {row.member_id: row.email for row in session.execute(asked)}
+    return found
 
 
 def consultation(session: Session, year: int) -> Consultation | None:
@@ -236,4 +274,10 @@ def views_chapters(session: Session, year: int) -> list[Chapter]:
     if found is None:
         return []
     said = [(one.member.name, one.answer) for one in found.views]
-    return consulting.chapters(year, found.sent_on, said)
+    return consulting.chapters(year, found.sent_on, said, since_consulted(session, found))
+
+
+def since_consulted(session: Session, found: Consultation) -> str:
+    """Say how the version has changed since the members got it, if it has."""
+    now = plan_of(session, session.get_one(Budget, found.budget_id))
+    return consulting.changes(consulted_plan(session, found), now)

@@ -37,15 +37,13 @@ def year(year: int) -> Answer:
     found = queries.consultation(session, queries.known_year(year))
     if found is None:
         return _send_page(year, _send_form(year))
-    now = queries.plan(session, year, newest=True)
-    sent = queries.consulted_plan(session, found)
     return render_template(
         "budget/consultation.html",
         year=year,
         found=found,
         summary=summary([one.answer for one in found.views]),
         words=STANCE_WORDS,
-        changed=now and now.id == sent.id and now.amounts != sent.amounts,
+        changed=queries.since_consulted(session, found),
         decided=queries.adopted(session, year),
         day=clock.today(),
         handles=acting().may(HANDLE_BUDGET),
@@ -153,7 +151,7 @@ def type_answer(year: int, member_id: int) -> Answer:
 def send_again(year: int, member_id: int) -> Answer:
     """Mail one member a new link."""
     view = queries.view(_found(year), member_id)
-    form = forms.LinkForm(email=view.email, version=view.version_id)
+    form = forms.AddressForm(email=view.email, version=view.version_id)
     if form.validate_on_submit() and form.does(
         consulting.send_again,
         actor=acting(),

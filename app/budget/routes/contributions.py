@@ -112,7 +112,7 @@ def ask(year: int) -> Answer:
     kind, _, giro = (found.giro or economy.own_giro(db.session())).partition(" ")
     form = forms.request_form(
         standings,
-        {one.member_id: one.email for one in found.contributions},
+        queries.addresses(db.session(), money=True),
         parts if parts in _PARTS else 1,
         due_on=clock.today() + _TO_PAY,
         giro_kind=kind or next(iter(GIROS)),
@@ -192,6 +192,23 @@ def decide(year: int, member_id: int) -> Answer:
     ):
         return see_done("Beslutet är antecknat.", ".member", year=year, member_id=member_id)
     return _again(form, year, "budget/decide.html", row=row)
+
+
+@pages.route(f"{_MEMBER}/paminn", methods=BOTH)
+@requires(HANDLE_BUDGET)
+def remind(year: int, member_id: int) -> Answer:
+    """Remind a member of what is overdue."""
+    found = _found(year)
+    standing = queries.standing(found, queries.contribution(found, member_id))
+    form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
+    given = {"year": year, "member_id": member_id}
+    if form.validate_on_submit() and form.does(
+        contributing.remind, actor=acting(), version=form.seen, email=form.email.data, **given
+    ):
+        return see_done(f"Påminnelsen mejlas till {standing.name}.", ".year", year=year)
+    if not (ore := standing.overdue(clock.today())):
+        return see_other(".member", **given)
+    return _again(form, year, "budget/remind.html", standing=standing, ore=ore)
 
 
 @pages.post(f"{_MEMBER}/poster/<int:entry_id>")

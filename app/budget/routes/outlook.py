@@ -5,17 +5,20 @@ from dataclasses import replace
 from flask import Blueprint, render_template, url_for
 
 from app.budget import queries
-from app.budget.domain.outlook import COLUMN_WORDS, Column
-from app.budget.policies import SEE_BUDGET
+from app.budget.domain.outlook import COLUMN_WORDS, Column, Sum
+from app.budget.forms import TieForm
+from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.queries import outlook
 from app.budget.routes import as_excel, of_year
+from app.budget.services import drafting
 from app.economy import queries as economy
 from app.kernel import clock, db
-from app.kernel.authz import requires
+from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer
+from app.kernel.web import Answer, see_done
 
 pages = Blueprint("outlook", __name__, url_prefix="/ekonomi")
+_ROW = "/<int:year>/rader/<key>"
 
 
 @pages.get("")
@@ -50,15 +53,41 @@ def _page(year: int) -> Answer:
     )
 
 
-@pages.get("/<int:year>/rader/<key>")
+@pages.get(_ROW)
 @requires(SEE_BUDGET)
 def row(year: int, key: str) -> Answer:
     """Show what each cell of a row is made of."""
-    every = outlook.outlook(db.session(), queries.known_year(year)).rows
-    found = next((one for one in every if one.key == key and one.parts), None)
+    return _row_page(year, *_row(year, key))
+
+
+@pages.post(_ROW)
+@requires(HANDLE_BUDGET)
+def tie(year: int, key: str) -> Answer:
+    """Join a row of the budget with the initiative that it is, or part them again."""
+    found, form = _row(year, key)
+    name, same_as = db.required(found.planned).name, form.same_as.data
+    if form.validate_on_submit() and form.does(
+        drafting.tie, actor=acting(), year=year, name=name, same_as=same_as
+    ):
+        done = f"{name} räknas {f'ihop med {same_as}' if same_as else 'för sig'}."
+        return see_done(done, ".year", year=year)
+    return _row_page(year, found, form)
+
+
+def _row(year: int, key: str) -> tuple[Sum, TieForm]:
+    whole = outlook.outlook(db.session(), queries.known_year(year))
+    found = next((one for one in whole.rows if one.key == key and one.parts), None)
     if found is None:
         raise NotFound("Raden har inga belopp det året.")
-    return render_template("budget/row.html", year=year, row=found, columns=COLUMN_WORDS)
+    tied = found.planned.same_as if found.planned else ""
+    form = TieForm(same_as=tied)
+    form.same_as.choices = {"": "Ingen annan"} | {n: n for n in (tied, *whole.unbudgeted) if n}
+    return found, form
+
+
+def _row_page(year: int, found: Sum, form: TieForm) -> Answer:
+    ties = acting().may(HANDLE_BUDGET) and found.planned and len(form.same_as.choices) > 1
+    return form.rendered("budget/row.html", year=year, row=found, columns=COLUMN_WORDS, ties=ties)
 
 
 @pages.get("/<int:year>/budgetuppfoljning.xlsx")

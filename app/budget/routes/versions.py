@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.budget import documents, forms, queries
@@ -100,14 +100,8 @@ def _page(year: int, row: Budget | None = None) -> Answer:
 
 def _cautions(session: Session, plan: Plan) -> Iterator[dict[str, str]]:
     """Yield where a version differs from what is decided elsewhere."""
-    granted = outlook.granted(session, plan.year).values()
-    for at, year in enumerate(plan.years):
-        if (taken := sum(one[at] for one in granted)) > plan.frame(year):
-            text = (
-                f"{kronor(taken)} är redan beviljat för {year}, men budgeten har "
-                f"{kronor(plan.frame(year))} till insatser."
-            )
-            yield {"text": text, "href": url_for("outlook.year", year=year), "kind": "warning"}
+    for year, text in rules.shortfalls(plan, outlook.granted(session, plan.year)):
+        yield {"text": text, "href": url_for("outlook.year", year=year), "kind": "warning"}
     decided = sum(one.decided for one in queries.contributions(session, plan.year))
     if decided != plan.contributions() and (decided or not plan.adopted):
         text = (
@@ -143,24 +137,26 @@ def write(year: int, number: int) -> Answer:
     amounts = rules.to_write(plan.amounts, granted, lines)
 
     def filled(sent: forms.Sent, more: int) -> forms.BudgetForm:
-        return forms.budget_form(
-            year, amounts, lines, sent, more, version=_seen(year), comment=row.comment
-        )
+        stored = {"version": _seen(year), "comment": row.comment}
+        return forms.budget_form(year, amounts, lines, sent, more, row.reserved, **stored)
 
     form = filled(request.form, _MORE_ROWS * (act == "add")) if posted else filled(None, 1)
-    told = ""
+    told, remarks = "", []
     if posted and act == "paste":
         form.pasted.errors = []
         with form.refusals():
             text = request.form.get("pasted", "").splitlines()
-            rows = pasting.read([list(map(clean, one.split("\t"))) for one in text], year)
-            form = filled(form.with_pasted(request.form, rows), 0)
-            told = f"{counted(len(rows), 'rad', 'rader')} från Excel står nu i tabellen."
+            pasted = pasting.read([list(map(clean, one.split("\t"))) for one in text], year)
+            form, remarks = filled(form.with_pasted(request.form, pasted), 0), pasted.remarks
+            told = f"{counted(len(pasted.rows), 'rad', 'rader')} från Excel står nu i tabellen."
     elif posted and act == "save" and form.validate_on_submit():
-        with form.refusals():
-            typed: dict[str, Any] = {"amounts": form.amounts(), "comment": form.comment.data or ""}
-            if form.does(drafting.write, actor=acting(), row=row, version=form.seen, **typed):
-                return see_done("Budgeten är sparad.", ".show", year=year, number=number)
+        typed = form.typed()
+        if not form.summary_errors and form.does(
+            drafting.write, actor=acting(), row=row, version=form.seen, **typed
+        ):
+            if apart := pasting.apart(form.stated.data or "", queries.plan_of(session, row)):
+                flash(apart, "warning")
+            return see_done("Budgeten är sparad.", ".show", year=year, number=number)
     return form.rendered(
         "budget/write.html",
         row=row,
@@ -170,6 +166,7 @@ def write(year: int, number: int) -> Answer:
         group_words=rules.GROUP_WORDS,
         sums=rules.sums(lines),
         told=told,
+        remarks=remarks,
         added=act == "add",
     )
 
@@ -249,14 +246,19 @@ def word(year: int, number: int) -> Answer:
     return download(content, filename=f"Budget {year}, version {number}.docx", media_type=DOCX)
 
 
-def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
-    """Ask the office what a § means that has other words than the proposal."""
+def tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Tell the office of late contributions, and of a § in other words than the proposal."""
     return [
         Task(
-            f"Ange om {one.heard['reference']} fastställer budgeten för {one.year}",
+            f"Påminn {one.name} om bidraget för {one.year}, eller anteckna att det har kommit",
+            url_for("contributions.member", year=one.year, member_id=one.member_id),
+        )
+        if one.member_id
+        else Task(
+            f"Ange om {one.name} fastställer budgeten för {one.year}",
             url_for("budget.year", year=one.year),
         )
-        for one in (queries.undecided(session) if actor.may(HANDLE_BUDGET) else ())
+        for one in (queries.waiting(session, today) if actor.may(HANDLE_BUDGET) else ())
     ]
 
 

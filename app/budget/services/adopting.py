@@ -59,7 +59,8 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
     consulted = queries.consultation(session, row.year)
     if consulted and consulted.budget_id == row.id:
         views = documents.views_paper(session, row.year)
-        annex = consulted.annex if consulted.closed_on else None
+        stands = consulted.closed_on and not queries.since_consulted(session, consulted)
+        annex = consulted.annex if stands else None
         annex = annex or keep_as_word(session, views, actor=actor, filename=f"{views.title}.docx")
         papers.append(Paper(views.title, annex.id))
         said = consulting.summary([one.answer for one in consulted.views])

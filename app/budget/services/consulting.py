@@ -78,7 +78,7 @@ def send_out(
     made = Consultation(
         year=year,
         budget_id=row.id,
-        amounts=[[*item, *years] for item, years in queries.plan_of(session, row).amounts.items()],
+        amounts=[[*one.item[:3], one.ore, one.next_ore, one.last_ore] for one in row.lines],
         proposal=file,
         message=message,
         sent_on=clock.today(),

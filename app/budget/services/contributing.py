@@ -63,12 +63,9 @@ def share_out(
     found = _locked(session, year, version) or ContributionYear(year=year, version_id=0)
     shares = sharing.split(ore, queries.members(session, year), basis, keys)
     before = queries.nearest_contributions(session, year)
-    emails = {one.member_id: one.email for one in before.contributions} if before else {}
     found.ore, found.basis, found.giro = ore, basis, before.giro if before else ""
     had = {one.member_id for one in found.contributions}
-    found.contributions += [
-        Contribution(member_id=one, email=emails.get(one, "")) for one in shares if one not in had
-    ]
+    found.contributions += [Contribution(member_id=one) for one in shares if one not in had]
     for row in found.contributions:
         row.key, row.by_key_ore = keys.get(row.member_id, 0), shares.get(row.member_id, 0)
     session.add(found)
@@ -162,6 +159,23 @@ def _ask(
     row.entries.append(made)
     _log(session, actor, found, "requested", f"begärde {kronor(ore)} av {member.name}")
     notifications.mail_request(session, found, made, file)
+
+
+def remind(
+    session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, email: str
+) -> None:
+    """Mail a member what is overdue, with the latest request that has fallen due."""
+    found, today = db.required(_locked(session, year, version)), clock.today()
+    row = queries.contribution(found, member_id)
+    ore = queries.standing(found, row).overdue(today)
+    if not ore:
+        raise DomainError("budget.changed")
+    *_, entry = (
+        one for one in row.standing(EntryKind.REQUESTED) if one.due_on and one.due_on < today
+    )
+    row.email = email
+    _log(session, actor, found, "reminded", f"påminde {row.member.name} om {kronor(ore)}")
+    notifications.mail_reminder(session, found, email, db.required(entry.file_version), ore)
 
 
 def receive(

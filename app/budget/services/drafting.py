@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Collection
 
 from sqlalchemy.orm import Session
 
@@ -20,6 +21,7 @@ from app.kernel import counters, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
+from app.kernel.words import listed
 from app.registry import services as registry
 
 _note = history.Noting("budget")
@@ -80,6 +82,7 @@ def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
         start = rules.with_granted(start or _first(session, year), outlook.granted(session, year))
         number, amounts = 1, rules.with_contributions(start, _contributions(session, year))
     made = Budget(year=year, number=number, state=BudgetState.DRAFT)
+    made.reserved = before.reserved if before else []
     _put(made, amounts)
     session.add(made)
     log(session, actor, found, "begun", f"påbörjade version {number} av budgeten för {year}")
@@ -136,8 +139,9 @@ def write(
     version: int,
     amounts: Amounts,
     comment: str = "",
+    reserved: Collection[str] = (),
 ) -> None:
-    """Put amounts in the place of a draft's.
+    """Put amounts in the place of a draft's; ``reserved`` names what is outside the frame.
 
     Raises:
         DomainError: ``budget.locked``, or on an amount.
@@ -156,11 +160,14 @@ def write(
     ]
     if comment != row.comment:
         changes.append(("comment", "Kommentar", comment, row.comment))
+    outside = sorted({one.name for one in amounts if one.is_planned and one.name in reserved})
+    if outside != row.reserved:
+        changes.append(("reserved", "Söks inte", listed(outside), listed(row.reserved)))
     if not changes:
         return
     editing.ensure_current(session, year, version=version, fields=changes)
     _put(row, amounts)
-    row.comment = comment
+    row.comment, row.reserved = comment, outside
     year.version_id += 1
     were = "\n".join(f"{label}: {old or '(tomt)'}" for _, label, _, old in changes)
     did = f"ändrade version {row.number} av budgeten för {row.year}"
@@ -176,3 +183,16 @@ def discard(session: Session, *, actor: Actor | None, row: Budget, version: int)
         raise DomainError("budget.consulted")
     session.delete(row)
     log(session, actor, year, "discarded", f"tog bort utkastet till version {row.number}")
+
+
+def tie(session: Session, *, actor: Actor | None, year: int, name: str, same_as: str) -> None:
+    """Say what a planned initiative is called elsewhere; no amount changes, so it needs no §."""
+    found = locked(session, year)
+    every = (line for one in queries.versions(session, year) for line in one.lines)
+    rows = [one for one in every if one.item.is_planned and one.name == name]
+    if all(one.same_as == same_as for one in rows):
+        return
+    for one in rows:
+        one.same_as = same_as
+    what = f"samma insats som {same_as}" if same_as else "en insats för sig"
+    log(session, actor, found, "tied", f"angav att budgetens rad {name} är {what}")

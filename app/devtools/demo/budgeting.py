@@ -98,7 +98,8 @@ class _Desk:
         }
         paid = {one.line: one.decided for one in queries.contributions(session, self.year)}
         amounts = rules.with_contributions({**own, **granted}, paid)
-        drafting.write(session, row=row, amounts=amounts, comment=comment, **self.of_budget)
+        written = {"amounts": amounts, "comment": comment, "reserved": _WRITTEN["reserved"]}
+        drafting.write(session, row=row, **written, **self.of_budget)
         return row
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
@@ -170,5 +171,6 @@ def _go_on(desk: _Desk, today: date) -> None:
                 item: (ore, 0, 0) for item, (ore, *_) in outlook.granted(session, desk.year).items()
             }
             amounts, comment = rules.with_granted(amounts, granted), desk.written["revised"]
-            drafting.write(session, row=row, amounts=amounts, comment=comment, **desk.of_budget)
+            written = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
+            drafting.write(session, row=row, **written, **desk.of_budget)
             desk.adopt(row, day, "§ 21")

@@ -67,7 +67,7 @@ def association_facts(
     if books and books.whole_year:
         found["equity_closing"] = Fact(books.equity, of_books(books))
     if plan:
-        own = plan.total(Section.COST) - plan.frame()
+        own = plan.total(Section.COST) - plan.for_initiatives()
         found["administration_budget"] = Fact(own, f"Budgeten, {plan.words}.")
     return found
 

@@ -15,6 +15,8 @@ from werkzeug.test import encode_multipart
 
 from app.books import queries, services
 from app.books.domain.outcome import Place
+from app.budget.domain.plan import Item
+from app.budget.services import drafting
 from app.economy import queries as economy
 from app.economy.services import adjusting
 from app.kernel.actor import Role
@@ -379,3 +381,39 @@ def test_ten_years_are_asked_for_in_as_many_statements_as_one(office, counting):
 
     assert [one.result for one in found.values()] == [30_000] * 10
     assert len(asked) == 4
+
+
+def test_the_office_and_the_auditor_fetch_the_file_until_it_is_weeded_out(
+    office, new_client, sign_in
+):
+    office.use(sie())
+    auditor, member = new_client(), new_client()
+    sign_in(auditor, Role.AUDITOR)
+    sign_in(member, Role.REGULAR)
+    assert "Hämta filen" not in auditor.get("/bokforing/2016").words  # nobody asked to keep it
+    sent = {"file": (io.BytesIO(sie(year=2017)), "bok.se"), "keep": "y"}
+    office.client.post("/bokforing", data=sent)
+    address = f"/bokforing/filer/{queries.books(office.session)[0].id}/fil"
+
+    assert auditor.get(address).data == sie(year=2017)
+    assert member.get(address).status_code == 403
+    office.press(address.split("/")[3], "gallra")
+    assert auditor.get(address).status_code == 404
+
+
+def test_a_project_is_placed_on_a_row_of_the_budget_and_takes_its_name(office):
+    session, names = office.session, ("Samordnare", "Lotsen")
+    row = drafting.begin(session, actor=None, year=2016)
+    amounts = {Item("structural", name): (500_00, 0, 0) for name in names}
+    drafting.write(session, actor=None, row=row, version=1, amounts=amounts)
+    projects = """#OBJEKT 6 1 "Samordnare 50 %"
+#OBJEKT 6 2 "P-17"
+#PSALDO 0 201606 4010 {6 1} 100
+#PSALDO 0 201606 4010 {6 2} 200
+"""
+
+    office.use(sie(OPEN + projects), insats_6_58_2="budget:Lotsen")
+
+    booked = queries.outcome(session, 2016)
+    assert booked.other_objects == {"Samordnare": 100_00, "Lotsen": 200_00}
+    assert booked.lines["structural"] == 300_00

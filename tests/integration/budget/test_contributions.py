@@ -3,6 +3,7 @@
 import io
 
 import docx
+import pytest
 
 from app.budget import queries
 from app.registry import queries as registry
@@ -81,3 +82,31 @@ def test_a_draft_follows_the_contributions_and_next_year_has_the_key(desk):
     assert standing(desk).decided == 150_000_00
     assert "men budgeten har 7" in desk.client.get("/budget/2018").words
     assert desk.client.get("/bidrag/2019/nyckel").value(f"key-{desk.ids[-1]}") == "10"
+
+
+@pytest.mark.both_databases
+def test_a_late_contribution_is_a_task_until_it_has_come_and_can_be_reminded_of(
+    desk, clock, sign_in, outbox
+):
+    desk.share()
+    last = desk.ids[-1]
+    home, task = f"/bidrag/2018/medlemmar/{last}", "Påminn Norrsele kommun om bidraget för 2018"
+    typed = {f"ore-{one}": "" for one in desk.ids[1:-1]} | {f"email-{last}": "k@norrsele.example"}
+    desk.fill("/bidrag/2018/begar", typed, giro="670-6600", due_on="2017-02-15")
+    desk.fill(home, ore="50 000")
+    assert task not in desk.client.get("/oversikt").words
+    clock.move(days=1)
+    sign_in(desk.client, desk.world.director)
+    assert task in desk.client.get("/oversikt").words
+
+    desk.fill(f"{home}/paminn")
+    desk.send(f"{home}/paminn", desk.sent)
+
+    _, mail = outbox()
+    assert (mail.recipient, len(mail.attachments)) == ("k@norrsele.example", 1)
+    assert "150\xa0000\xa0kr av ert bidrag" in mail.body
+    desk.fill(home)
+    assert task not in desk.client.get("/oversikt").words
+    desk.send(f"{home}/paminn", desk.sent | {"version": 5, "email": "k@norrsele.example"})
+    assert len(outbox()) == 2
+    assert queries.addresses(desk.session) == {last: "k@norrsele.example"}

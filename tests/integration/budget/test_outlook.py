@@ -154,3 +154,23 @@ def test_the_statements_of_the_page_do_not_grow_with_years_or_rows(desk, found, 
     desk.enter(2017, 2)
 
     assert statements() == few
+
+
+def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_new_paragraph(
+    desk, found
+):
+    desk.draft(2017, frame="")
+    planned = {"new-0-name": "Vägen", "new-0-line": "individual", "new-0-0": "90 000"}
+    desk.fill("/budget/2017/1/andra", planned | {f"individual-{found.id}-0": ""})
+    desk.enter(2017)
+    page = desk.client.get("/ekonomi")
+    assert cells(page, "Summa insatser")[4] == "185 000"
+    (link,) = page.tree.xpath("//a[.='Lägg ihop raderna']/@href")
+
+    page = desk.fill(link.partition("#")[0], same_as="Vägen vidare")
+
+    assert cells(page, "Summa insatser") == ["90 000", "95 000", "50 000", "–", "95 000", "−5 000"]
+    row = f"/ekonomi/2017/rader/individual-{found.id}"
+    desk.fill(row)
+    assert "Välj" in desk.fill(row, same_as="Något annat").words
+    assert cells(desk.fill(row, same_as=""), "Summa insatser")[4] == "185 000"

@@ -113,7 +113,7 @@ def test_versions_are_entered_revised_and_taken_back_with_their_frames(desk):
 def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(desk):
     desk.draft(audit="5")
     table = (
-        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t-75\t\nVäxtplats\t300\t1\nSumma\t9\t9"
+        "Tkr\t2018\t2019\nStaten\t4 000\t4 100\nlokalhyra\t-75\t\nVäxtplats\t-300\t1\nResultat\t9"
     )
     assert "nämner inte 2018" in desk.fill(WRITE, do="paste", pasted="\t2016\nHyra\t1").words
 
@@ -121,8 +121,12 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert desk.plan().frame() == 5_000_000_00
     page = desk.send(WRITE, page.form())
     assert "vilken rad i årsredovisningen som ”Växtplats”" in page.words
-    desk.send(WRITE, page.form() | {"new-0-line": "structural"})
+    page = desk.send(WRITE, page.form() | {"new-0-line": "structural", "new-0-own": "y"})
 
+    assert "hade resultatet 9 000 kr för 2018, men budgeten ger 3 625 000" in " ".join(
+        page.words.split()
+    )
+    assert (desk.plan().for_initiatives(), desk.plan().frame()) == (300_000_00, 0)
     assert desk.plan().amounts == {
         Item("state"): (4_000_000_00, 4_100_000_00, 0),
         Item("rent"): (75_000_00, 0, 0),
@@ -133,6 +137,8 @@ def test_a_table_from_excel_fills_known_rows_and_asks_where_the_others_belong(de
     assert "finns redan" in desk.fill(WRITE, new | {"new-0-name": "växtplats"}).words
     assert "personnummer" in desk.fill(WRITE, comment="Lön till 19121212-1212").words
     assert "Lokalhyra 2019: Skriv hela" in desk.fill(WRITE, {"rent-1": "-1"}).words
+    desk.send(WRITE, desk.fill(WRITE, do="paste", pasted="Växtplats Nord\t7", whole="").form())
+    assert (desk.plan().by_name(), desk.plan().frame()) == ({"Växtplats": 300_007_00}, 0)
     assert desk.fill(WRITE, do="add").value("new-3-name") is not None
     for kind in ("xlsx", "docx"):
         assert desk.client.get(f"/budget/2018/1/budget.{kind}").data.startswith(b"PK")

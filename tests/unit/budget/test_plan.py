@@ -1,5 +1,7 @@
 """A budget's sums, how the next one begins, and what is pasted into it."""
 
+from collections import Counter, defaultdict
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -86,9 +88,15 @@ def test_what_no_budget_has_is_refused(amounts, code):
         rules.check(amounts, rules.budgeted(LINES))
 
 
+def read(text):
+    return pasting.read([line.split("\t") for line in text.split("\n")], 2026)
+
+
 def pasted(text):
-    found = pasting.read([line.split("\t") for line in text.split("\n")], 2026)
-    return {name: {at: ore // 100 for at, ore in row.items()} for name, row in found.items()}
+    found = defaultdict(Counter)
+    for row in read(text).rows:
+        found[row.label].update({at: abs(ore) // 100 for at, ore in row.amounts.items()})
+    return {name: dict(years) for name, years in found.items()}
 
 
 @pytest.mark.parametrize(
@@ -129,3 +137,47 @@ def test_a_row_is_known_by_the_member_alone():
 
     assert known["älvby kommun"] == Item("member-4")
     assert known["individinriktade insatser"] == known["individinriktade insatser, ej fördelat"]
+
+
+@pytest.mark.parametrize(
+    ("text", "odd"),
+    [
+        ("Bidrag\t9\nHyra\t-2\nÅterbetalning\t1\nResor\t-3", {"Återbetalning": "other_income"}),
+        ("Intäkter\nBidrag\t9\nÅterkrav\t-1\nKostnader\nHyra\t2", {"Återkrav": "other_cost"}),
+        ("Kostnader\nRänta\t1\nHyra\t-2\nResor\t-3\nTom\t0", {"Ränta": "fin_income"}),
+        ("Bidrag\t9\nMer\t1\nHyra\t-2\nSumma\t8\nResultat\tcirka 8 st", {}),
+    ],
+    ids=range(4),
+)
+def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_other_side(text, odd):
+    found = read(text)
+
+    assert {r.label: pasting.likely(r, [], LINES).line for r in found.rows if r.odd} == odd
+    assert len(found.remarks) == len(odd)
+
+
+def test_a_row_of_an_unknown_name_gets_a_likely_place():
+    known = Item(INDIVIDUAL, "Orangeriet Boden", 7)
+    rows = read(
+        "Kansli\t1\nOkänt\t1\nIntäkter\nStaten (FK/AF)\t1\nKommunerna\t1\nRänta\t1\nGåva\t1\n"
+        "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1"
+    ).rows
+
+    assert [pasting.likely(one, [FREE, known], LINES) for one in rows] == [
+        Item("administration"),
+        None,
+        *map(Item, ("state", "contributions", "fin_income", "other_income")),
+        known,
+        *map(Item, (INDIVIDUAL, "accounting", "other_cost")),
+    ]
+
+
+def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
+    own, granted = Item("structural", "Samordnare"), {Item(INDIVIDUAL, "Lotsen"): (400_00, 0, 0)}
+    amounts = {own: (900_00, 0, 0), FREE: (300_00, 0, 0)}
+    draft = rules.Plan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"])
+
+    assert (draft.for_initiatives(), draft.frame()) == (1_200_00, 300_00)
+    over, lacking = (text for _, text in rules.shortfalls(draft, granted))
+    assert ("ram är 300" in over, "ingen egen rad" in lacking) == (True, True)
+    assert not [*rules.shortfalls(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)]
