@@ -19,7 +19,8 @@ def _boxes(answers: Iterable[str], say: Voice) -> list[str]:
     boxes = [f"☐ {one}" if say(one) == one else f"☐ {say(one)} – {one}" for one in answers]
     # From right to left, boxes on one line would change places with the Swedish words.
     line = "     ".join(one.replace(" ", "\u00a0") for one in boxes)
-    return boxes if say.language.direction == "rtl" or len(line) > _LINE else [line]
+    below = say.language.direction == "rtl" or len(line) > _LINE
+    return ["\n".join(boxes) if below else line]  # one paragraph, which no page break parts
 
 
 def _worded(text: str, say: Voice) -> str:

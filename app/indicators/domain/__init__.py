@@ -65,6 +65,7 @@ class KeyFigure:
     initiatives: Mapping[str, Share | None] = field(default_factory=dict)  # by name
     national: Mapping[Gender, int] = field(default_factory=dict)  # per cent
     spread: tuple[int, ...] = ()  # how many gave each answer, where that is known and shown
+    some_left_out: bool = False  # another survey has too few answers to be added
 
     @property
     def share(self) -> Share | None:

@@ -25,10 +25,14 @@ _NAMING = {
 _ROLES = {
     "rate": r"frekvens",
     "asked": r"tillfrågade|utskick|möjliga",
-    "whole": r"^(?!.*(?:positiv|andel|%))(?:.*\b(?:n|svar|svarande|svaren)\b|antal$)",
-    "part": r"andel|%|procent|positiv|resultat|nyckeltal|värde|total|alla|samtliga|utfall|20\d\d",
+    "whole": r"^(?!.*(?:positiv|andel|%|\bja\b))(?:.*\b(?:n|svar|svarande|svaren)\b|antal$)",
+    "part": r"andel|%|procent|positiv|\bja\b|resultat|nyckeltal|"
+    r"värde|total|alla|samtliga|utfall|20\d\d",
 }
-_WHOSE = {Source.NATIONAL: r"\brik|nationell", Source.OWN: r"förbund|\bege[nt]|\begna|lokal"}
+_WHOSE = {
+    Source.NATIONAL: r"\brik|nationell|landet|sverige",
+    Source.OWN: r"förbund|\bege[nt]|\begna|lokal",
+}
 _LONGEST = 80  # characters of a heading
 
 

@@ -47,7 +47,7 @@ REGISTER = Ask(
 )
 ASKS = {one.key: ask_of(one, GROUP_WORDS[one.group]) for one in catalogue.QUESTIONS}
 ASKS[REGISTER.key] = REGISTER
-LABELS = {RESPONSES + key: f"{word}: antal svar" for key, word in GROUP_WORDS.items()} | {
+LABELS = {RESPONSES + key: f"{word}: svarsfrekvens" for key, word in GROUP_WORDS.items()} | {
     key: f"Indikator {one.indicator}, {one.group_word.lower()}: {one.text}"
     for key, one in ASKS.items()
 }

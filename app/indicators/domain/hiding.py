@@ -23,18 +23,19 @@ Grid = Mapping[tuple[Place, Gender], int]
 _TOGETHER = "hidden"  # hidden margins can be worked out as one, from the whole
 
 
-def hidden(grid: Grid, least: int) -> set[Margin]:
-    """Return the margins to hide; always also those that the office does not see."""
+def hidden(grid: Grid, least: int, already: Collection[Margin] = ()) -> set[Margin]:
+    """Return the margins to hide: those that are ``already``, or hidden from the office, too."""
     grid = {cell: answers for cell, answers in grid.items() if answers}
-    return _hidden(grid, least, _hidden(grid, FEWEST, ()))
+    return _hidden(grid, least, _hidden(grid, FEWEST, already))
 
 
 def _hidden(grid: Grid, least: int, already: Collection[Margin]) -> set[Margin]:
     sizes: Counter[Margin] = Counter({Gender.ALL: 0})
     for (place, gender), answers in grid.items():
         sizes.update({place: answers, gender: answers, Gender.ALL: answers})
-    places: list[Margin] = list(dict.fromkeys(place for place, _ in grid))
-    genders: list[Margin] = list(dict.fromkeys(gender for _, gender in grid))
+    sizes.update(dict.fromkeys(already, 0))
+    places: list[Margin] = [one for one in sizes if isinstance(one, Place)]
+    genders: list[Margin] = [one for one in sizes if one not in {Gender.ALL, *places}]
     sums = [(Gender.ALL, genders), (Gender.ALL, places)]
     gone = set(already)
     while True:

@@ -27,6 +27,9 @@ _GROUPS = {
     "board": "styrelse",
 }
 _ABOUT_RESPONSES = ("svarsfrekvens", "antal svar")
+_NO_HEADINGS = "Klubba känner inte igen någon rubrik över en kolumn med resultat."
+_CORNER = re.compile(r"(?i)(?:fråga|indikator) (\d{1,2})(?!\d)")  # "Fråga 1" above the groups
+_ANSWERS = re.compile(r"\bn ?[=:]? ?(\d+)")  # "n 25" in a title
 _TOTAL = r"(?i)total|summa"
 _ALIKE = 0.7  # of their words, for two wordings to be the same question
 _LONGEST_NAME = 5  # words; what is longer is a question
@@ -46,14 +49,15 @@ def understand(text: str, source: Source, year: int) -> Understood:
     """Read a pasted table; raises UnreadableError when it is none."""
     rows = _rows(text)
     reader = _Reader(source, year, values.are_fractions(cell for row in rows for cell in row))
-    for number, row in enumerate(rows, start=1):
+    for number, row in _by_rows(rows):
         reader.read(number, row)
     found = reader.finish()
     if not (found.entries or found.left):
         whose = "Riket" if source is Source.NATIONAL else "Positiva svar, Antal svar"
+        lacks = f"Inga tal för {year} hittades." if reader.columns else _NO_HEADINGS
         raise UnreadableError(
-            f"Inga tal för {year} hittades. Kopiera tabellen med sin rubrikrad, till exempel "
-            f"Grupp, Fråga, {whose}. {' '.join(found.remarks)}".strip()
+            f"{lacks} Kopiera tabellen med sin rubrikrad, till exempel Grupp, Fråga, {whose}. "
+            f"{' '.join(found.remarks)}".strip()
         )
     return found
 
@@ -67,6 +71,21 @@ def _rows(text: str) -> list[list[str]]:
     )
     read = csv.reader(io.StringIO(text, newline=None), delimiter=sign, skipinitialspace=True)
     return [[texts.one_line(texts.folded(cell)) for cell in row] for row in read]
+
+
+def _by_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:
+    """Yield numbered rows; a table with a column for each group becomes a row for each figure."""
+    groups: dict[int, str] = {}
+    for number, row in enumerate(rows, start=1):
+        named = {at: one for at, one in enumerate(row) if at and "?" not in one and _group_in(one)}
+        if len(named) > 1 and not any(map(values.is_figure, row)):
+            groups = named
+            yield number, [row[0] or "Indikator", *row[1 : min(groups)], "Grupp", "Resultat"]
+        elif groups:
+            figures = ((group, row[at]) for at, group in groups.items() if at < len(row))
+            yield from ((number, [*row[: min(groups)], *one]) for one in figures)
+        else:
+            yield number, row
 
 
 def _likeness(one: str, other: str) -> float:
@@ -143,12 +162,15 @@ class _Reader:
     found: Understood = field(default_factory=Understood)
     columns: Sequence[Column] = ()
     about: _About = field(default_factory=_About)
+    title: str = ""  # the row before, when it is a question by itself
+    answers: str = ""  # how many the table's title says that they are
+    of_questions: bool = False  # the table's headings show that it is not about responses
     written: dict[str, tuple[str, Written]] = field(default_factory=dict)  # with where it stood
 
     def read(self, number: int, row: Sequence[str]) -> None:
         figures = [one for one in row if values.is_figure(one) and not YEAR.fullmatch(one)]
         if not figures and (headed := columns.columns_of(row)):
-            self.columns, self.about = columns.ours(headed, self.source, self.year), _About()
+            self._begin_table(row[0], headed)
             others = [f"”{one.heading}”" for one in headed if one not in self.columns]
             if others:
                 self._remark(f"Kolumner som inte tas med: {listed(others)}.")
@@ -156,6 +178,19 @@ class _Reader:
             self._read_row(number, row)
         elif (years := YEAR.findall(" ".join(row))) and str(self.year) not in years:
             self._remark(f"Rubriken nämner {years[0]}, men talen sparas på {self.year}.")
+        if filled := [one for one in row if one]:
+            self.title = filled[0] if len(filled) == 1 and "?" in filled[0] else ""
+
+    def _begin_table(self, corner: str, headed: Sequence[Column]) -> None:
+        """Take the headings; a printed table has its question above them, and its number first."""
+        self.columns = columns.ours(headed, self.source, self.year)
+        self.of_questions = any(
+            one.role == "indicator" or "positiv" in one.heading.lower() for one in headed
+        )
+        number, answers = _CORNER.match(corner), _ANSWERS.search(self.title)
+        about = _About.named(re.sub(r"(?i)^tabell \d+\W*", "", self.title), numbered=False)
+        self.about = replace(about, indicator=int(number[1])) if number else about
+        self.answers = answers[1] if answers else ""
 
     def finish(self) -> Understood:
         for key, (where, written) in self.written.items():
@@ -216,13 +251,13 @@ class _Reader:
             return
         written = self._written(self.about.key(), given)
         ask, wording = ASKS.get(written.key), self.about.question
-        if not (ask or wording) and any(one.role == "indicator" for one in self.columns):
+        if not (ask or wording) and self.of_questions:
             raise UnreadableError("Indikatorn eller frågan saknas.")
         if ask and wording and wording not in LABELS and _likeness(ask.text, wording) < _ALIKE:
             written.remarks.append(f"Frågan har andra ord och läses som ”{ask.text}”")
         if gender is not Gender.ALL:  # a row for each gender, and not a column
             written.parts = {gender: written.parts.get(Gender.ALL, "")}
-            written.wholes = {gender: written.wholes.get(Gender.ALL, "")}
+            written.wholes = {gender: "" if self.answers else written.wholes.get(Gender.ALL, "")}
         first, kept = self.written.setdefault(written.key, (where, written))
         if kept is not written and kept.parts.keys() & written.parts.keys():
             raise UnreadableError(f"Samma fråga står redan på {first.partition(' (')[0].lower()}.")
@@ -260,6 +295,7 @@ class _Reader:
                 parts[Gender.ALL] = _added(key, options)
             heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
             counted = bool(re.search(r"^(?!.*(?:andel|%|procent)).*(?:antal|positiv)", heading))
+            wholes = {Gender.ALL: self.answers} | wholes
             return Written(key, parts, wholes, counted, self.fractions)
         if self.source is Source.NATIONAL:
             share = (parts | rate).get(Gender.ALL, "")

@@ -21,6 +21,7 @@ _QUESTION = "indikator-"  # how the key of a question's table begins
 _NONE = Cell("–")
 _ARROWS = {Trend.UP: f"↑{HARD_SPACE}Högre", Trend.DOWN: f"↓{HARD_SPACE}Lägre"}
 _FEW_LEFT_OUT = "En insats får en egen rad bara när den inte röjer en liten grupp."
+_LEFT_OUT = "Några få svar från en annan enkät räknas inte in, eftersom de skulle gå att läsa ut."
 _COUNTED = (
     "Andelen är de som har valt något av frågans högsta svar, av alla som har besvarat frågan. En "
     "pil visas när skillnaden är större än två procentenheter och större än ett enda svar väger: "
@@ -167,6 +168,8 @@ class Report:
             "i nivå",
             [(share, one.national.get(Gender.ALL)) for one, share in shown],
         )
+        if any(one.some_left_out for one in figures):
+            yield _LEFT_OUT
         if few := len(figures) - len(shown):
             yield f"{counted(few, 'En fråga', 'frågor')} har för få svar för att visas."
 
@@ -231,6 +234,8 @@ class Report:
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in ASKS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
+        if figure.some_left_out:
+            remark += f" {_LEFT_OUT}"
         gone = [_label(one) for one in shares if one not in margins]
         if gone and figure.share:
             remark += f" Resultatet är {HIDDEN} för: {', '.join(gone)}."

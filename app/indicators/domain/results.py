@@ -2,7 +2,7 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from fractions import Fraction
 
@@ -66,20 +66,30 @@ class Results:
         return [one for one in self.figures.values() if one.genders]
 
 
-_Cells = defaultdict[tuple[Place, Gender], Share]
+_Cell = tuple[Place, Gender]
+
+
+@dataclass
+class _Given:
+    """What one survey, or what is typed, says of one question."""
+
+    cells: defaultdict[_Cell, Share] = field(default_factory=lambda: defaultdict(Share))
+    spread: Counter[int] = field(default_factory=Counter)
+    sheets: Counter[_Cell] = field(default_factory=Counter)  # of the question's whole group
+
+    @property
+    def grid(self) -> Counter[_Cell]:
+        return Counter({cell: share.whole for cell, share in self.cells.items()})
 
 
 @dataclass
 class _Heap:
-    """Counts of all sources, added up."""
+    """Counts of all sources: by question and survey's id (None for what is typed), and by group."""
 
-    cells: defaultdict[Ask, _Cells] = field(
-        default_factory=lambda: defaultdict(lambda: defaultdict(Share))
+    given: defaultdict[Ask, defaultdict[int | None, _Given]] = field(
+        default_factory=lambda: defaultdict(lambda: defaultdict(_Given))
     )
-    spreads: defaultdict[Ask, Counter[int]] = field(default_factory=lambda: defaultdict(Counter))
-    sheets: defaultdict[str, Counter[tuple[Place, Gender]]] = field(
-        default_factory=lambda: defaultdict(Counter)
-    )
+    sheets: defaultdict[str, Counter[_Cell]] = field(default_factory=lambda: defaultdict(Counter))
     asked: defaultdict[str, list[tuple[Place, int | None]]] = field(
         default_factory=lambda: defaultdict(list)
     )
@@ -97,13 +107,11 @@ class _Heap:
                 cell = place, gender if group.asks_gender else Gender.NOT_STATED
                 self.sheets[group.key][cell] += link.sheets(gender)
                 for question in (one for one in survey.questions if one.group == group.key):
-                    ask, given = (
-                        entries.ask_of(question, group.name),
-                        link.answers(question, gender),
-                    )
-                    highest = given[len(given) - question.positive :]
-                    self.cells[ask][cell] += Share(sum(highest), sum(given))
-                    self.spreads[ask].update(dict(enumerate(given)))
+                    given = self.given[entries.ask_of(question, group.name)][survey.id]
+                    row = link.answers(question, gender)
+                    given.cells[cell] += Share(sum(row[len(row) - question.positive :]), sum(row))
+                    given.spread.update(dict(enumerate(row)))
+                    given.sheets[cell] += link.sheets(gender)
 
     def add_entry(self, entry: Entry) -> None:
         group = entry.key.removeprefix(RESPONSES)
@@ -113,7 +121,7 @@ class _Heap:
             if entry.is_responses:
                 self.sheets[group][Place(), gender] += share.whole
             else:
-                self.cells[ASKS[entry.key]][Place(), gender] += share
+                self.given[ASKS[entry.key]][None].cells[Place(), gender] += share
 
 
 def results(
@@ -124,8 +132,12 @@ def results(
     national: Iterable[Entry] = (),
     secret: Collection[int] = (),
     least: int,
+    fewest_persons: int = 0,
 ) -> Results:
-    """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows."""
+    """Add up a year's closed surveys and typed counts; ``secret`` initiatives get no rows.
+
+    The register study counts persons: neither side of it may be under ``fewest_persons``.
+    """
     heap = _Heap()
     for entry in own:
         heap.add_entry(entry)
@@ -134,8 +146,11 @@ def results(
     riket = {one.key: {key: part for key, (part, _) in one.pairs.items()} for one in national}
     figures = {
         ask: _figure(ask, heap, riket.get(ask.key, {}) if ask in ASKS.values() else {}, least)
-        for ask in _in_order([*heap.cells, *(ASKS[key] for key in riket if key in ASKS)], heap)
+        for ask in _in_order([*heap.given, *(ASKS[key] for key in riket if key in ASKS)], heap)
     }
+    study = figures[REGISTER].share if REGISTER in figures else None
+    if study and any(0 < n < fewest_persons for n in (study.part, study.whole - study.part)):
+        figures[REGISTER] = replace(figures[REGISTER], genders={Gender.ALL: None})
     turnouts = {
         group: _turnout(group, heap, riket.get(RESPONSES + group, {}).get(Gender.ALL), least)
         for group in heap.words
@@ -157,18 +172,36 @@ def _in_order(asks: Sequence[Ask], heap: _Heap) -> list[Ask]:
     )
 
 
-def _margins(cells: Mapping[tuple[Place, Gender], Share], least: int) -> dict[Margin, Share | None]:
+def _margins(
+    cells: Iterable[tuple[_Cell, Share]], least: int, already: Collection[Margin] = ()
+) -> dict[Margin, Share | None]:
     sums: defaultdict[Margin, Share] = defaultdict(Share)
-    for (place, gender), share in cells.items():
+    grid: Counter[_Cell] = Counter()
+    for (place, gender), share in cells:
+        grid[place, gender] += share.whole
         for margin in (Gender.ALL, gender, place):
             sums[margin] += share
-    gone = hidden({cell: share.whole for cell, share in cells.items()}, least)
-    return {key: None if key in gone else share for key, share in sums.items() if share.whole}
+    gone = hidden(grid, least, already) if grid.total() else set()
+    return {
+        key: None if key in gone else one for key, one in sums.items() if one.whole or key in gone
+    }
 
 
 def _figure(ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int) -> KeyFigure:
-    shown = _margins(heap.cells[ask], least)
-    everybody, spread = shown.get(Gender.ALL), heap.spreads[ask]
+    """Add a question's sources up so that none of them shows as a difference (rule SMALL).
+
+    One may have been printed before the next one came. So a small source is left out beside a
+    large one, and what a source hides by itself stays hidden in the sum.
+    """
+    every = [one for one in heap.given[ask].values() if one.grid.total()]
+    large = [one for one in every if one.grid.total() >= least]
+    # By the group's forms, so that the same rows are hidden under all of its questions.
+    already = {margin for one in large for margin in hidden(one.sheets, least)}
+    if len(large) > 1:
+        already.update(*(hidden(one.grid, least) for one in large))
+    sources = large or every
+    shown = _margins((cell for one in sources for cell in one.cells.items()), least, already)
+    everybody, spread = shown.get(Gender.ALL), sum((one.spread for one in sources), Counter[int]())
     known = everybody is not None and everybody.whole == spread.total()
     return KeyFigure(
         ask,
@@ -176,12 +209,13 @@ def _figure(ask: Ask, heap: _Heap, national: Mapping[Gender, int], least: int) -
         {key.name: one for key, one in shown.items() if isinstance(key, Place) and key.name},
         national,
         tuple(spread[at] for at in range(len(ask.answers))) if known else (),
+        some_left_out=len(sources) < len(every),
     )
 
 
 def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turnout:
     sheets, links = heap.sheets[group], heap.asked[group]
-    shown = _margins({cell: Share(n, n) for cell, n in sheets.items()}, least)
+    shown = _margins(((cell, Share(n, n)) for cell, n in sheets.items()), least)
     asked = {}
     margins: list[Margin] = [Gender.ALL, *(place for place, _ in links)]
     for margin in margins:

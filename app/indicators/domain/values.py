@@ -17,6 +17,7 @@ _ASIDE = re.compile(r"(?<=.)\s*\(.*|\*+$")  # last year's figure in brackets, a 
 _OF = re.compile(r"(\d[\d ]*?)\s*(?:st\.?\s)?(?:av|utav|/)\s*(\d[\d ]*?)(?:\s+[a-zåäö ]+)?")
 _NUMBER = re.compile(r"(?P<number>-?\d{0,6}[.,]\d{1,20}|-?\d{1,6})\s*(?P<sign>%|procent)?")
 _FRACTION = re.compile(r"0?[.,]\d+")
+_NEAR = (-1, 1, -2, 2, -3, 3)  # answers more or fewer
 _WHO = {Gender.WOMEN: "Kvinnornas", Gender.MEN: "Männens"}
 
 
@@ -114,7 +115,9 @@ class Written:
         if not parts:
             below = max(0, min(share * whole // 100, whole - 1))
             near = (f"{n} svar är {per_cent(percent(n, whole))}" for n in (below, below + 1))
-            raise UnreadableError(f"{said} går inte ihop: {' och '.join(near)}.")
+            raise UnreadableError(
+                f"{said} går inte ihop: {' och '.join(near)}. {_nearest(share, whole)}".strip()
+            )
         if percent(parts[0], whole) != share:
             rounded = per_cent(percent(parts[0], whole))
             self.remarks.append(f"{said} läses som {parts[0]} svar, som avrundas till {rounded}.")
@@ -134,6 +137,14 @@ class Written:
         if not (self.key in ASKS and shares and all(map(_NUMBER.fullmatch, cells))):
             return ""
         return entries.outside(*map(self._per_cent, cells))
+
+
+def _nearest(share: int, whole: int) -> str:
+    """Name the nearest counts that do give a share: a report's n is often the whole group's."""
+    for other in (whole + step for step in _NEAR if whole + step > 0):
+        if parts := [n for n in entries.parts_giving(share, other) if percent(n, other) == share]:
+            return f"Frågan kan ha ett annat antal svar. Skriv i så fall {parts[0]} av {other}."
+    return ""
 
 
 def count(text: str) -> int:

@@ -48,7 +48,7 @@ def comment_rows(session: Session, year: int) -> dict[str, IndicatorComment]:
 
 
 def _results(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Results:
-    counted = surveys.counted(session, year)
+    counted, charter = surveys.counted(session, year), association.charter(session)
     linked = {link.initiative_id for one in counted for link in one.links if link.initiative_id}
     opens = followup.open_initiatives(session).values() if linked else ()
     return results(
@@ -57,7 +57,8 @@ def _results(session: Session, year: int, *, exact: bool = False, public: bool =
         own=entries(session, year, Source.OWN).values(),
         national=entries(session, year, Source.NATIONAL).values(),
         secret=linked - {one.id for one in opens},  # rule O2
-        least=FEWEST if exact else association.charter(session).smallest_answers,
+        least=FEWEST if exact else charter.smallest_answers,
+        fewest_persons=0 if exact else charter.smallest_group,
     )
 
 

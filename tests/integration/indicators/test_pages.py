@@ -121,7 +121,7 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
     assert everybody.get("/resultat/2017").status_code == 404
 
     send(client, path, keys=[OVERVIEW])
-    closed_survey(db_session, office, 2017, "En till", Lilla=(1, 2, 0, 0))
+    closed_survey(db_session, office, 2017, "En till", Lilla=(6, 12, 0, 0))
     assert "15 av 20" in everybody.get(f"/resultat/2017/{OVERVIEW}").words
     assert found.name not in everybody.get("/resultat").words
     assert everybody.get(f"/resultat/2017/{COMMENTS}").status_code == 404
@@ -129,7 +129,7 @@ def test_nothing_is_public_until_it_is_chosen(db_session, client, new_client, of
 
     send(client, path, keys=list(services.offers(db_session, 2017)))
     shown = everybody.get(f"/resultat/2017/{DETAILS}").words
-    assert ("16 av 22" in shown, "Bra år" in shown) == (True, False)
+    assert ("21 av 32" in shown, "Bra år" in shown) == (True, False)
     assert "Bra år" in everybody.get(f"/resultat/2017/{COMMENTS}").words
     assert found.name in everybody.get("/resultat/2017").words
     excel = f"/resultat/2017/{OVERVIEW}/tabeller.xlsx"

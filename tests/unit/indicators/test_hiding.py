@@ -6,7 +6,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from app.figures.domain import GENDERS, Gender
+from app.indicators.domain import Share
+from app.indicators.domain.entries import Entry
 from app.indicators.domain.hiding import Place, hidden
+from app.indicators.domain.report import Report
+from app.indicators.domain.results import results
+from app.surveys.domain import SurveyState, catalogue
+from app.surveys.domain.counting import Answered, Counted
 
 A, B, C = map(Place, "ABC")
 WOMEN, MEN, NOT_STATED = GENDERS
@@ -36,3 +42,56 @@ def test_rule_small_no_sum_or_difference_of_what_is_shown_is_a_small_group(answe
         )
         assert touched == 0 or touched >= 10
     assert hidden(grid, 3) <= gone
+
+
+def survey(number, **links):
+    """Each link has women only: how many forms, and how many answered each of two questions."""
+    questions = catalogue.QUESTIONS[:2]
+    answered = tuple(
+        Answered(
+            "ongoing",
+            None,
+            name,
+            None,
+            {
+                "women": {"sheets": [sheets]}
+                | {one.key: [0] * 5 + [n] for one, n in zip(questions, answers, strict=True)}
+            },
+        )
+        for name, (sheets, *answers) in links.items()
+    )
+    return Counted(number, 2024, "", SurveyState.CLOSED, catalogue.GROUPS, questions, answered)
+
+
+def test_rule_small_the_same_rows_are_hidden_under_all_of_a_groups_questions():
+    found = results(
+        2024, surveys=[survey(1, A=(25, 25, 20), B=(24, 24, 24), C=(1, 1, 0))], least=10
+    )
+
+    assert [one.initiatives for one in found.answered] == [
+        {"A": Share(n, n), "B": None, "C": None} for n in (25, 20)
+    ]
+
+
+def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_first():
+    first = survey(1, A=(27, 27, 27), B=(20, 20, 20))
+    before = results(2024, surveys=[first], least=10).answered[0]
+
+    few = results(2024, surveys=[first, survey(2, A=(1, 1, 1))], least=10)
+    many = results(2024, surveys=[first, survey(2, A=(1, 1, 1), B=(12, 12, 12))], least=10)
+
+    assert (few.answered[0].genders, few.answered[0].initiatives) == (
+        before.genders,
+        before.initiatives,
+    )
+    assert "räknas inte in" in Report(few, few).chapter("1").parts[1].remark
+    assert many.answered[0].share == Share(60, 60)
+    assert many.answered[0].initiatives == {"A": None, "B": None}
+
+
+def test_rule_small_the_register_study_counts_persons():
+    shares = [
+        results(2024, own=[Entry("11", part, 41)], least=10, fewest_persons=5).answered[0].share
+        for part in (3, 5, 38)
+    ]
+    assert shares == [None, Share(5, 41), None]

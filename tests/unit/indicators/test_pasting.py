@@ -25,6 +25,8 @@ def test_ordinary_spellings_of_a_share(cell):
     [
         f"Resultat riket 2024\r\n\r\n\tFRÅGA\tANDEL\r\n\t{USEFUL.upper()}\t87%\r\n\r\n",
         f'Fråga,Andel\n"{USEFUL} (Deltagare, pågående)","0,87"',
+        "Indikator|Grupp|Älvbygden|Hela landet\n1|Pågående|50 %|87 %",
+        "Indikator\tDeltagare pågående\tPersonal\tStyrelse\n1\t87 %\t–\n",
         "Kod;Riket 2023;Riket 2024;Förändring\n1.ongoing;50;87;37",
         "Nr\tFörbundet\tRiket\nDeltagare pågående\n1\t50 %\t87 %\n2\t\t-",
         "År\tGrupp\tIndikator\tAndel\tKommentar\n2024\tpågående\tIndikator 1\t87\tChefen? Bra",
@@ -71,6 +73,7 @@ def test_own_counts(text, entry):
         (RIKET + "1", NATIONAL, "både 1 % och 100 %"),
         (RIKET + "bra 5", NATIONAL, "går inte att läsa"),
         ("Indikator\tGrupp\tRiket\n1\tAllmänheten\t50", NATIONAL, "”Allmänheten” finns inte"),
+        ("\tPositiva svar\tRiket\nPersonal\t80 %\t75 %", NATIONAL, "frågan saknas"),
         ("Indikator\tRiket\n1\t50", NATIONAL, "Skriv gruppen också"),
         ("Indikator\tGrupp\tRiket\n8\tPersonal\t50", NATIONAL, "Skriv frågan också"),
         ("Indikator\tGrupp\tRiket\n1\tStyrelse\t50", NATIONAL, "finns inte bland"),

@@ -59,6 +59,28 @@ def test_rule_share_per_cent_that_no_count_gives_is_refused(number):
     assert f"av {ROWS[number][4]} svar går inte ihop" in found.left[0]
 
 
+@pytest.mark.parametrize("number", sorted(NO_COUNT_GIVES - {20}))  # 20 repeats riket's 51 %
+def test_the_counts_that_a_refusal_names_print_the_key_figure(number):
+    _, indicator, _, _, _, own, *_ = ROWS[number]
+    counts = read(table(number)).left[0].partition("Skriv i så fall ")[2].partition(".")[0]
+
+    found = report(read(table(number).replace(own, counts, 1)).entries.values())
+
+    assert printed(found, indicator)["Alla"][:2] == [own, counts]
+
+
+def test_the_tables_are_pasted_as_the_report_prints_them():
+    text = "\n".join(
+        f"Tabell {number}: {question} ({group}) n {answers}. (föregående års mätning i parentes)\n"
+        f"Fråga {indicator}\t{'Svar ja' if indicator == '4' else 'Klart positiva svar'}\t"
+        "Varav kvinnor\tVarav män\tRikssnittet\tVarav kvinnor\tVarav män\n\n"
+        + "\t".join([group, *(one and f"{one} (50 %)" for one in shares[:6])])
+        for number, indicator, group, question, answers, *shares in ROWS.values()
+    )
+    for source in Source:
+        assert read(text, source).entries == read(TEXT, source).entries
+
+
 @pytest.mark.parametrize("number", [2, 5, 14, 15, 18])
 def test_a_total_outside_both_women_and_men_is_named(number):
     found = read(table(number))
