@@ -11,17 +11,15 @@ from app.annual_report import queries
 from app.annual_report.domain import life
 from app.annual_report.domain.life import DocumentState, Kind, Signatory
 from app.annual_report.models import YearDocument, YearSending
+from app.association.queries import get_association
 from app.association.services import name_of
+from app.kernel import db
 from app.kernel.settings import full_address
 from app.kernel.words import listed
 from app.reminders.services import Awaited, Letter
 
 _DAYS_TO_SIGN = timedelta(days=7)
 _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in the summer
-_ANSWER = (
-    "Varje medlem prövar frågan om ansvarsfrihet för styrelsen. Skicka ett protokollsutdrag med "
-    "ert beslut till förbundets kansli."
-)
 
 
 def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -> Letter:
@@ -38,9 +36,9 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
 
 
 def covering(
-    session: Session, found: YearDocument, adopted_on: date, *, to_auditor: bool, message: str
+    session: Session, found: YearDocument, adopted_on: date, *, member_id: int | None, message: str
 ) -> tuple[str, str]:
-    """Return heading and text of the mail that carries the document."""
+    """Return heading and text of the mail that carries the document; an auditor is no member."""
     association = name_of(session)
     parts = [
         "Hej",
@@ -48,7 +46,7 @@ def covering(
             f"Här kommer {life.THE_KIND[found.kind]} för {found.year} från {association}. "
             f"Styrelsen fastställde den i {life.decided_in(found.paragraph_label, adopted_on)}."
         ),
-        _asked(found, to_auditor=to_auditor),
+        _asked(session, found, member_id),
         message,
         f"Med vänlig hälsning\n{association}\n",
     ]
@@ -56,15 +54,27 @@ def covering(
     return f"{found.title}{both}, {association}", "\n\n".join(filter(None, parts))
 
 
-def _asked(found: YearDocument, *, to_auditor: bool) -> str:
+def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
     if found.kind is not Kind.ANNUAL:
         return ""
     if found.audit_id:
-        return "Revisionsberättelsen följer med." + ("" if to_auditor else f" {_ANSWER}")
-    if to_auditor:
+        done = member_id in {None, *(one.member_id for one in found.discharges)}
+        return "Revisionsberättelsen följer med." + ("" if done else f" {_answer(session, found)}")
+    if member_id is None:
         link = full_address(f"{found.path}/revisionsberattelse")
         return f"Revisionsberättelsen lämnar du här, eller till kansliet:\n{link}"
     return "Revisionsberättelsen skickas när revisorerna är klara."
+
+
+def _answer(session: Session, found: YearDocument) -> str:
+    """Return what a member is asked for, and where it goes."""
+    office = get_association(session)
+    where = " eller ".join(filter(None, (office.email, " ".join(office.postal_address.split()))))
+    return (
+        "Varje medlem prövar frågan om ansvarsfrihet för styrelsen. Skicka ett protokollsutdrag "
+        f"med ert beslut till {where or 'förbundets kansli'}. "
+        f"Ange diarienummer {db.required(found.case).number}."
+    )
 
 
 def awaited(session: Session, _today: date) -> list[Awaited]:
@@ -76,7 +86,7 @@ def awaited(session: Session, _today: date) -> list[Awaited]:
         if one.state is DocumentState.AUDITED:
             answered = {None, *(answer.member_id for answer in one.discharges)}
             latest = {sent.member_id: sent for sent in one.sendings if sent.audit_id}
-            found += [_decision(one, latest[key]) for key in latest if key not in answered]
+            found += [_decision(session, one, latest[key]) for key in latest if key not in answered]
     return found
 
 
@@ -96,7 +106,7 @@ def _signatures(
     )
 
 
-def _decision(found: YearDocument, sent: YearSending) -> Awaited:
+def _decision(session: Session, found: YearDocument, sent: YearSending) -> Awaited:
     return Awaited(
         subject=sent,
         title=found.title,
@@ -104,18 +114,18 @@ def _decision(found: YearDocument, sent: YearSending) -> Awaited:
         who=sent.name,
         since=sent.sent_on,
         due_on=sent.sent_on + _DAYS_TO_ANSWER,
-        letter=partial(_reminder, found, sent),
+        letter=partial(_reminder, session, found, sent),
         place=f"{found.path}/ansvarsfrihet",
         days=(0, 60),
         filed=found,
     )
 
 
-def _reminder(found: YearDocument, sent: YearSending, _day: date) -> Letter:
+def _reminder(session: Session, found: YearDocument, sent: YearSending, _day: date) -> Letter:
     return Letter(
         [(sent.name, sent.address)],
         f"Påminnelse: ansvarsfrihet för {found.year}",
         f"Vi skickade årsredovisningen och revisionsberättelsen för {found.year} till er "
-        f"{sent.sent_on.isoformat()} och har inte fått ert beslut. {_ANSWER}",
+        f"{sent.sent_on.isoformat()} och har inte fått ert beslut. {_answer(session, found)}",
         "ni är medlem i förbundet",
     )

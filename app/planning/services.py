@@ -19,7 +19,7 @@ from app.meetings import queries as meetings_queries
 from app.meetings import services as meetings
 from app.meetings.domain import Hours
 from app.planning import documents, queries
-from app.planning.domain import DutyKind, PlanState, proposed_days
+from app.planning.domain import DutyKind, PlanState, duties, proposed_days
 from app.planning.models import CalendarFeed, DutyDone, MeetingPlan, PlannedMeeting
 
 _note = history.Noting("planning")
@@ -228,7 +228,8 @@ def mark_duty(
         session.add(row)
     row.done_on, row.reference = done_on, reference.strip()
     session.flush()
-    _note(session, actor, row, "duty_done", f"noterade att det är gjort: {reference.strip()}")
+    what = next(one.heading for one in duties(year, {}) if one.kind is kind).lower()
+    _note(session, actor, row, "duty_done", f"noterade att det är gjort: {what} ({row.reference})")
 
 
 def unmark_duty(session: Session, *, actor: Actor | None, year: int, kind: DutyKind) -> None:

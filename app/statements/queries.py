@@ -15,7 +15,7 @@ from app.budget.domain.outlook import Column
 from app.budget.domain.plan import Plan
 from app.budget.queries.outlook import outlook
 from app.economy.models import Payment, PaymentPart
-from app.figures.domain.exhibits import Table
+from app.figures.domain.exhibits import Chart, Table
 from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.kernel.hooks import Hook
@@ -36,7 +36,7 @@ from app.statements.domain import (
     operations,
 )
 from app.statements.domain.accounts import Books
-from app.statements.domain.initiatives import Participation, Reported, annex
+from app.statements.domain.initiatives import Earlier, Participation, Reported, annex, unsettled
 from app.statements.domain.operations import OVERVIEW_YEARS, Expected
 
 # The tables of a year's signed årsredovisning (rule LAST).
@@ -56,6 +56,7 @@ def statements(
         made,
         exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
         fields={**made.fields, **_by_name(*fields.of_reports(found))},
+        lacks=(*made.lacks, *(unsettled(found) if kind is Kind.ANNUAL else ())),
     )
 
 
@@ -97,9 +98,18 @@ def of_money(
     faults = _faults(session, found.now, made.tables, signed, names) if found else ()
     return replace(
         made,
+        exhibits={key: tuple(map(_printed, parts)) for key, parts in made.exhibits.items()},
         fields=_by_name(*fields.of_year(year), *own),
         faults=tuple(sorted(faults, key=lambda one: not one.stops)),
         lacks=tuple(_lacks(session, year, found, planned, whole=whole)),
+    )
+
+
+def _printed(part: Part) -> Part:
+    if isinstance(part, Chart):
+        return replace(part, table=checks.with_rounding(part.table))
+    return (
+        part if isinstance(part, str) else accounts.without_second_sum(checks.with_rounding(part))
     )
 
 
@@ -132,7 +142,19 @@ def booked(session: Session, year: int) -> Outcome | None:
 def _books(session: Session, year: int, *, whole: bool) -> Books | None:
     every = _periods(session, year)
     own = [one for one in every.values() if one.year == year and one.whole_year is whole]
-    return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session)) if own else None
+    if not own:
+        return None
+    month = None if whole else (year - 1, own[-1].ends_on.month)
+    same = next((one for day, one in every.items() if (day.year, day.month) == month), None)
+    return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session), same)
+
+
+def until(session: Session, year: int, day: str) -> Books | None:
+    """Return the books of a year that end on a day, written as in an address; else the latest."""
+    every = _periods(session, year)
+    own = {str(last): one for last, one in every.items() if last.year == year}
+    found = own.get(day) or booked(session, year)
+    return Books(found, every.get(date(year - 1, 12, 31)), books.lines(session)) if found else None
 
 
 def _expected(plan: Plan, year: int) -> Expected:
@@ -179,7 +201,9 @@ def _faults(
     yield from checks.changed(tables, signed, year)
     if not outcome.compared:  # the comparison figures of a file seldom have projects
         yield from checks.unbooked(outcome, _paid(session, outcome), names)
+        yield from checks.unsplit(tables, year)
     if outcome.whole_year:
+        yield from checks.unreceived(outcome, budget.contributions(session, year))
         yield from checks.large_equity(tables, association.charter(session).equity_percent)
 
 
@@ -188,18 +212,18 @@ def _paid(session: Session, outcome: Outcome) -> dict[int, int]:
 
     What is paid after the turn of the year belongs to the year's books all the same.
     """
-    until = date.max if outcome.whole_year else outcome.ends_on
-    found = db.rows(session, _paid_until(year=outcome.year, until=until))
+    last = date.max if outcome.whole_year else outcome.ends_on
+    found = db.rows(session, _paid_until(year=outcome.year, last=last))
     return {key: int(ore or 0) for key, ore in found.all()}
 
 
 @db.prepared
-def _paid_until(*, year: int, until: date) -> db.Statement:
+def _paid_until(*, year: int, last: date) -> db.Statement:
     paid = (
         select(func.sum(PaymentPart.ore))
         .join(Payment)
         .where(Payment.initiative_id == Initiative.id, PaymentPart.year == year)
-        .where(Payment.paid_on <= until, Payment.struck_on.is_(None))
+        .where(Payment.paid_on <= last, Payment.struck_on.is_(None))
     )
     return select(Initiative.id, paid.scalar_subquery()).where(
         Initiative.payments_missing.is_not(True)
@@ -219,7 +243,8 @@ def _lacks(
         text = f"Det finns ingen fastställd budget för {year} {why}."
         yield Lack(text, f"/budget/{year}", stops=False)
     if found and found.before is None:
-        text = f"Bokföringen för {year - 1} saknas, så jämförelsetalen är tomma."
+        what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
+        text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."
         yield Lack(text, "/bokforing", stops=False)
 
 
@@ -237,10 +262,19 @@ def _participation(session: Session, year: int) -> Participation:
         session, reports.schedules(session, found), year=year, today=clock.today(), least=least
     )
     initiatives = [
-        Reported(one.initiative.id, one.initiative.name, one.reporting, one.goals, bool(one.latest))
+        Reported(
+            one.initiative.id,
+            one.initiative.name,
+            one.reporting,
+            one.goals,
+            bool(one.latest),
+            one.settled,
+        )
         for one in said.standings
     ]
-    return Participation(year, initiatives, said.results, said.summary, said.outside)
+    names, last = {one.id: one.name for one in found}, said.before
+    before = Earlier(names, last) if last and last.lines else None
+    return Participation(year, initiatives, said.results, said.summary, said.outside, before)
 
 
 def _plan(session: Session, year: int) -> Statements:
@@ -251,7 +285,8 @@ def _plan(session: Session, year: int) -> Statements:
     if plan:
         years = [_expected(plan, one) for one in plan.years]
         exhibits = {
-            "budget": (plan.table,),
+            # The front page says whether it is adopted; the table stays as it was frozen.
+            "budget": (plan.table if plan.adopted else replace(plan.table, remark=""),),
             "planned": (operations.planned(years, _names(session)),),
         }
         ore = years[0].operations(plan.lines)

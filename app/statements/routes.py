@@ -11,7 +11,7 @@ from app.kernel.errors import NotFound
 from app.kernel.spreadsheets import XLSX
 from app.kernel.web import Answer, download
 from app.statements import queries
-from app.statements.domain import HEADINGS, SEE_STATEMENTS, Kind, Statements
+from app.statements.domain import HEADINGS, SEE_STATEMENTS, Kind, Statements, behind
 
 pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
 
@@ -32,6 +32,15 @@ def year(year: int) -> Answer:
     return render_template(
         "statements/year.html", found=found, title=_title(found), chapters=_chapters(found)
     )
+
+
+@pages.get("/bokslut/<key>")
+@requires(SEE_STATEMENTS)
+def accounts(year: int, key: str) -> Answer:
+    """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
+    books = queries.until(db.session(), known_year(year), request.args.get("till", ""))
+    found = behind.accounts(db.required(books), db.required(behind.AMOUNTS.get(key)))
+    return render_template("statements/behind.html", year=year, accounts=found)
 
 
 @pages.get("/bokslut.xlsx")

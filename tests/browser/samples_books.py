@@ -33,6 +33,7 @@ BY_ENDPOINT: dict[str, Callable[[Session], Iterable[dict[str, Any]]]] = {
     **dict.fromkeys(("books.show", "books.period", "books.place", "books.original"), _books),
     **dict.fromkeys(("books.year", "books.workbook", "books.type_year"), _years),
     "books.line": _lines,
+    "statements.accounts": lambda session: [{**_years(session)[0], "key": "bidrag"}],
     "books.initiative": _initiatives,
     "books.own_line": lambda session: [
         {"line_id": one} for one in session.scalars(select(OwnLine.id).limit(1))

@@ -121,7 +121,7 @@ def decide(house, helena, clock, title, day):
     open_document(helena, title)
     helena.link("Sätt upp på dagordningen", "Sätt upp på dagordningen")
     helena.press("Sätt upp ärendet", title)
-    helena.link("Öppna sammanträdet", "Styrelsen")
+    helena.link("Gå till sammanträdet", "Styrelsen")
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.press(re.compile(r"^Skicka kallelsen till \d+ personer$"))
     clock.stop(f"{day}T09:00")

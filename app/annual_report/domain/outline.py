@@ -66,7 +66,12 @@ OUTLINES = {
             "Hur styrelsen styr, följer upp insatserna och sköter den interna kontrollen.",
         ),
         _ECONOMY,
-        Usual("balance", "Balanskravsresultat", "Om ni redovisar en balanskravsutredning.", 2),
+        _asked(
+            "balance",
+            "Balanskravsresultat",
+            "Årets resultat efter balanskravsjusteringar, och hur ett underskott täcks. Utan "
+            "justeringar räcker: ”Balanskravsresultatet är lika med årets resultat, {{resultat}}.”",
+        ),
         _asked(
             "staff",
             "Väsentliga personalförhållanden",
@@ -75,6 +80,12 @@ OUTLINES = {
         _asked("outlook", "Förväntad utveckling", "Vad som väntar de närmaste åren."),
         _computed("income_statement"),
         _computed("balance_sheet"),
+        _asked(
+            "pledges",
+            "Panter och ansvarsförbindelser",
+            "Det som förbundet har pantsatt eller gått i borgen för. Oftast räcker: "
+            "”Förbundet har inga panter eller ansvarsförbindelser.”",
+        ),
         _computed("cash_flow"),
         _NOTES,
         _computed("operating"),

@@ -9,6 +9,10 @@ from app.kernel.words import listed
 from app.statements.domain import Field
 
 _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
+# A field has its unit, so one that is typed after it is not printed again.
+_WITH_UNIT = re.compile(rf"{_FIELD.pattern}(?:[^\S\n]?(:-|%|(?:kr|kronor|procent)\b))?")
+_UNITS = {":-": "kr", "kr": "kr", "kronor": "kr", "%": "%", "procent": "%"}
+_SINGLE = re.compile(r"(?<!\{)\{([^{}\n]{1,80})\}(?!\})")
 _HALF = re.compile(r"\{\{[\w.]{0,40}\}?|\{?[\w.]{0,40}\}\}")
 _PLAIN = str.maketrans("åäö ", "aao_")
 _TYPED = re.compile(
@@ -29,9 +33,12 @@ def filled(text: str, fields: Mapping[str, Field]) -> str:
 
     def value(found: re.Match[str]) -> str:
         field = fields.get(_name(found[1]))
-        return found[0] if field is None or field.value is None else field.value
+        if field is None or field.value is None:
+            return found[0]
+        twice = found[2] and field.value.endswith(_UNITS[found[2]])
+        return field.value + ("" if twice else found[0].partition("}}")[2])
 
-    return _FIELD.sub(value, text)
+    return _WITH_UNIT.sub(value, text)
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,9 +63,10 @@ def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
     if unknown_yet:
         found.append(Remark(f"Det finns inget värde för {listed(unknown_yet)} ännu."))
     rest = _FIELD.sub(" ", text)
+    single = [one[0] for one in _SINGLE.finditer(rest) if _name(one[1]) in fields]
     found += [
         Remark(f"”{half}” är inget helt fält. Ett fält har två klamrar på varje sida.")
-        for half in dict.fromkeys(_HALF.findall(rest))
+        for half in dict.fromkeys([*_HALF.findall(rest), *single])
     ]
     if typed := list(dict.fromkeys(_TYPED.findall(rest))):
         more = [f"{len(typed) - _MOST_NAMED} till"] if len(typed) > _MOST_NAMED else []

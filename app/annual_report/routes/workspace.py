@@ -167,8 +167,9 @@ def read(year: int, name: str) -> Answer:
     """Show the whole document as it is printed."""
     found = load(year, name, READ_DOCUMENT)
     paper = services.paper_of(db.session(), found)
+    changed = services.changed_since(db.session(), found)
     return render_template(
-        "annual_report/read.html", found=found, paper=paper, tag=state_tag(found)
+        "annual_report/read.html", found=found, paper=paper, tag=state_tag(found), changed=changed
     )
 
 

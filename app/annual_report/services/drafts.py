@@ -1,5 +1,9 @@
 """A document as it would be printed today, and what has changed since it was frozen."""
 
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
 from sqlalchemy.orm import Session
 
 from app.annual_report import documents, queries
@@ -14,7 +18,7 @@ from app.indicators.services import report_chapters
 from app.kernel import clock
 from app.social_accounts import domain as social_domain
 from app.social_accounts import queries as social
-from app.statements.domain import Statements
+from app.statements.domain import Lack, Statements, checks
 from app.statements.queries import statements
 
 _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
@@ -24,6 +28,11 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
     computed = statements(session, found.kind, found.year, signed=signed)
+    goals = social.goals_table(session, found.year, results=found.kind is not Kind.PLAN)
+    if goals and found.kind is Kind.ANNUAL and not social.is_final(session, found.year):
+        text = f"Resultaten av förbundets mål för {found.year} är inte fastställda."
+        open_goals = Lack(text, f"/mal/{found.year}", stops=False)
+        computed = replace(computed, lacks=(*computed.lacks, open_goals))
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
     return Draft(
         [
@@ -31,7 +40,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
             for one in found.sections
         ],
         computed,
-        social.goals_table(session, found.year, results=found.kind is not Kind.PLAN),
+        goals,
         {one: _annex(session, one, computed) for one in chosen},
         found.explanations,
     )
@@ -74,16 +83,24 @@ def plan_for_members(session: Session, year: int) -> Paper | None:
     return paper_of(session, found) if found.state in _BEFORE_THE_BOARD else None
 
 
-def changed_since(session: Session, found: YearDocument) -> list[str]:
-    """Return the captions of the tables that today's figures would print otherwise.
+class Changes(NamedTuple):
+    """What today's figures would print otherwise: tables by caption, and the chief amounts."""
+
+    captions: Sequence[str]
+    amounts: Sequence[str]
+
+
+def changed_since(session: Session, found: YearDocument) -> Changes | None:
+    """Return what has changed since a document was frozen, if anything.
 
     An adopted plan or delårsrapport is meant to be overtaken by the year, and is not compared.
     """
     watched = found.kind is Kind.ANNUAL or found.state is DocumentState.PROPOSED
     if found.state is DocumentState.DRAFTING or not watched:
-        return []
+        return None
     now = draft_of(session, found).tables
     if keeping.digest(now) == found.figures_sha256:
-        return []
+        return None
     frozen = queries.frozen_paper(found)
-    return keeping.changed(tables_in((*frozen.chapters, *frozen.annexes)), now)
+    then = [*tables_in((*frozen.chapters, *frozen.annexes))]
+    return Changes(keeping.changed(then, now), [*checks.moved(then, now)])

@@ -86,7 +86,7 @@ def _mail(
         session,
         found,
         db.required(found.adopted_on),
-        to_auditor=to.member_id is None,
+        member_id=to.member_id,
         message=message,
     )
     queued = outbox.queue_mail(

@@ -29,6 +29,7 @@ class Standing:
     initiative: Initiative
     latest: Period | None
     reporting: str
+    settled: bool  # the whole year is reported, and every report accepted
     goals: Sequence[Outcome]
     attended: int
     granted: int
@@ -46,6 +47,7 @@ class Situation:
     results: Results
     summary: str
     outside: Sequence[str]  # initiatives of the year that have reported it outside Klubba
+    before: Results | None  # last year, when this one is whole and can be compared with it
 
 
 def years_of(own: Schedule) -> range:
@@ -80,6 +82,9 @@ def situation(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
             reporting=" ".join(_reporting(own, year, today)),
+            settled=bool(sent)
+            and _closes_year(sent[-1])
+            and all(own.sent[one.number].accepted_at for one in sent),
             goals=[recounted(one, until, choices) for one in said],
             attended=sum(total(one, Measure.ATTENDED) for one in reports),
             granted=followup.granted_by_year(session, own.initiative).get(year, 0),
@@ -95,7 +100,7 @@ def situation(
     # A part of a year, or of its initiatives, is not compared with a whole one.
     closed = all(_closes_year(one.latest) for one in standings if one.latest)
     whole = closed and not awaited(near, year)
-    before = of_year(year - 1).whole["participants"] if whole else None
+    before = of_year(year - 1) if whole else None
     outside = [
         own.initiative.name
         for own in every
@@ -104,7 +109,8 @@ def situation(
         and one.starts_on.year <= year <= one.ends_on.year
         and year not in years_of(own)
     ]
-    return Situation(year, standings, found, found.summary(before), list(dict.fromkeys(outside)))
+    summary = found.summary(before.whole["participants"] if before else None)
+    return Situation(year, standings, found, summary, list(dict.fromkeys(outside)), before)
 
 
 def reported(session: Session, every: Sequence[Schedule], year: int) -> dict[int, list[Count]]:

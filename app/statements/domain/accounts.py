@@ -1,7 +1,7 @@
 """Resultaträkning, balansräkning, kassaflödesanalys and notes, as LKBR sets them out. Pure."""
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
 from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, Line, Section
@@ -11,6 +11,7 @@ from app.kernel.words import day_words
 from app.statements.domain import HEADINGS, Part
 from app.statements.domain.sheet import Column, Item, heading, table, total
 
+_OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
 _PRINTED = tuple(one.value for one in Section if one is not Section.CLOSING)
 
 
@@ -21,6 +22,11 @@ class Books:
     now: Outcome
     before: Outcome | None
     lines: Mapping[str, Line]
+    same_period: Outcome | None = None  # of last year, beside the first part of this one
+
+    def opening(self, booked: Outcome) -> Outcome | None:
+        """Return the balances that a year began with: its own, or those of last year's end."""
+        return booked.opening or (self.before if booked is self.now else None)
 
     def columns(
         self,
@@ -28,20 +34,29 @@ class Books:
         behind: Mapping[str, str] | None = None,
         *,
         on_day: bool = False,
+        periods: bool = False,
     ) -> list[Column]:
         """Return this year and last, headed by their periods or by their last days.
 
-        ``behind`` names the line or section that has a row's accounts, where the row is none.
+        ``behind`` says where the accounts are of a row that is no line or section. With
+        ``periods``, the same part of last year stands between the two, if it is known.
         """
         last = self.now.year - 1
         if on_day:
             words = self.now.ends_on.isoformat(), date(last, 12, 31).isoformat()
         else:
             words = period(self.now), str(last) if self.now.whole_year else f"Helår {last}"
-        return [
+        shown = [*zip(words, (self.now, self.before), strict=True)]
+        if periods and self.same_period:
+            shown.insert(1, (period(self.same_period), self.same_period))
+        found = [
             Column(name, amounts(one), links(one, behind or {})) if one else Column(name)
-            for name, one in zip(words, (self.now, self.before), strict=True)
+            for name, one in shown
         ]
+        if on_day and self.before is None and self.now.opening:  # it ended as this year began
+            ore = amounts(self.now.opening)
+            found[-1] = Column(words[-1], {key: ore[key] for key in ore.keys() - _OF_THE_YEAR})
+        return found
 
 
 def period(booked: Outcome) -> str:
@@ -54,11 +69,15 @@ def period(booked: Outcome) -> str:
 
 def links(booked: Outcome, behind: Mapping[str, str]) -> dict[str, str]:
     """Return where the accounts behind each line, section and initiative are."""
-    own = {key: key for key in (*booked.lines, *_PRINTED) if key != Section.CLOSING}
     start = f"/bokforing/{booked.year}"
-    return {row: f"{start}/rader/{key}" for row, key in {**own, **behind}.items()} | {
-        initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives
-    }
+    found = {key: f"{start}/rader/{key}" for key in (*booked.lines, *_PRINTED)}
+    found.pop(Section.CLOSING, None)
+    for row, key in behind.items():
+        found[row] = found.get(key) or f"/aret/{booked.year}/bokslut/{key}"
+    found |= {initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives}
+    if booked.whole_year:
+        return found
+    return {row: f"{path}?till={booked.ends_on}" for row, path in found.items()}
 
 
 def initiative_key(initiative_id: int) -> str:
@@ -93,7 +112,9 @@ def income_statement(books: Books) -> Table:
         _section(Section.EXTRAORDINARY),
         total("result", _result_word(books.now)),
     )
-    columns = books.columns(lambda one: results({part: one.total(part) for part in RESULTS}))
+    columns = books.columns(
+        lambda one: results({part: one.total(part) for part in RESULTS}), periods=True
+    )
     return table("income_statement", HEADINGS["income_statement"], items, columns)
 
 
@@ -130,9 +151,11 @@ def balance_sheet(books: Books) -> Table:
     return table("balance_sheet", HEADINGS["balance_sheet"], items, columns)
 
 
-def _opening(books: Books, booked: Outcome) -> Outcome | None:
-    """Return the balances that a year began with: its own, or those of last year's end."""
-    return booked.opening or (books.before if booked is books.now else None)
+def without_second_sum(one: Table) -> Table:
+    """Return a table as it is printed: without anläggningstillgångar the assets have one sum."""
+    if any(row.key == Section.FIXED_ASSETS for row in one.rows):
+        return one
+    return replace(one, rows=tuple(row for row in one.rows if row.key != "current_assets"))
 
 
 def _flows(booked: Outcome, opening: Outcome | None) -> dict[str, int]:
@@ -158,11 +181,9 @@ def _flows(booked: Outcome, opening: Outcome | None) -> dict[str, int]:
 
 
 _BEHIND_FLOWS = {
-    "receivables_change": Section.RECEIVABLES,
-    "liabilities_change": Section.LIABILITIES,
-    "investing": Section.FIXED_ASSETS,
-    "financing": Section.LONG_DEBT,
-    "direct": Section.EQUITY,
+    "receivables_change": "fordringar",
+    "liabilities_change": "skulder",
+    "financing": "lan",
     "closing": Section.CASH,
 }
 _DIRECT = Item("direct", "Förändringar direkt i eget kapital", rare=True)
@@ -186,7 +207,7 @@ def cash_flow(books: Books) -> Table:
         Item("opening", "Likvida medel vid årets början"),
         total("closing", "Likvida medel vid årets slut"),
     )
-    columns = books.columns(lambda one: _flows(one, _opening(books, one)), _BEHIND_FLOWS)
+    columns = books.columns(lambda one: _flows(one, books.opening(one)), _BEHIND_FLOWS)
     remark = " ".join(
         f"Kassaflödet för {one.heading} kan inte räknas ut, eftersom ingående balanser saknas."
         for one in columns
@@ -203,7 +224,7 @@ def investments(books: Books) -> Part:
             "depreciation": -booked.total(Section.DEPRECIATION),
             "closing": booked.total(Section.FIXED_ASSETS),
         }
-        if opening := _opening(books, booked):
+        if opening := books.opening(booked):
             ore["opening"] = opening.total(Section.FIXED_ASSETS)
             ore["invested"] = ore["closing"] - ore["opening"] - ore["depreciation"]
         return ore
@@ -238,13 +259,15 @@ def _note(books: Books, section: Section) -> Table:
         return {line.key: ore.get(line.key, 0) for line in own} | {"total": booked.total(section)}
 
     items = (*(Item(line.key, line.name, rare=True) for line in own), total("total", "Summa"))
-    columns = books.columns(amounts, {"total": section}, on_day=section.is_balance)
+    columns = books.columns(
+        amounts, {"total": section}, on_day=section.is_balance, periods=not section.is_balance
+    )
     return table(*_named(section), items, columns)
 
 
 def _equity_note(books: Books) -> Table:
     def amounts(booked: Outcome) -> dict[str, int]:
-        brought, opening = booked.equity - booked.result, _opening(books, booked)
+        brought, opening = booked.equity - booked.result, books.opening(booked)
         began = opening.equity if opening else brought
         ore = {"opening": began, "direct": brought - began}
         return ore | {"result": booked.result, "total": booked.equity}

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from itertools import product
 from typing import NamedTuple
 
 from app.books.domain.checks import Break
 from app.books.domain.outcome import Outcome, whole_kronor
-from app.budget.domain.plan import is_contribution
+from app.budget.domain.plan import LUMP, is_contribution
+from app.budget.domain.sharing import Standing
 from app.figures.domain.exhibits import Table, Weight
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE, kronor
@@ -17,6 +19,7 @@ from app.statements.domain import Fault
 from app.statements.domain.operations import DEVIATION
 
 _HALF_A_KRONA = 50
+ROUNDED = "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
 LAST_YEAR = -1  # the place of its column, but in the overview
 
 # Each total with its parts. The tables that are not named end in the sum of their rows.
@@ -46,6 +49,10 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
         ("closing", "opening", "change"),
     ],
 }
+_CHIEF = (
+    *(f"income_statement.{row}" for row in ("income", "cost", "result")),
+    *(f"balance_sheet.{row}" for row in ("assets", "equity")),
+)
 # One thing in two tables; a minus where one of them prints it with the other sign.
 _SAME = (
     ("income_statement.income", "overview.income"),
@@ -161,11 +168,25 @@ def _terms(whole: Spot, parts: Sequence[Spot]) -> str:
     return " ".join(words).removeprefix("plus ")
 
 
+def _totals(table: Table) -> Sequence[tuple[str, ...]]:
+    plain = (row.key for row in table.rows if row.weight is Weight.PLAIN)
+    return _SUMS.get(table.key) or [("total", *plain)]
+
+
 def _sums(cells: Cells, table: Table) -> Iterator[Fault]:
-    plain = [row.key for row in table.rows if row.weight is Weight.PLAIN]
-    for place in range(len(table.columns) - 1):
-        for rows in _SUMS.get(table.key, [("total", *plain)]):
-            yield from _compared(*(cells.at(f"{table.key}.{row}", place) for row in rows))
+    for place, rows in product(range(len(table.columns) - 1), _totals(table)):
+        yield from _compared(*(cells.at(f"{table.key}.{row}", place) for row in rows))
+
+
+def with_rounding(table: Table) -> Table:
+    """Return the table, which says so when a sum in kronor is not that of the kronor above it."""
+    ore = {row.key: [cell.value for cell in row.cells] for row in table.rows}
+    for whole, *parts in (rows for rows in _totals(table) if rows[0] in ore):
+        for column in zip(ore[whole], *(ore[key] for key in parts if key in ore), strict=True):
+            said, *terms = (whole_kronor(one or 0) for one in column)
+            if None not in column and 0 < abs(said - sum(terms)) <= len(terms):
+                return replace(table, remark=f"{table.remark} {ROUNDED}".strip())
+    return table
 
 
 def _deviations(cells: Cells, table: Table) -> Iterator[Fault]:
@@ -274,6 +295,15 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
             yield Fault(f"LAST:{name}:{ore - was}", "LAST", text, spot.href)
 
 
+def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
+    """Yield the chief amounts that are no longer those of a frozen document."""
+    then, now = Cells(frozen), Cells(today)
+    for name in _CHIEF:
+        was, ore = then.at(name), now.value(name)
+        if was and was.value is not None and ore is not None and _kr(ore) != _kr(was.value):
+            yield f"{was.label}: {_kr(was.value)} i dokumentet, {_kr(ore)} i dag."
+
+
 def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str]) -> Iterator[Fault]:
     """Yield where what is paid in Klubba is not what is booked on the initiative (rule PAID).
 
@@ -295,6 +325,37 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
                 f"utbetalt för {booked.year}. Skillnaden är {_kr(abs(difference))}."
             )
             yield Fault(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
+
+
+def unreceived(booked: Outcome, decided: Iterable[Standing]) -> Iterator[Fault]:
+    """Yield where a member's contribution is booked otherwise than it is decided (rule PAID)."""
+    ore, href = booked.lines, f"/bidrag/{booked.year}"
+    every = [(one.line, one.name, one.decided, ore.get(one.line, 0)) for one in decided]
+    if every and ore.get(LUMP):  # the books do not say who paid
+        paid = sum(value for line, value in ore.items() if is_contribution(line))
+        every = [(LUMP, "medlemmarna", sum(one for _, _, one, _ in every), paid)]
+    for line, name, wanted, paid in every:
+        if wanted and abs(paid - wanted) > 2 * _HALF_A_KRONA:
+            text = (
+                f"Bidrag från {name}: {_kr(paid)} är bokfört, men {_kr(wanted)} är beslutat för "
+                f"{booked.year}. Skillnaden är {_kr(abs(paid - wanted))}."
+            )
+            yield Fault(f"PAID:{line}:{paid - wanted}", "PAID", text, href)
+
+
+def unsplit(tables: Iterable[Table], year: int) -> Iterator[Fault]:
+    """Yield a warning when costs stand on no initiative, while one that is budgeted has none."""
+    cells = Cells(tables)
+    rest, budget = cells.value("costs.unnamed"), cells.column("costs", "Budget")
+    if not (rest and budget):
+        return
+    rows = (row for row in cells.tables["costs"].rows if row.key != "unnamed")
+    if bare := [row.label for row in rows if row.cells[budget].value and not row.cells[0].value]:
+        text = (
+            f"{_kr(rest)} av kostnaderna för insatser står inte på någon insats, och på "
+            f"{listed(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
+        )
+        yield Fault(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
 
 
 def broken(year: int, breaks: Iterable[Break]) -> Iterator[Fault]:

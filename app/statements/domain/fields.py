@@ -81,6 +81,10 @@ def of_books(tables: Iterable[Table]) -> Iterator[Field]:
     yield Field("soliditet", "Eget kapital i procent av tillgångarna", _share(equity, assets))
     part = _share(initiatives, cost, "av verksamhetens kostnader")
     yield Field("andel.insatser", "Insatsernas andel av kostnaderna", part)
+    rows = cells.tables["costs"].rows if "costs" in cells.tables else ()
+    paid = sum(row.key not in {"unnamed", "total"} and bool(row.cells[0].value) for row in rows)
+    words = "Antal insatser med utfall i tabellen Kostnad per insats"
+    yield Field("insatser.med_kostnad", words, number(paid) if paid else None)
 
 
 def expected(word: str, ore: Mapping[str, int]) -> Iterator[Field]:
@@ -101,7 +105,7 @@ def of_reports(found: Participation | None) -> Iterator[Field]:
         yield Field(name, words, share(part, every, of) if part is not None and every else None)
     initiatives = found.initiatives if found else ()
     count = number(len(initiatives) + len(found.outside)) if found else None
-    yield Field("insatser", "Antal insatser under året", count)
+    yield Field("insatser", "Antal insatser med överenskommelse i Klubba under året", count)
     goals = summary([goal for one in initiatives for goal in one.goals])
     yield Field("insatser.mal", "Hur många av insatsernas mål som är uppnådda", goals or None)
 

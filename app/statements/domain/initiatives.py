@@ -7,7 +7,8 @@ from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
 from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
 from app.figures.domain.showing import HIDDEN, number, share
 from app.reports.domain.results import COLUMNS, Line, Results
-from app.statements.domain import Part
+from app.statements.domain import Lack, Part
+from app.statements.domain.sheet import UNKNOWN
 
 _MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected", Verdict.OPEN: "coming"}
 _RARE = {"others", "volume"}
@@ -23,6 +24,15 @@ class Reported:
     reporting: str
     goals: Sequence[Outcome]
     has_reported: bool
+    settled: bool = True  # the whole year is reported and accepted
+
+
+@dataclass(frozen=True, slots=True)
+class Earlier:
+    """Last year's participants, and the names also of the initiatives that ended then."""
+
+    names: Mapping[int, str]
+    results: Results
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +44,7 @@ class Participation:
     results: Results
     summary: str
     outside: Sequence[str]  # the initiatives that reported the year outside Klubba
+    before: Earlier | None = None
 
 
 def _count(value: int | None) -> Cell:
@@ -45,18 +56,28 @@ def _participants(found: Participation) -> Table:
     lines = [*results.lines.values(), results.whole]
     shown = [key for key in COLUMNS if key not in _RARE or any(one[key] != 0 for one in lines)]
 
-    def cells(line: Line) -> tuple[Cell, ...]:
-        return tuple(_count(line[key]) for key in shown)
+    last = found.before.results if found.before else None
 
+    def cells(line: Line | None, before: Line | None) -> tuple[Cell, ...]:
+        own = [_count(line[key]) if line else UNKNOWN for key in shown]
+        return (*own, _count(before["participants"]) if before else UNKNOWN) if last else (*own,)
+
+    names = found.before.names if found.before else {one.id: one.name for one in found.initiatives}
+    earlier = last.lines if last else {}
     rows = [
-        Row(f"initiative-{one.id}", one.name, cells(results.lines[one.id]))
-        for one in found.initiatives
-        if one.id in results.lines
+        Row(f"initiative-{key}", name, cells(results.lines.get(key), earlier.get(key)))
+        for key, name in names.items()
+        if key in results.lines or key in earlier
     ]
-    remark = f"{_NOT_PERSONS if rows[1:] else ''} {results.hidden_note}".strip()
-    rows.append(Row("total", "Summa", cells(results.whole), Weight.SUM))
-    columns = ("Insats", *(COLUMNS[key] for key in shown))
-    return Table("participants", f"Deltagare {found.year}", columns, tuple(rows), remark)
+    hidden = any(line["participants"] is None for line in earlier.values())
+    why = results.hidden_note or (last.hidden_note if last and hidden else "")
+    remark = f"{_NOT_PERSONS if rows[1:] else ''} {why}".strip()
+    rows.append(
+        Row("total", "Summa", cells(results.whole, last.whole if last else None), Weight.SUM)
+    )
+    columns = ["Insats", *(COLUMNS[key] for key in shown)]
+    columns += [f"Deltagare {found.year - 1}"] if last else []
+    return Table("participants", f"Deltagare {found.year}", tuple(columns), tuple(rows), remark)
 
 
 def _charts(results: Results) -> Iterator[Chart]:
@@ -120,3 +141,14 @@ def annex(found: Participation) -> tuple[Part, ...]:
     goals = (_goals(one, found.results) for one in found.initiatives if one.goals)
     text = " ".join(filter(None, words))
     return (*filter(None, [text]), *counted, *goals)
+
+
+def unsettled(found: Participation) -> Iterator[Lack]:
+    """Yield the initiatives whose figures an årsredovisning cannot yet give as the whole year's."""
+    for one in found.initiatives:
+        if not one.settled:
+            text = (
+                f"{one.name} har inte hela {found.year} rapporterat och godkänt, så deltagare och "
+                f"mål är ofullständiga. {one.reporting}"
+            )
+            yield Lack(text, f"/insatser/{one.id}", stops=False)

@@ -10,6 +10,7 @@ from app.budget.domain import plan
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.figures.domain.showing import number
 from app.kernel.money import HARD_SPACE
+from app.kernel.words import listed
 from app.statements.domain import HEADINGS
 from app.statements.domain.accounts import Books, initiative_key, period
 from app.statements.domain.sheet import UNKNOWN, Column, Item, table, total
@@ -17,6 +18,12 @@ from app.statements.domain.sheet import UNKNOWN, Column, Item, table, total
 OVERVIEW_YEARS = 5
 DEVIATION = "Avvikelse"
 _UNNAMED = "unnamed"
+_BEHIND = {
+    "initiatives": "insatser",
+    "administration": "administration",
+    "other_income": "andra-intakter",
+    "fees": "bidrag",
+}
 _REST = (
     Item(_UNNAMED, "Inte fördelat på någon insats", rare=True),
     total("total", "Summa insatser"),
@@ -60,7 +67,7 @@ def overview(years: Sequence[KeyFigures]) -> Table:
     items = (
         Item("income", "Verksamhetens intäkter"),
         Item("cost", "Verksamhetens kostnader"),
-        Item("financial", "Finansnetto och övriga poster", rare=True),
+        Item("financial", "Avskrivningar, finansnetto med mera", rare=True),
         total("result", "Årets resultat"),
         Item("equity", "Eget kapital"),
     )
@@ -79,7 +86,7 @@ def per_cent(value: int | None) -> Cell:
     return UNKNOWN if value is None else Cell(f"{number(value)}{HARD_SPACE}%", value, Unit.PER_CENT)
 
 
-def _is_for_initiative(post: Post) -> bool:
+def is_for_initiative(post: Post) -> bool:
     """Say whether a cost is an initiative's; so is that of a project with a line of its own."""
     named = post.initiative_id is not None or post.object_name == post.line.name
     return named or post.line.key in plan.FRAME_LINES
@@ -89,7 +96,7 @@ def _spent(booked: Outcome) -> list[tuple[plan.Item, int]]:
     """Return the costs of initiatives, as a budget would have them."""
     return [
         (plan.Item(post.line.key, post.object_name, post.initiative_id), post.ore)
-        for post in filter(_is_for_initiative, booked.costs)
+        for post in filter(is_for_initiative, booked.costs)
     ]
 
 
@@ -160,8 +167,7 @@ def operating(books: Books, budget: Expected | None, forecast: Expected | None) 
         Item("equity", "Utgående eget kapital"),
         Item("cash", "Likvida medel"),
     )
-    spent = dict.fromkeys(("initiatives", "administration"), Section.COST)
-    own = books.columns(booked, spent | dict.fromkeys(("other_income", "fees"), Section.INCOME))
+    own = books.columns(booked, _BEHIND)
     columns, remark = _beside(own, expected(budget), expected(forecast), books, -1)
     return table("operating", HEADINGS["operating"], items, columns, remark)
 
@@ -210,16 +216,26 @@ def costs(
 ) -> Chart:
     """Return what each initiative has cost, against its budget."""
     rows = _Initiatives(names)
-    behind = {rows.key(item): item.line for item, _ in _spent(books.now) if item.name}
+    behind = {rows.key(item): "insatser" for item, _ in _spent(books.now)} | {"total": "insatser"}
     now, before = books.columns(lambda one: rows.summed(_spent(one)), behind)
     expected = [
         Column(one.heading, rows.summed(one.initiatives)) if one else None
         for one in (budget, forecast)
     ]
-    own = rows.filled(now), rows.filled(before) if books.before else before
+    # Books without projects do not say that an initiative has cost nothing.
+    unsplit = [one.heading for one in (now, before) if one.ore.keys() == {_UNNAMED, "total"}]
+    own = [
+        replace(one, ore={"total": one.ore["total"]})
+        if one.heading in unsplit
+        else rows.filled(one)
+        for one in (now, before)
+    ]
+    own[1] = own[1] if books.before else before
     budgeted, foreseen = (rows.filled(one) if one else None for one in expected)
     columns, remark = _beside(own, budgeted, foreseen, books, 1)
-    made = table("costs", HEADINGS["costs"], rows.items, columns, remark)
+    if unsplit:
+        remark += f" Bokföringen för {listed(unsplit).lower()} är inte uppdelad på insatser."
+    made = table("costs", HEADINGS["costs"], rows.items, columns, remark.strip())
     series = (0, 1) if budget else (0, len(columns) - 1) if books.before else (0,)
     return Chart(made, series, f"Staplar för vad varje insats har kostat {period(books.now)}.")
 

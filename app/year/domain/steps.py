@@ -143,7 +143,9 @@ def _planning(facts: Facts) -> Iterator[Step]:
     if (facts.has_budget and written) or facts.consulting or budget.state == "done":
         yield Step(Stage.PLAN, "done")
     else:
-        yield replace(budget, stage=Stage.PLAN, opens_on=talks.remind_from)
+        # The members are consulted about the plan, so it is due with the samråd.
+        day = talks.due_on if budget.state == "coming" and not talks.done_on else budget.day
+        yield replace(budget, stage=Stage.PLAN, day=day, opens_on=talks.remind_from)
     passed = settled or (facts.today.year >= facts.year and not facts.consulting)
     step = _by_duty(Stage.CONSULTATION, talks, begun=facts.consulting, passed=passed)
     if step.state == "skipped" and budget.note == NOT_OURS:
@@ -159,7 +161,9 @@ def _interim(facts: Facts) -> Step:
     if not (written or facts.wants_interim):
         return Step(Stage.INTERIM, "skipped", note=NOT_OURS)
     if facts.is_over or facts.is_booked:
-        return Step(Stage.INTERIM, "skipped", note="Inte i Klubba")
+        return Step(
+            Stage.INTERIM, "skipped", note="Inte fastställd" if written else "Inte i Klubba"
+        )
     opens_on = date.min if written else date(facts.year, 9, 1)
     return Step(Stage.INTERIM, "coming", opens_on=opens_on)
 

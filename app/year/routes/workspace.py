@@ -7,10 +7,12 @@ from flask import Blueprint, flash, render_template
 
 from app.annual_report import queries as documents
 from app.annual_report.domain import journey, life
+from app.budget import queries as budget
 from app.budget.queries import known_year
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import listed
 from app.planning import services as planning
 from app.planning.domain import NOT_OURS
 from app.statements import queries as statements
@@ -48,7 +50,10 @@ def show(year: int) -> Answer:
     now = steps.current(every)
     wants = [*steps.wants(facts, now.stage), *_of_document(found, now.stage)] if now else []
     early = now is not None and now.opens_on > facts.today
-    missing = [*(() if early else wants), *_besides(found, closing, now.stage if now else None)]
+    besides = [*_besides(found, closing, now.stage if now else None)]
+    missing = [*(() if early else wants), *besides]
+    # While the present step is not due, what can be done meanwhile is the next thing.
+    meanwhile = next((one for one in besides if one.label), None) if early else None
     return render_template(
         "year/show.html",
         year=year,
@@ -58,6 +63,7 @@ def show(year: int) -> Answer:
         early=early,
         late=now is not None and now.day is not None and now.day < facts.today,
         first=wants[0] if wants and handles else None,
+        meanwhile=meanwhile if handles else None,
         missing=missing if handles else [replace(one, href="") for one in missing],
         parts=parts(found, closing),
         waivable=now is not None and steps.can_be_waived(facts, now.stage),
@@ -96,6 +102,10 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
             for want in _of_document(found, own):
                 text = f"{want.label}: {life.KIND_WORDS[kind].lower()}."
                 yield replace(want, text=text, kind="warning")
+    owing = budget.contributions(db.session(), facts.year) if facts.today.year == facts.year else ()
+    if unasked := [one.name for one in owing if one.to_request and not one.requested]:
+        text = f"Årets bidrag är inte begärt från {listed(unasked)}."
+        yield Want(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
 
 
 @pages.post(_WAIVER)

@@ -39,7 +39,7 @@ def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, 
     db_session.expire_all()
     assert found.state is DocumentState.AUDITED
     assert services.draft_of(db_session, found).flaws == []
-    assert services.changed_since(db_session, found) == []
+    assert services.changed_since(db_session, found) is None
     assert sum(bool(one.granted) for one in queries.discharges(db_session, 2024)) == 3
 
     (word := tmp_path / "2024.docx").write_bytes(documents.content(found.final))

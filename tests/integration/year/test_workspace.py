@@ -126,7 +126,11 @@ def test_the_auditor_reads_balances_and_payments_and_gets_them_as_excel(client, 
 def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
     annual = statements.statements(db_session, Kind.ANNUAL, 2016)
     assert tuple(annual.exhibits) == EXHIBITS[Kind.ANNUAL]
-    assert (annual.remarks, plain(annual.fields["resultat"].value)) == ((), "1 000 kr")
+    assert (annual.faults, plain(annual.fields["resultat"].value)) == ((), "1 000 kr")
+    assert [one.text.partition(" rapporterat")[0] for one in annual.lacks] == [
+        "Bron 2016 har inte hela 2016",
+        "Fyren 2016 har inte hela 2016",
+    ]
 
     plan = statements.statements(db_session, Kind.PLAN, 2016)
     assert plain(plan.fields["budget.insatser"].value) == "1 000 000 kr"

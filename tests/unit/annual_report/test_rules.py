@@ -137,3 +137,11 @@ def test_a_frozen_paper_is_read_as_it_was_written_and_only_numbers_count_as_chan
     other = replace(TABLE, rows=(Row("r", "Rad", (Cell("2", 200, Unit.ORE),)),))
     assert keeping.changed([TABLE], [reworded]) == []
     assert keeping.changed([TABLE], [other]) == ["Resultat"]
+
+
+def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out():
+    text = "{{resultat}} kr, {{resultat}} kronor, {{resultat}} kring {{intäkter}} kr"
+    assert prose.filled(text, FIELDS) == "423 486 kr, 423 486 kr, 423 486 kr kring {{intäkter}} kr"
+    assert prose.filled("{{resultat}} %", FIELDS) == "423 486 kr %"
+    (remark,) = prose.remarks("{resultat} och {annat}", FIELDS)
+    assert (remark.text.startswith("”{resultat}” är inget helt fält"), remark.stops) == (True, True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -9,12 +10,13 @@ import pytest
 from app.books.domain.checks import Break
 from app.books.domain.outcome import KeyFigures
 from app.budget.domain.plan import Item
+from app.budget.domain.sharing import Standing
 from app.figures.domain import Count, Gender, Measure, with_usual
 from app.figures.domain.goals import Outcome as Goal
 from app.figures.domain.goals import Verdict
 from app.reports.domain.results import results
-from app.statements.domain import Kind, Statements, accounts, checks, fields, operations
-from app.statements.domain.initiatives import Participation, Reported, annex
+from app.statements.domain import Kind, Statements, accounts, behind, checks, fields, operations
+from app.statements.domain.initiatives import Earlier, Participation, Reported, annex, unsettled
 from app.statements.domain.operations import Expected
 from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
 
@@ -222,3 +224,109 @@ def test_rule_small_holds_in_the_annex_and_in_the_fields():
 )
 def test_rule_small_no_goal_gives_away_what_the_table_hides(men, said, shown):
     assert printed(annex(reported(20, men, said=said))[-1:], "goals-1.goal-1")[1] == shown
+
+
+@pytest.mark.parametrize(
+    "row",
+    [
+        *(f"operating.{one}" for one in ("initiatives", "administration", "fees", "other_income")),
+        *(f"cash_flow.{one}" for one in ("receivables_change", "liabilities_change", "financing")),
+        "costs.total",
+    ],
+)
+def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
+    more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
+    now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
+    cell = checks.Cells(tables(now, LAST, names=NAMES)).at(row)
+    amount = behind.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
+    shown = behind.accounts(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
+    assert shown == (-cell.value if row == "costs.total" else cell.value)
+
+
+def test_the_assets_have_two_sums_only_when_they_differ():
+    def sums(before):
+        made = map(accounts.without_second_sum, tables(booked(2024, cash=5), before))
+        return printed(made, "balance_sheet.current_assets")
+
+    assert (sums(LAST), sums(booked(2023, fixed_assets=100, cash=500))) == ([], ["5", "500"])
+
+
+def test_without_last_years_books_the_balances_are_those_that_the_year_began_with():
+    made = tables(booked(2024, state=100, cash=600, opening=booked(2023, cash=500)))
+    assert printed(made, "balance_sheet.equity") == ["600", "500"]
+    assert printed(made, "balance_sheet.result") == ["100", "–"]
+    assert checks.added(made) == []
+
+
+def test_books_without_projects_do_not_say_that_an_initiative_cost_nothing():
+    made = tables(NOW, booked(2023, individual=450), names=NAMES)
+    assert printed(made, "costs.initiative-1") == ["600", "–"]
+    assert printed(made, "costs.total") == ["600", "450"]
+    assert made[-1].remark == "Bokföringen för 2023 är inte uppdelad på insatser."
+    assert values(fields.of_books(made))["insatser.med_kostnad"] == "1"
+
+
+def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
+    def said(**named):
+        now, budget = (
+            booked(2024, on_initiative(1, 600), individual=70),
+            expected("Budget", **named),
+        )
+        return texts(checks.unsplit(tables(now, budget=budget, names=NAMES), 2024))
+
+    assert said(Växthuset=650) == []
+    assert "70 kr av" in said(Växthuset=650, Samkraft=80)[0]
+    assert "på Samkraft är ingenting bokfört" in said(Samkraft=80)[0]
+
+
+def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked():
+    def said(books, kronor):
+        return texts(checks.unreceived(books, [Standing(1, "FK", "", 0, kronor * KR, 0, "state")]))
+
+    assert said(NOW, 1000) == said(booked(2024, contributions=400, state=600), 1000) == []
+    (told,) = said(NOW, 1200)
+    assert told.startswith("Bidrag från FK: 1 000 kr är bokfört, men 1 200 kr är beslutat för 2024")
+
+
+def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
+    moved = checks.moved(tables(LAST), tables(booked(2023, state=900, rent=850, cash=500)))
+    assert [*map(plain, moved)] == [
+        "Verksamhetens kostnader: −800 kr i dokumentet, −850 kr i dag.",
+        "Årets resultat: 100 kr i dokumentet, 50 kr i dag.",
+    ]
+
+
+def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
+    both = [Reported(1, "Bron", "Ingen rapport.", (), False, False), *reported(20, 8).initiatives]
+    (lack,) = unsettled(replace(reported(20, 8), initiatives=both))
+    assert (lack.text.startswith("Bron har inte hela 2024"), lack.stops) == (True, False)
+
+
+def test_a_table_says_when_its_kronor_are_rounded_apart():
+    def remark(ore):
+        more = booked(2023, rent=1, audit=1)
+        costs = replace(more, posts=tuple(one._replace(ore=one.ore + ore) for one in more.posts))
+        return checks.with_rounding(accounts.notes(accounts.Books(costs, None, LINES))[1]).remark
+
+    assert (remark(40), remark(10)) == (checks.ROUNDED, "")
+
+
+def test_a_part_of_a_year_has_the_same_part_of_the_last_beside_it():
+    part, same = booked(2024, month=8, state=500), booked(2023, month=8, state=450)
+    books = accounts.Books(part, LAST, LINES, same)
+    made = [accounts.income_statement(books), *accounts.notes(books)]
+    assert made[0].columns[1:] == ("jan–aug 2024", "jan–aug 2023", "Helår 2023")
+    assert printed(made, "note_1.total") == ["500", "450", "900"]
+    assert made[3].columns[1:] == ("2024-08-31", "2023-12-31")
+    link = checks.Cells(made).at("note_1.state", 1).href
+    assert link == "/bokforing/2023/rader/state?till=2023-08-31"
+
+
+def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_then():
+    day = date(2023, 12, 31)
+    counts = {key: [Count(Measure.NEW, day, day, n, Gender.MEN)] for key, n in ((1, 9), (3, 6))}
+    last = results(counts, with_usual([]), year=2023, least=5)
+    made = annex(replace(reported(20, 8), before=Earlier({**NAMES, 3: "Bron"}, last)))[1:2]
+    assert made[0].columns[-1] == "Deltagare 2023"
+    assert printed(made, "participants.initiative-3") == [*"––––––", "6"]
+    assert printed(made, "participants.total")[::6] == ["28", "15"]
