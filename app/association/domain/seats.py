@@ -71,7 +71,7 @@ class Shortcoming:
 
     rule: str
     text: str
-    place: str  # members, board
+    place: str  # members, board, term
 
 
 def shortcomings(
@@ -152,11 +152,17 @@ def _two_members(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
 
 
 def _beyond_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
-    """Rule F11: nobody sits longer than the term of office."""
-    for seat in seats:
-        last = term_end(seat.valid_from, charter)
-        if seat.valid_to is not None and seat.valid_to <= last:
-            continue
+    """Rule F11: nobody sits longer than the term of office; when most do, the setting is wrong."""
+    ends = [(seat, term_end(seat.valid_from, charter)) for seat in seats]
+    beyond = [(seat, last) for seat, last in ends if seat.valid_to is None or seat.valid_to > last]
+    if len(beyond) > max(2, len(seats) / 2):
+        text = (
+            f"{len(beyond)} platser i styrelsen gäller längre än mandatperioden. Kontrollera i "
+            "inställningarna när den börjar och hur lång den är."
+        )
+        yield Shortcoming("F11", text, "term")
+        return
+    for seat, last in beyond:
         verb = "gick ut" if last < day else "går ut"
         text = f"Mandatperioden för {seat.name} {verb} {last}, men platsen gäller {seat.span}."
         yield Shortcoming("F11", text, "board")

@@ -62,6 +62,7 @@ def _missing(
     places = {
         "members": f"{url_for('association.index')}#medlemmar",
         "board": url_for("association.body", body_id=board.id),
+        "term": f"{url_for('association.settings')}#term_starts",
     }
     seated = [seat for seat in seats if seat.body_id == board.id]
     lines = [

@@ -110,6 +110,12 @@ def test_rule_f9_a_seat_without_a_member_is_no_seat_for_two() -> None:
     assert not any("flera medlemmar" in line for line in found(MEMBERS, group))
 
 
+def test_rule_f11_a_whole_board_beyond_its_term_is_one_question_about_the_setting() -> None:
+    seats = [replace(one, valid_to=date(2019, 12, 31)) for one in whole_board()]
+    (line,) = found(MEMBERS, seats)
+    assert line.startswith(f"F11: {len(seats)} platser i styrelsen gäller längre")
+
+
 def test_rule_f11_nobody_sits_beyond_the_term_of_office() -> None:
     late = seat(4, Role.REGULAR, 4, valid_from=date(2012, 5, 1), valid_to=None)
     coming = seat(3, Role.REGULAR, 3, valid_to=date(2020, 1, 1))
