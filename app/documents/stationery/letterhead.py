@@ -58,7 +58,8 @@ _OF_ONE_DOCUMENT = re.compile(
     rf"(?: *(?:av|of|/|\() *(?:{_COUNT}|\d+))?\)?(?: *[–-]{_END})?"
     rf"|{_START}{_KINDS}(?: (?:och|med|/) {_KINDS})?{_END}"
     rf"|{_START}{_LABELS}[.:]? *(?:{_SAMPLE}|\[[^\]\t\n]*\])?{_END}"
-    rf"|{_START}(?:dnr|diarien(?:umme)?r)\b[^\t\n]*"
+    rf"|{_START}(?:dnr|diarien(?:umme)?r|handläggare(?=:))\b[^\t\n]*"
+    rf"|{_START}sid(?:a|an)?[.:]? *\d+(?: *(?:av |/|\()\d+\)?)?{_END}"
     rf"|{_START}(?:(?:20[\dx]{{2}}|åååå)(?:-[\dxm]{{2}}-[\dxd]{{2}}|[/:][\dx]+)|\d+ ?\(\d+\)){_END}"
     r"|\[[^\]\t\n]*\]",
     re.IGNORECASE,
