@@ -48,6 +48,7 @@ class Cell:
     text: str = ""
     value: Any = None
     bold: bool = False
+    struck: bool = False  # through, or in a hidden row
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,9 +117,10 @@ def workbook(content: bytes) -> list[Sheet]:
 
 
 def _sheet(sheet: Any) -> Sheet:
+    hidden = {row for row, one in sheet.row_dimensions.items() if one.hidden}
     # Only the cells that there are: one with a colour may stand in the millionth row.
     cells = {
-        place: _cell(cell)
+        place: _cell(cell, hidden=place[0] in hidden)
         for place, cell in sheet._cells.items()  # noqa: SLF001
         if cell.value is not None and place[1] <= _MOST_COLUMNS
     }
@@ -135,7 +137,7 @@ def _sheet(sheet: Any) -> Sheet:
     return Sheet(sheet.title, rows, hidden=sheet.sheet_state != "visible")
 
 
-def _cell(cell: Any) -> Cell:
+def _cell(cell: Any, *, hidden: bool) -> Cell:
     value = cell.value
     if isinstance(value, timedelta):
         value = (datetime.min + value % timedelta(days=1)).time()  # noqa: DTZ901 -- only the clock
@@ -146,7 +148,8 @@ def _cell(cell: Any) -> Cell:
     if isinstance(value, bool):
         value = "Ja" if value else "Nej"
     codes = _NOT_A_CODE.sub("", cell.number_format or "").lower()
-    return Cell(_shown(value, codes), value, bold=bool(cell.font and cell.font.b))
+    font = cell.font
+    return Cell(_shown(value, codes), value, bool(font.b), hidden or bool(font.strike))
 
 
 def _shown(value: object, codes: str) -> str:

@@ -33,7 +33,7 @@ def read_workbook(name: str, content: bytes) -> Source:
 
 
 def _table(sheet: tables.Sheet) -> Table:
-    rows = ([Cell(one.text, one.value, one.bold) for one in row] for row in sheet.cells)
+    rows = ([Cell(one.text, one.value, one.bold, one.struck) for one in row] for row in sheet.cells)
     return table_of(rows, sheet.name, hidden=sheet.hidden)
 
 

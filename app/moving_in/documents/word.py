@@ -93,7 +93,10 @@ class _Reader:
     def _cell(self, cell: Element) -> Cell:
         found = tuple(self.paragraphs(cell))
         bold = bool(found) and all(one.bold for one in found)
-        return Cell("\n".join(one.whole for one in found), bold=bold, paragraphs=found)
+        runs = [run for run in cell.iter(f"{_W}r") if run.findtext(f"{_W}t", "").strip()]
+        struck = all(_value(run, "rPr/strike") not in {None, *_OFF} for run in runs)
+        text = "\n".join(one.whole for one in found)
+        return Cell(text, bold=bold, struck=struck and bool(runs), paragraphs=found)
 
     def _paragraph(self, paragraph: Element) -> Paragraph:
         styles = self._chain(_value(paragraph, "pPr/pStyle"))

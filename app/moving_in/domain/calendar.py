@@ -1,6 +1,7 @@
 """Which days of a calendar or a list are the board's meetings, as rows to look through. Pure."""
 
 import re
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
@@ -51,7 +52,12 @@ _SOMETHING_ELSE = re.compile(
     r"|kommunstyrelse|regionstyrelse|fullmäktige|nämnd|planeringsdag|semester|stängt",
     re.IGNORECASE,
 )
-_OFF = re.compile(r"inställ|avbokad|avbrut|cancell?ed|reserv", re.IGNORECASE)
+_OFF = re.compile(r"inställ|avbokad|avbrut|cancell?ed|reserv|flytta\w* till", re.IGNORECASE)
+_A_REMARK = re.compile(
+    r"\bobs\b|flytta|lunch|middag|därefter|årsredovis|bokslut|budget|prelimin|\bprel\b|ny tid",
+    re.IGNORECASE,
+)
+_ALIKE = 3  # meetings with one name make another name odd
 _APART = re.compile(r"\t|, | - |: ")
 
 
@@ -73,7 +79,9 @@ def _split(entry: Entry) -> None:
 
 
 def _place(words: str) -> str:
-    plain = re.sub(r"(?i)^(?:i|på|hos|via|plats:|lokal:) ", "", words.strip(" \t,:-"))
+    plain = re.sub(
+        r"(?i)^(?:hålls(?: mötet)?\s+)?(?:i|på|hos|via|plats:|lokal:) ", "", words.strip(" \t,:-")
+    )
     plain = re.sub(r"^\(([^()]*)\)$", r"\1", plain)
     return re.sub(r"[\s,]*\t[\s,]*", ", ", plain)
 
@@ -90,8 +98,15 @@ def read(source: Source, _context: Context) -> list[Row]:
     named = any(_names_the_board(one.what) for one in entries)
     timed = any(one.starts_at for one in entries)
     rows: dict[tuple[object, ...], Row] = {}
+    names = Counter(one.what for one in entries if not one.loose and _names_the_board(one.what))
+    told = {one.day for one in entries if one.starts_at}
     for entry in sorted(entries, key=lambda one: str(one.day)):
+        if entry.loose and not entry.what and not entry.starts_at and entry.day in told:
+            continue  # named among the others first, and then with hours of its own
         row = _row(entry, usual, named=named, timed=timed)
+        if names[entry.what] == 1 and max(names.values()) >= _ALIKE:
+            odd = f"Det heter ”{entry.what}”, inte som de andra. Är det ert sammanträde?"
+            row = replace(row, doubts={"": odd, **row.doubts})
         rows.setdefault((row.group, *row.values.values()), row)
     return list(rows.values())
 
@@ -116,6 +131,9 @@ def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:
     off = entry.cancelled or _OFF.search(f"{entry.what} {entry.place}") is not None
     doubts = {"": "Det står inte att det är styrelsen som sammanträder."} if unsure else {}
     hours = entry if entry.starts_at else usual
+    if entry.loose and _A_REMARK.search(entry.place):
+        doubts["place"] = f"Det står ”{entry.place}”. Stämmer dag, tid och plats?"
+        entry = replace(entry, place="" if usual.place else entry.place)
     values = {
         "held_on": entry.day,
         "starts_at": hours.starts_at,
@@ -124,7 +142,7 @@ def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:
         "ends_on": entry.ends_on,
     }
     if off:
-        doubts = {"": "Det står att det är inställt eller en reservdag."}
+        doubts = {"": "Det står att det är inställt, flyttat eller en reservdag."}
     return Row(MEETING.name, values, entry.read, entry.where, doubts, left_out=off)
 
 

@@ -37,26 +37,32 @@ _COLUMNS = {
 }
 _AROUND = " \t,;:.-|•*"
 _PLACE_OF_ALL = re.compile(
-    r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder|ses|träffas)\b.*?\b(?:på|i|hos) )"
+    r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder|ses|träffas|alla möten)"
+    r"\b.*?\b(?:på|i|hos) )"
     r"(.+?)(?:,? (?:om|där) (?:inte|inget|ej)\b.*)?$",
     re.IGNORECASE,
 )
 _INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
 _WITH_A_POINT = re.compile(r"(?m)^(\d\d?)\.(\d\d?)\.? ")  # "13.2", which later in a line is a clock
 _LINE_OR_SENTENCE = re.compile(
-    r"\n|(?:(?<=\d\.)|(?<=[a-z]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])"
+    r"\n|(?:(?<=\d\.)|(?<=[a-zåäö]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])"
 )
 _IN_A_MONTH = re.compile(
     r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
 )
 _A_MONTH_S_HEADING = re.compile(rf"{times.MONTH.pattern}(?: 20\d\d)?:?", re.IGNORECASE)
+_BESIDE_THE_POINT = re.compile(
+    rf"{_A_MONTH_S_HEADING.pattern}|(?:ärenden?|tema|innehåll|dagordning):.*", re.IGNORECASE
+)
 _WITHOUT_ITS_MONTH = re.compile(r"(?i)^\W*(?:\w+dag(?:en)? (?:den )?)?\d\d?(?![\d/-]|[.:]\d)")
 _AFTER_A_TITLE = re.compile(r"(?i)(?:datum|dag|när):")
-_LABEL = re.compile(r"(?i)^(?:[-•]\s+)?(?:datum|dag|när|tid|plats|lokal|var):\s*")
+_LABEL = re.compile(r"(?i)^(?:[-•]\s+)?(?:datum|dag|när|tid|plats|lokal|var|möte \d\d?):\s*")
 _CARD = 5  # lines
 _TITLES = 10  # rows above a head
 _A_TERM = 4  # months
-_ABOUT_THE_LIST = re.compile(r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§")
+_ABOUT_THE_LIST = re.compile(
+    r"(?i)fastställ|beslutad|antagen|uppdaterad|reviderad|utskri|§|protokoll"
+)
 
 
 def read(source: Source) -> list[Entry]:
@@ -84,6 +90,8 @@ def read(source: Source) -> list[Entry]:
 def _head(table: Table) -> Head | None:
     """Return the head; a column called "Sammanträde" may hold the days themselves."""
     head = find_head(table, _COLUMNS)
+    if head and "month" in head.columns:  # then "Start" is an hour
+        head = find_head(table, _COLUMNS | {"day": ("datum", "startdatum", "mötesdatum", "dag")})
     if head is None or head.columns.keys() & {"day", "board"}:
         return head
     if all(_has_a_day(head.text(line, "what")) for line in head.below if line.filled[1:]):
@@ -96,9 +104,14 @@ def _has_a_day(line: str) -> bool:
     return times.DAY.search(times.flat(line)) is not None
 
 
+def _is_another(_above: str, line: str) -> bool:
+    """Say whether a line of a PDF is about another day; "12" and "juni" may have been parted."""
+    return _has_a_day(line) and not (line[0].islower() and times.MONTH.match(line))
+
+
 def _lines(source: Source) -> list[str]:
     """Return the text with all that is said of a day on one line."""
-    text = flow.flowed(flow.unwrapped(source), lambda _, line: _has_a_day(line)).text
+    text = flow.flowed(flow.unwrapped(source), _is_another).text
     text = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", text))
     lines, month = [], ""
     for line in _LINE_OR_SENTENCE.split(text):
@@ -116,7 +129,7 @@ def _cards(lines: list[str]) -> list[str]:
     below = [card for card in cards if any(_only_hours(line) for line in card)]
     if len(below) < max(2, len(cards) / 3):
         return lines
-    own = ([one for one in card if not _A_MONTH_S_HEADING.fullmatch(one)] for card in cards)
+    own = ([one for one in card if not _BESIDE_THE_POINT.fullmatch(one)] for card in cards)
     joined = ("\t".join(_LABEL.sub("", line) for line in card) for card in own)
     return [*lines[: starts[0]], *joined]
 
@@ -183,7 +196,8 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
             year, under = times.year_in(line.text) or year, line.text
         elif re.search(r"\d", cells[own]):
             entry = _of_cells(cells[own], cells, year)
-            entry.what = head.text(line, "what") or head.text(head.line, "board")
+            entry.what = head.text(line, "what") or _crossed(head, line)
+            entry.cancelled = line.struck
             if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
                 entry.what = entry.what or head.text(line, "remark")
             entry.place = (
@@ -195,6 +209,12 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
             yield from _beside(head, line, year)
 
 
+def _crossed(head: Head, line: Line) -> str:
+    """Return the name of the column that has a cross; without one, that of the board's column."""
+    crosses = (n for n, one in enumerate(line.cells) if one.text.lower() in {"x", "✓", "✔"})
+    return ", ".join(head.line.at(n).text for n in crosses) or head.text(head.line, "board")
+
+
 def _month_first(text: str) -> str:
     return re.sub(r"^(\d\d?)/(\d\d?)/(\d{4})", r"\3-\1-\2", text)
 
@@ -203,6 +223,8 @@ def _of_cells(when: str, cells: dict[str, str], year: int | None) -> Entry:
     found = times.DAY.search(when)
     entry = _entry(found, when[found.end() :], year) if found else Entry(times.day(when, year))
     entry.place, entry.what = entry.what, ""
+    for name in ("starts_at", "ends_at"):  # 15.30 is the number 15,3 to Excel
+        cells[name] = re.sub(r"^(\d\d?),3$", r"\1.30", cells[name])
     if cells["starts_at"]:
         starts_at, ends_at, _ = times.hours("kl " + cells["starts_at"].lower().lstrip("kl. "))
         entry.starts_at, entry.ends_at = starts_at, ends_at
@@ -235,11 +257,12 @@ def _of_lines(source: Source) -> Iterator[Entry]:
         if not days:
             year = times.year_in(text) or year
             under = under if times.hours(text)[0] else text
-        if not days or _ABOUT_THE_LIST.search(text[: days[0].start()]):
+        if not days or (not days[1:] and _ABOUT_THE_LIST.search(text[: days[0].start()])):
             continue
         before = re.sub(r"(?i)\bv(?:ecka|\.)? ?\d\d?\b", "", text[: days[0].start()])
         before = re.sub(r" (?:är|träffas|hålls|sammanträder) $", "", before)
         year = times.year_in(before) or year
+        before = "" if re.match(r"(?i)att |.*beslut.* att ", before) else before
         ends = [one.start() for one in days[1:]] + [len(text)]
         rests = [text[one.end() : end] for one, end in zip(days, ends, strict=True)]
         if not any(re.sub(r"\W|och|samt", "", one) for one in rests[:-1]):

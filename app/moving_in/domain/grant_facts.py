@@ -54,6 +54,7 @@ class Facts:
     case: str = ""
     direction: str = ""
     refused: bool = False  # the list says that it was not granted
+    doubt: str = ""  # about its amounts
     read: str = ""
     where: str = ""
 

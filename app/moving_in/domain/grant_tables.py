@@ -1,9 +1,10 @@
 """Granted initiatives in a table: a row for each year, or a column for each. Pure."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from itertools import pairwise
+from itertools import groupby, pairwise
+from typing import NamedTuple
 
 from app.moving_in.domain import grant_facts, times
 from app.moving_in.domain.case_numbers import case_number_in
@@ -58,10 +59,16 @@ COLUMNS = {
 }
 _SUM = re.compile(r"(?i)(?:(?:del|total)?summa|totalt?|s:a|sammanlagt|kvar|ram|återstår)\b")
 _OTHER_MONEY = re.compile(
-    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag", re.IGNORECASE
+    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag|\besf\b",
+    re.IGNORECASE,
 )
-_REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|ej bevilj|inte bevilj", re.IGNORECASE)
+_REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|(?:ej|inte) (?:bevilj|beslut)", re.IGNORECASE)
 _OURS = re.compile(r"bevilj|budget|belopp|medel|beslutat|\bt?kr\b", re.IGNORECASE)
+_SURELY_OURS = re.compile(r"bevilj|beslutat|förbund|finsam", re.IGNORECASE)
+_PART_OF_A_YEAR = re.compile(
+    r"\b(?:[vh]t|q[1-4]|kv\w*|halvår\w*|tertial|vår\w*|höst\w*)\b", re.IGNORECASE
+)
+_PLANNED = re.compile(r"\b(?:plan|prel)", re.IGNORECASE)
 _NTH_YEAR = re.compile(r"\bår (\d)\b", re.IGNORECASE)
 _WITH_OWNER = re.compile(rf"(.+?)(?:, | [-–/] | \()({grant_facts.A_PARTY.pattern})\)?")
 _NOTHING = re.compile(r"[-\s]*(?:0(?:,0+)?)?\s*(?:t?kr)?")
@@ -71,14 +78,21 @@ def read(source: Source) -> Iterator[list[Facts]]:
     """Yield the rows of each table that names initiatives and money."""
     notes = [one.text for one in source.paragraphs if not grant_facts.has_money(one.text)]
     tables = (part for one in _by_year(source) for part in parted(upright(one, COLUMNS), COLUMNS))
-    for head in filter(None, map(_head, tables)):
-        if "name" not in head.columns and "/" in head.text(head.line, "owner"):  # "Insats/ägare"
-            named = {"name" if name == "owner" else name: n for name, n in head.columns.items()}
-            head = replace(head, columns=named)  # noqa: PLW2901
+    for head in map(_named, filter(None, map(_head, tables))):
         if "name" in head.columns and not (
             head.table.hidden or _OTHER_MONEY.search(head.table.name)
         ):
             yield list(_Sheet(head, [] if source.separated else notes).rows())
+
+
+def _named(head: Head) -> Head:
+    """Find the names where their column is called "Insats/ägare", or nothing at all."""
+    if "name" in head.columns:
+        return head
+    if re.search(r"[/(]", head.text(head.line, "owner")):
+        named = {"name" if name == "owner" else name: n for name, n in head.columns.items()}
+        return replace(head, columns=named)
+    return head if head.line.at(0).text else replace(head, columns={**head.columns, "name": 0})
 
 
 def _by_year(source: Source) -> list[Table]:
@@ -108,6 +122,13 @@ def _year_of(name: str) -> int | None:
     return times.year_in(re.sub(r"(?<=[a-zåäö.]) ?[-'](?=[12]\d$)", " 20", times.flat(name)))
 
 
+class _Column(NamedTuple):
+    place: int
+    name: str
+    year: int
+    unit: str
+
+
 class _Sheet:
     """A table, with what its titles and notes say of all its rows."""
 
@@ -118,7 +139,20 @@ class _Sheet:
         upper, lower = head.above[-1] if head.above else Line(0, ()), head.line
         if self.lines and self._names_years(self.lines[0]):
             upper, lower, self.lines = head.line, self.lines[0], self.lines[1:]
-        self.years = dict(self._year_columns(upper, lower))
+        self.doubt = ""
+        self.years = list(self._granted(self._year_columns(upper, lower)))
+
+    def _granted(self, found: Iterable[_Column]) -> Iterator[_Column]:
+        """Yield each year's column, or all the parts of a year; a choice is told."""
+        for _, same in groupby(sorted(found, key=lambda one: one.year), key=lambda one: one.year):
+            columns = list(same)
+            columns = [one for one in columns if _SURELY_OURS.search(one.name)] or columns
+            parts = [one for one in columns if _PART_OF_A_YEAR.search(one.name)]
+            if columns[1:] and not parts:
+                self.doubt = (
+                    f"Flera kolumner gäller samma år. Det är ”{columns[0].name}” som läses."
+                )
+            yield from parts or columns[:1]
 
     def _names_years(self, line: Line) -> bool:
         """Say whether a row is the lower half of the head."""
@@ -128,9 +162,9 @@ class _Sheet:
             word or times.year_in(one) for word, one in zip(words, own, strict=True)
         )
 
-    def _year_columns(self, upper: Line, lower: Line) -> Iterator[tuple[int, tuple[int, str]]]:
-        """Yield each column that holds a year's grant, with the year and the unit."""
-        over, seen = "", set()
+    def _year_columns(self, upper: Line, lower: Line) -> Iterator[_Column]:
+        """Yield each column that may hold a year's grant."""
+        over = ""
         for column, cell in enumerate(lower.cells):
             over = upper.at(column).text or over  # a merged cell stands in its first column
             named = (
@@ -142,9 +176,9 @@ class _Sheet:
             year = int(nth[1]) if nth else _year_of(cell.text)
             if not year and _OURS.match(cell.text) and len(upper.filled) > 1:
                 year = times.year_in(over)  # "Beviljat" and "Utfall" under each year
-            if year and year not in seen and not _OTHER_MONEY.search(named):
-                seen.add(year)
-                yield column, (year, grant_facts.unit_in(cell.text, over, *self.titles))
+            if year and not _OTHER_MONEY.search(named):
+                unit = grant_facts.unit_in(cell.text, over, *self.titles)
+                yield _Column(column, named.strip(), year, unit)
 
     def text(self, line: Line, name: str) -> str:
         return times.flat(self.head.text(line, name))
@@ -175,13 +209,15 @@ class _Sheet:
         name, _, under = self.head.text(line, "name").partition("\n")
         if "owner" not in self.head.columns and (both := _WITH_OWNER.fullmatch(name)):
             name, under = both[1], both[2]
+        said = self.text(line, "state") + self.text(line, "decided_on")
         facts = Facts(
             name=name,
             owner=self.head.text(line, "owner").partition("\n")[0] or under,
             starts_on=times.bound(self.text(line, "starts_on"), last=False),
             ends_on=times.bound(self.text(line, "ends_on"), last=True),
             direction=self.text(line, "direction"),
-            refused=bool(_REFUSED.search(self.text(line, "state") + self.text(line, "decided_on"))),
+            refused=line.struck or bool(_REFUSED.search(said)),
+            doubt=self.doubt,
             read=line.text,
             where=self.head.table.where(line),
         )
@@ -203,8 +239,10 @@ class _Sheet:
         facts.case = case_number_in(self.head.cell(line, "case")) or facts.case
 
     def _amounts(self, line: Line, facts: Facts) -> Iterator[Amount]:
-        for column, (year, unit) in self.years.items():
+        for column, name, year, unit in self.years:
             if not _NOTHING.fullmatch(text := times.flat(line.at(column).text)):
+                if _PLANNED.search(name):
+                    facts.doubt = f"Är ”{name}” beviljat? Ta annars inte med det året."
                 counted = dict(enumerate(facts.years, start=1))  # "År 1"
                 yield counted.get(year, year), grant_facts.ore(text, unit)
         text = self.text(line, "amount")

@@ -24,7 +24,7 @@ _ENDS = (
     r"(?=[,;:(\t\n]|\.(?:\s|$)| - |$| (?:drivs|driver|ansvarar|äger|ägs"
     r"|har|bevilja\w*|fick|får|är|pågår|pågick|löper"
     r"|som|med|hos|under|från|mellan|för (?:tiden|perioden|år)"
-    r"|och (?:pågår|löper|har))\b|(?: för)? \d)"
+    r"|och (?:pågår|löper|har|får|fick|bevilja\w*))\b|(?: för)? \d)"
 )
 _NAME = re.compile(rf"(.+?){_ENDS}")
 _CALLED = re.compile(
@@ -34,14 +34,24 @@ _OWNED = re.compile(
     rf"\b(?i:(?:\w*ägare|huvudman)(?: är|:)?|drivs av|ägs av|hos) ([A-ZÅÄÖ].*?){_ENDS}"
     r"|\bmed ([A-ZÅÄÖ][^,.]*?) som (?:\w*ägare|huvudman)"
 )
+_OTHERS_MONEY = re.compile(r"(?i)(?:\w*(?:med|egen)finans|utbetal|förbruk|sökt|utfall)[\w ]*:")
+_NOT_COUNTED = re.compile(
+    r"(?:per |/ ?|i |varje )(?:mån|kvartal|termin|halvår|deltag|plats)\w*|respektive"
+    r"|\b(?:en|ett|halv|två|tre|fyra|fem) (?:halv )?(?:miljon|hundratusen)\w*",
+    re.IGNORECASE,
+)
 _LONGEST_NAME = 80
 
 
 def read(source: Source) -> Iterator[Facts]:
     """Yield each initiative that the text names with an amount."""
     for lines in _chunks(source):
-        if grant_facts.has_money(times.flat(" ".join(lines))):
+        if _has_a_grant(lines):
             yield _facts(lines)
+
+
+def _has_a_grant(lines: list[str]) -> bool:
+    return grant_facts.has_money(times.flat(" ".join(lines)))
 
 
 def _lines(source: Source) -> Iterator[str]:
@@ -82,10 +92,11 @@ def _chunks(source: Source) -> list[list[str]]:
     for line in filter(None, map(str.strip, _lines(source))):
         flat, label = times.flat(line), _label(line)[0]
         bare = grant_facts.first_fact(flat) == len(flat)
-        if _SUM.match(line) or (bare and not label and _TITLE.search(line)):
+        title = bare and not label and _TITLE.search(line)
+        if title or _SUM.match(line) or (_OTHERS_MONEY.match(line) and _has_a_grant(found[-1])):
             continue
         is_a_name = bare and len(line) < _LONGEST_NAME and not line.endswith(".")
-        paid = grant_facts.has_money(times.flat(" ".join(found[-1])))
+        paid = _has_a_grant(found[-1])
         begins = not label and not _GOES_ON.match(flat) and not A_PARTY.fullmatch(line)
         called = _CALLED.search(flat) if paid and grant_facts.has_money(flat) else None
         another = called and (called[1] or called[2]) not in " ".join(found[-1])
@@ -111,6 +122,8 @@ def _facts(lines: list[str]) -> Facts:
     text = text.replace(times.flat(facts.name), "", 1)  # a year in its name is none of the money's
     text = grant_facts.take_period(facts, grant_facts.take_decision(facts, text))
     facts.amounts = grant_facts.amounts_in(grant_facts.take_day(facts, text), facts.years)
+    if found := _NOT_COUNTED.search(" ".join(text.split())):
+        facts.doubt = f"Det står ”{found[0]}”. Räkna själv ut vad som gäller för varje år."
     return facts
 
 

@@ -139,7 +139,9 @@ def _direction(text: str) -> str:
 
 def _doubts(facts: Facts) -> Iterator[tuple[str, str]]:
     if facts.refused:
-        yield "", "Det står att den inte är beviljad."
+        yield "", "Det står att den inte är beviljad, eller så är raden struken eller dold."
+    elif facts.doubt:
+        yield "", facts.doubt
     if not facts.starts_on:
         yield "starts_on", "Står inte i underlaget. Utan dag gäller första årets början."
     if not facts.ends_on:
@@ -163,6 +165,10 @@ def _amounts(facts: Facts) -> Iterator[Row]:
         doubts = {}
         if isinstance(ore, int) and ore < _FEW_ORE:
             doubts["ore"] = "Beloppet är litet. Menas tusental kronor?"
+        if isinstance(ore, int) and ore < 0:
+            doubts["ore"] = (
+                "Beloppet står med minustecken. Ta bort det om det bara betyder kostnad."
+            )
         if year and [one for one, _ in amounts].count(year) > 1:
             doubts["ore"] = "Året har flera belopp, som läggs ihop."
         if year and years and year not in years:

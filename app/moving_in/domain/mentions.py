@@ -71,7 +71,7 @@ _DAY = (
     rf"\d{{4}}[-./]\d\d?[-./]\d\d?|\d\d?[/.]\d\d?[ /.-]+(?:\d{{4}}|\d\d)|\d\d? {_MONTH} \d{{4}}"
     r"|20\d\d[01]\d[0-3]\d|(?<!\d)[123]\d(?:0[1-9]|1[0-2])[0-3]\d"
 )
-_UNTIL = r"t\.? ?o\.? ?m\.?|till(?: och med)?"
+_UNTIL = r"t\.? ?o\.? ?m\.?|till(?: och med)?|sluta(?:r|t|de)|avg(?:år|ått|ick)"
 _PARTICLES = frozenset({"von", "af", "de", "van", "der", "den", "la", "le", "di", "da", "bin"})
 _PARTICLE = rf"(?:(?:{'|'.join(sorted(_PARTICLES - {'den'}))}) (?:den )?)*"
 _NAME = re.compile(rf"(?<![\w'’]){_PARTICLE}{_WORD}(?: {{1,2}}{_PARTICLE}{_WORD})*")

@@ -108,7 +108,7 @@ def _row(entry: Entry, once: Facts, context: Context) -> Row:
     if not sure:
         doubts |= dict.fromkeys(("given_name", "family_name"), "Är namnet delat på rätt ställe?")
     if "former" in facts:
-        doubts[""] = f"Står under ”{facts['former']}” och tas därför bara med om du väljer det."
+        doubts[""] = f"”{facts['former']}”: tas bara med om du väljer det."
     doubts = dict(_lacking(values, context)) | doubts
     return Row(SEATS.name, values, read, entry.where, doubts, left_out="former" in facts)
 

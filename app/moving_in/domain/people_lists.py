@@ -59,7 +59,7 @@ _COLUMNS = {
         *("ledamot/ersättare", "uppdragstyp"),
     ),
     "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel", "title*"),
-    "note": ("anm", "anmärkning", "kommentar", "notering", "anteckningar", "övrigt"),
+    "note": ("anm", "anmärkning", "kommentar", "notering", "anteckning*", "övrigt", "status"),
     "order": (
         "ordning",
         "inkallelseordning",
@@ -80,8 +80,8 @@ _COLUMNS = {
     "number": ("nr", "#", "plats", "löpnr"),
     "member": (
         *("medlem", "huvudman", "part", "medlemsorganisation", "förbundsmedlem", "representerar"),
-        *("företräder", "utsedd av", "vald av", "organisation", "myndighet", "kommun", "företag"),
-        *("company", "organization name", "nominerad av", "uppdragsgivare", "arbetsgivare"),
+        *("företräder", "utsedd av", "vald av", "nominerad av", "organisation", "myndighet"),
+        *("kommun", "företag", "company", "organization name", "uppdragsgivare", "arbetsgivare"),
     ),
     "body": ("organ", "grupp", "nämnd"),
     "from": (
@@ -128,9 +128,13 @@ _FORMER = re.compile(
     r"(?i)avgång|avgått|tidigare|slutat|f\.? ?d\b|före detta|gamla|historik|avslut"
 )
 _IN_A_NOTE = re.compile(
-    r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|mandat|vald|tillträd|(?:v\.|vice)? ?ordf"
+    r"(?i)fr\.? ?o\.? ?m|t\.? ?o\.? ?m|från|mandat|vald|tillträd|slut|avg[åi]|(?:v\.|vice)? ?ordf"
 )
-_OF_A_MAIL = re.compile(r"(?i)(?:från|from|skickat|sent|ämne|subject):")
+_HAS_LEFT = re.compile(r"(?i)(?:har )?(?:slutat|avgått|avgick|entledigad|avliden|avslutad|inaktiv)")
+_ABOUT_THE_LIST = re.compile(
+    r"(?i)(?:från|from|skickat|sent|ämne|subject):|(?:senast )?(?:uppdaterad|reviderad|upprättad)"
+    r"|samordningsförbundet[^@]*(?:kansli|info)\w*@"
+)
 _SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
 _NOT_OF_THE_SEAT = re.compile(
     r"(?i)fax|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
@@ -289,6 +293,8 @@ class _Reader:
             About.TO: head.text(line, "to"),
         }
         said.own |= {about: text for about, text in whole.items() if key(text)}
+        if line.struck or (_HAS_LEFT.match(note) and About.TO not in said.own):
+            said.own["former"] = "Struken eller dold rad" if line.struck else note
         found = mentions("\t".join(line.filled), self.context)
         if not head.columns.keys() & {Role.SUBSTITUTE}:
             said.learn(one for one in found if one.about is About.EMAIL)
@@ -361,7 +367,7 @@ class _Reader:
             for sentence in re.split(
                 r"\n|(?<=[^\W\d_]{5}\.|.{4}[)\d]\.) (?=[A-ZÅÄÖ])", paragraph.whole
             )
-            if 0 < len(sentence.strip()) < _LONGEST_LINE and not _OF_A_MAIL.match(sentence)
+            if 0 < len(sentence.strip()) < _LONGEST_LINE and not _ABOUT_THE_LIST.match(sentence)
         ]
         terms = sum("mandat" in text.lower() for text, _, _ in lines)
         last: Entry | None = None
@@ -491,6 +497,12 @@ def _another(line: str, following: str) -> bool:
     return following[0].isupper() and re.search(r"(?:@\S*|[\d.)])$", line) is not None
 
 
+def _presides(entry: Entry) -> bool:
+    """Say whether running text only tells of somebody that she is the chair or the vice chair."""
+    role = entry.own.get(About.ROLE)
+    return role in {Role.CHAIR, Role.VICE_CHAIR} and not (entry.where or About.BODY in entry.own)
+
+
 def _joined(entries: Sequence[Entry]) -> list[Entry]:
     """Make one of a person who is named twice, once without a role: in a mail's head and text."""
     found: list[Entry] = []
@@ -499,6 +511,8 @@ def _joined(entries: Sequence[Entry]) -> list[Entry]:
         name = entry.own.get(About.NAME, "")
         first = by_name.setdefault(frozenset(re.findall(r"\w+", name.lower())), entry)
         roles = [About.ROLE in one.above | one.own for one in (first, entry)]
+        if first.own.get(About.ROLE) == Role.REGULAR and _presides(entry):
+            first.own[About.ROLE], roles = entry.own[About.ROLE], [False]
         if first is entry or all(roles) or name in {"", told.VACANT} or entry.where:
             found.append(entry)
         else:

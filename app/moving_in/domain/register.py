@@ -13,6 +13,7 @@ from typing import Any
 from app.association.domain.charter import pattern_as_written
 from app.kernel import reading
 from app.kernel.texts import one_line
+from app.kernel.words import listed
 from app.moving_in.domain import register_outline, times
 from app.moving_in.domain.case_numbers import case_number_in, is_a_lost_day
 from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
@@ -52,11 +53,11 @@ _NAMES = {
     "state": "Status, Ärendestatus, Läge",
     "opened_on": "Öppnat, Öppnad, Startdatum, Påbörjat",
     "in": "Inkom, Inkommen, Inkommet, Inkommande, Ankomstdatum, Ink, In",
-    "out": "Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, Expedierat, Utg, Ut",
+    "out": "Utgående, Utgick, Utgått, Avsänt, Skickat, Skickad, Expedierat, Expedierad, Utg, Ut",
     "made": "Upprättad, Upprättat, Uppr",
     "dated": (
-        "Datum, Handlingsdatum, Dat, Registrerad, Registreringsdatum, Regdatum, Dag, "
-        "Inkom/upprättad, Inkommen/upprättad, Ink/uppr"
+        "Datum, Handlingsdatum, Dokumentdatum, Dat, Registrerad, Registreringsdatum, Regdatum, "
+        "Dag, Inkom/upprättad, Inkommen/upprättad, Ink/uppr"
     ),
     "party": (
         "Från/Till, Till/Från, Avs/mott, Avsändare/mottagare, Avsändare eller mottagare, "
@@ -67,8 +68,9 @@ _NAMES = {
     "counterpart": "Motpart, Part, Sökande",
     "secrecy": (
         "Sekretess, Sekr, OSL, Sekretessmarkering, Lagrum, Hemlig, Konfidentiell, Skydd, "
-        "Skyddskod, Sekretess*"
+        "Skyddskod, Åtkomstkod, Sekretess*"
     ),
+    "public": "Offentlig, Offentligt",
 }
 _COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
 _DIRECTIONS = {"in": "Inkommen", "out": "Utgående", "made": "Upprättad"}
@@ -83,8 +85,9 @@ _STILL_OPEN = re.compile(r"(?:ej|inte|under|pågå|öpp|aktiv|vänt|vilande|inko
 _CLOSED = re.compile(r"\d|(?:x|ja?|a|aa|sant|true|ok)$|avsl|stäng|klar|färdig|adacta|arkiv|makul")
 _OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
 _SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
-_DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
 _WORDS = re.compile(r" |[^\W\d]{5}")  # more than a signature
+_YEARLESS = re.compile(rf"\d\d?(?:/\d\d?| {times.MONTH.pattern})", re.IGNORECASE)
+_OURSELVES = re.compile(r"(?:samordnings)?förbundet|kansliet|förbundschefen")
 _PLAIN_PATTERN = "{year}-{serial:02d}"  # of a year and a serial in two columns
 UNKNOWN_PARTY = "Framgår inte"
 UNKNOWN_PROVISION = "Bestämmelsen framgår inte av det tidigare diariet"
@@ -128,7 +131,7 @@ GROUPS = (
 
 def _heads(source: Source) -> list[Head]:
     found = [
-        _directed(_without_dittos(head))
+        _mended(_directed(head), source)
         for head in map(_numbered, heads(source, _COLUMNS, at_least=3))
         if {"number", "serial"} & {*head.columns}
         and {"both", "heading", "content"} & {*head.columns}
@@ -150,6 +153,30 @@ def _numbered(head: Head) -> Head:
     return head
 
 
+def _mended(head: Head, source: Source) -> Head:
+    """Give days and serials the year of the title, and numbers the noughts that Excel has lost."""
+    titles = [one.text for one in head.above] + [one.text for one in source.paragraphs[:2]]
+    year = None if source.separated else times.year_in(head.table.name, *titles)
+    days = {head.columns.get(name) for name in ("dated", "opened_on", "closed_on", *_DIRECTIONS)}
+    headings: dict[str, str] = {}
+
+    def whole(line: Line, column: int, cell: Cell) -> Cell:
+        if year and column in days and _YEARLESS.fullmatch(cell.text):
+            return Cell(f"{cell.text} {year}")
+        if column == head.columns.get("number") and isinstance(cell.value, float):
+            text, heading = cell.text.replace(",", "."), head.text(line, "heading")
+            while heading and headings.setdefault(text, heading) != heading:
+                text += "0"  # 2025.10 has become 2025.1
+            return Cell(text)
+        return cell
+
+    lines = (
+        replace(line, cells=tuple(whole(line, *one) for one in enumerate(line.cells)))
+        for line in head.below
+    )
+    return replace(head, below=tuple(lines))
+
+
 def _directed(head: Head) -> Head:
     """Find the directions by their looks, where no column has a usual name for them."""
     for column in range(len(head.line.cells)):
@@ -158,16 +185,6 @@ def _directed(head: Head) -> Head:
         if free and words and all(any(w.fullmatch(one) for _, w in _SAID) for one in words):
             return replace(head, columns={**head.columns, "direction": column})
     return head
-
-
-def _without_dittos(head: Head) -> Head:
-    """Write out what a ditto mark repeats."""
-    lines: list[Line] = []
-    for line in head.below:
-        same = [bool(lines) and _DITTO.fullmatch(one.text) for one in line.cells]
-        cells = (lines[-1].at(n) if again else line.at(n) for n, again in enumerate(same))
-        lines.append(replace(line, cells=tuple(cells)))
-    return replace(head, below=tuple(lines))
 
 
 def recognise(source: Source) -> float:
@@ -182,7 +199,7 @@ def recognise(source: Source) -> float:
 def read(source: Source, _context: Context) -> Iterator[Row]:
     """Yield each case with its records, wherever in the file they stand."""
     cases: dict[str, list[tuple[Head, Line]]] = {}
-    for head in _heads(source):
+    for head in (found := _heads(source)):
         number = ""
         for line in head.below:
             own = _number(head, line)
@@ -196,7 +213,19 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
         told = f"Efter filens sista nummer kommer {following}."
         latest = max(one.year for one in filter(None, map(_read, rows)))
         yield Row("numbering", {"pattern": pattern}, told, extra={"year": latest})
-    yield from sorted(rows, key=lambda row: (_read(row) or (0, 0))[:2])
+    rows.sort(key=lambda row: (_read(row) or (0, 0))[:2])
+    if unread := listed(list(dict.fromkeys(name for head in found for name in _unread(head)))):
+        doubt = {"": f"Det som står under {unread} följer inte med. Spara filen om det behövs."}
+        rows[:1] = [replace(one, doubts={**one.doubts, **doubt}) for one in rows[:1]]
+    yield from rows
+
+
+def _unread(head: Head) -> Iterator[str]:
+    """Yield the names of the columns that hold something and are not read."""
+    for column, cell in enumerate(head.line.cells):
+        filled = any(line.at(column).text for line in head.below)
+        if cell.text and filled and column not in head.columns.values():
+            yield f"”{one_line(cell.text)}”"
 
 
 def _odd_ones_marked(rows: Sequence[Row]) -> list[Row]:
@@ -265,7 +294,8 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
         doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
     closed, closed_on = _closing(said("closed_on") or said("state"), doubts)
     secrecy = next((t for h, line in lines if key(t := h.text(line, "secrecy")) not in _NO), "")
-    secrecy = secrecy or marked
+    not_public = any(key(head.text(line, "public")) in {"nej", "n", "0"} for head, line in lines)
+    secrecy = secrecy or marked or ("ja" if not_public else "")
     if not secrecy and (noted := _speaks_of_secrecy(lines)):
         secrecy = noted if re.search(r"\d ?(?:kap|:\d)", noted) else "ja"
         doubts["confidential"] = "Filen nämner sekretess. Ta bort krysset om det är offentligt."
@@ -312,12 +342,12 @@ def _has_parties(head: Head) -> bool:
 
 def _records(head: Head, line: Line, heading: str) -> list[Row]:
     """Return a line's record, or each one of a cell that lists them with their days."""
-    listed = (
+    inside = (
         None if _dated(head, line).text else register_outline.listed(head.text(line, "content"))
     )
-    if listed is None:
+    if inside is None:
         return list(filter(None, [_record(head, line, heading)]))
-    found = filter(None, (_record(listed, one, heading) for one in listed.below))
+    found = filter(None, (_record(inside, one, heading) for one in inside.below))
     return [replace(one, where=head.table.where(line)) for one in found]
 
 
@@ -333,7 +363,8 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
     names = ("party", "receiver" if direction == "out" else "sender")
     party = next(filter(None, (head.text(line, name) for name in names)), "")
     party = party if _has_parties(head) else head.text(line, "counterpart")
-    party = party if key(party) else ""  # a dash
+    ours = direction == "made" and not _is_another(party)
+    party = "" if ours or not key(party) else party  # a dash
     if not party and direction in ("in", "out"):
         doubts["counterpart"] = (
             f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
@@ -356,12 +387,17 @@ def _direction(head: Head, line: Line) -> str:
     filled = [name for name in _DIRECTIONS if head.text(line, name)]
     if not filled and {"sender", "receiver"} <= {*head.columns}:
         sides = (("in", "sender"), ("out", "receiver"))
-        filled = [way for way, name in sides if key(head.text(line, name))] or ["made"]
+        others = (way for way, name in sides if _is_another(head.text(line, name)))
+        filled = list(others) or ["made"]
     if not filled and not text:  # a sheet for each direction
         filled = [
             way for way, words in _SAID if words.fullmatch(key(head.table.name.partition(" ")[0]))
         ]
     return filled[0] if len(filled) == 1 else text
+
+
+def _is_another(party: str) -> bool:
+    return bool(key(party)) and not _OURSELVES.match(key(party))
 
 
 def opened_on(row: Row) -> date | None:

@@ -68,6 +68,7 @@ class Cell:
     text: str = ""
     value: Stored = None
     bold: bool = False
+    struck: bool = False  # through, or in a hidden row
     paragraphs: tuple[Paragraph, ...] = ()  # in Word
 
 
@@ -86,6 +87,11 @@ class Line:
     def filled(self) -> list[str]:
         """Return the texts of the cells that have one."""
         return [cell.text for cell in self.cells if cell.text]
+
+    @property
+    def struck(self) -> bool:
+        """Say whether its first or second text is struck through, or the row is hidden."""
+        return any(cell.struck for cell in [one for one in self.cells if one.text][:2])
 
     @property
     def text(self) -> str:
@@ -252,6 +258,7 @@ Synonyms = Mapping[str, Sequence[str]]
 _TITLES = 30  # rows that may stand above a head
 _WIDE = 3  # columns that make a row further down a head of its own
 _NO_NAME = re.compile(r"(?i)[ _-]id$| - (?:label|type)$|@")
+_DITTO = re.compile(r"[-– ]*[\"”″〃][-– ]*|d:o|dito", re.IGNORECASE)
 _SHORTENED = re.compile(r"(?i)^dok(?!ument)\.?")
 _DOTLESS = str.maketrans("åäö", "aao")
 _LONGEST_NAME = 50  # characters of a column's name
@@ -264,8 +271,18 @@ def find_head(table: Table, synonyms: Synonyms, *, at_least: int = 2) -> Head | 
     if line is None or len(columns) < at_least:
         return None
     place = table.lines.index(line)
-    below = tuple(one for one in table.lines[place + 1 :] if one.filled != line.filled)
-    return Head(table, line, columns, table.lines[:place], below)
+    below = (one for one in table.lines[place + 1 :] if one.filled != line.filled)
+    return Head(table, line, columns, table.lines[:place], _without_dittos(below))
+
+
+def _without_dittos(given: Iterable[Line]) -> tuple[Line, ...]:
+    """Write out what a ditto mark repeats."""
+    lines: list[Line] = []
+    for line in given:
+        same = [bool(lines) and _DITTO.fullmatch(one.text) for one in line.cells]
+        cells = (lines[-1].at(n) if again else line.at(n) for n, again in enumerate(same))
+        lines.append(replace(line, cells=tuple(cells)) if any(same) else line)
+    return tuple(lines)
 
 
 def heads(source: Source, synonyms: Synonyms, *, at_least: int = 2) -> Iterator[Head]:

@@ -40,7 +40,7 @@ DAY = re.compile(
 )
 PERIOD = re.compile(rf"(?<![\w/])({_POINT}){_UNTIL}({_POINT})(?![\d/])", re.IGNORECASE)
 _HOURS = re.compile(
-    rf"(?:\bkl(?:ockan)?\.? ?|(?<![\w.:])(?=\d\d?[.:]\d\d|\d\d? ?- ?\d\d?\b))"
+    rf"(?:\bkl(?:ockan)?\.? ?|(?<![\w.:])(?=\d\d?[.:]\d\d|\d\d? ?- ?\d\d?\b(?! år)))"
     rf"({_CLOCK}|\d{{4}})(?:(?: ?(?:-|till) ?|\t(?=\d\d?[.:]))"
     rf"(?:ca\.? )?({_CLOCK}|\d{{4}}))?(?!\d)",
     re.IGNORECASE,

@@ -78,6 +78,7 @@ _POSTED = re.compile(
 _ASIDE = 8  # points that a name may stand to the left of its label
 _NOBODY = "·"
 _UNPLACED = "unplaced"  # lines with fewer cells than there are labels above them
+_ADJOURNED = re.compile(r"(?:[^,]*journer).*")
 _NEAR = 60  # letters from a word to its day
 
 _WORD = r"[A-ZÅÄÖÉÜØÆ][\w'’-]+"
@@ -98,11 +99,12 @@ _NEXT_NAME = re.compile(
 _IN_POLITICS = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
 _TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
 _SERVING = re.compile(r"(?i)(?:tjänstgörande|tjg\.?) ers|ersatt av|ersätts av")
+_SERVES_FOR = re.compile(r"(?i)(?:tjänstgör\w*|ersättare|i stället) för|ersätter")
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
     (Capacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
     (Capacity.CHAIR, r"\bordf"),
-    (Capacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant"),
+    (Capacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant|tjänstgör för"),
     (Capacity.OFFICIAL, r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator"),
 )
 _LISTS = {
@@ -158,6 +160,7 @@ def _ticked(table: Table) -> Iterator[str]:
     head, *lines = table.lines
     serving = (n for n, one in enumerate(head.cells) if n and _SERVING.match(one.text))
     beside = next(serving, None)
+    whom = next((n for n, one in enumerate(head.cells) if _SERVES_FOR.match(one.text)), None)
     for column, cell in enumerate(head.cells):
         marks = [line.at(column).text for line in lines]
         if key(cell.text) in _TICKS and any(map(_TICKED.match, marks)):
@@ -167,6 +170,7 @@ def _ticked(table: Table) -> Iterator[str]:
                 there = bool(_TICKED.match(mark)) == _TICKS[key(cell.text)]
                 instead = one_line(line.at(beside).text)
                 said = [one_line(text) for text in line.filled if text not in {mark, instead}]
+                said = [f"ersätter {one}" if one == line.at(whom).text else one for one in said]
                 alone = len(line.filled) == 1 and _LABEL.fullmatch(line.text)
                 yield ", ".join(said if there or alone else [*said, "frånvarande"])
                 if instead and said and not there:
@@ -243,7 +247,7 @@ def hours(texts: Iterable[str]) -> tuple[str, str]:
 
 def place(texts: Iterable[str]) -> str:
     """Return what is left of "Plats och tid" without the day and the hours."""
-    left = (_HOURS.sub("", _DAY.sub("", text)) for text in texts if "journer" not in text)
+    left = (_HOURS.sub("", _DAY.sub("", _ADJOURNED.sub("", text))) for text in texts)
     return ", ".join(filter(None, (part.strip(" .") for one in left for part in one.split(","))))
 
 

@@ -17,7 +17,8 @@ Block = Paragraph | Table
 _SIGNED = re.compile(
     r"(?:(?:[A-ZÅÄÖ]\w{0,4}|\w*[Ss]tyrelsen|\w+utskottet)\s+)?"
     r"(?:(?:§|Paragraf|Punkt)\s*(?:20\d\d[/:])?(\d{1,4})|(\d{1,4})\s*§)(?:[/:]\d{2,4})?"
-    r"(?!\d|\s*[-–,]\s*\d)[.:]?\s*(?:[-–]\s+)?(?P<rest>.*)",
+    r"(?!\d|\s*[-–,]\s*\d)(?: ?(?P<letter>[a-h])\)?(?=\s+[A-ZÅÄÖ]))?"
+    r"[.:]?\s*(?:[-–]\s+)?(?P<rest>.*)",
     re.DOTALL,
 )
 _COUNTED = re.compile(r"(\d{1,3})()[.)]?\s+(?P<rest>[A-ZÅÄÖ].*)", re.DOTALL)
@@ -25,12 +26,19 @@ DECIDES = re.compile(
     r"(?:(?:\w+s )?beslut(?:\s*[:\t]\s*|\.?$))?"
     r"(?P<verb>(?:styrelsen (?:för|i) (?:[\w–-]+ ){1,3})?(?:[\w-]+ ){0,2}"
     r"(?:beslutar|beslutade|beslöt|beslutas|beslutades|beslöts)\b"
+    r"(?! (?:den )?\d\d? (?-i:[a-z]{3,9}) (?:\d{4} )?att| \d{4}-| tidigare| vid (?:förra|föreg))"
     r"(?: enhälligt| därför| följande| enligt förslag(?:et)?(?=:?$))*\s*:?\s*)?",
     re.IGNORECASE,
 )
 BULLET = re.compile(r"(?:[•·▪◦●\ue000-\uf8ff]\s*|[-–*]\s+)")
 COUNTED = re.compile(r"(?:\d{1,2}|[a-h])[.)]\s+")
 ATT = re.compile(r"att(?:\s+|:\s*)", re.IGNORECASE)
+ABOUT = re.compile(
+    r"(?:ärendet|ärende|ärendebeskrivning|bakgrund|sammanfattning(?: av ärendet)?)(?::\s*|$)",
+    re.IGNORECASE,
+)
+_ANNEX = re.compile(r"bilaga\b", re.IGNORECASE)
+_WRITTEN_BY = re.compile(r"vid protokollet", re.IGNORECASE)
 _MARGIN = re.compile(
     r"(?:sida?n?\.?\s*)?\d+\s*(?:\(\d+\)|av \d+)$|sida?n?\.? ?\d+$|.*utdragsbestyrkande"
     r"|.* (?-i:PROTOKOLL) \d\d?(?: ?\(\d+ ?\))?$"
@@ -64,7 +72,7 @@ class Laid(NamedTuple):
 
 def laid_out(source: Source) -> Laid:
     """Part minutes into what stands before the §§, the §§, and their headers and footers."""
-    blocks, margins = _without_margins(list(_unboxed(source.blocks)))
+    blocks, margins = _without_margins(_without_annexes(list(_unboxed(source.blocks))))
     starts = _starts(blocks, _SIGNED) or _starts(blocks, _COUNTED, bold=True)
     if not starts and "protokoll" in source.text[:_FULL_LINE].lower():
         starts = _starts(blocks, _COUNTED)
@@ -137,6 +145,18 @@ def _opens(cells: Sequence[Cell]) -> bool:
     return bool(signed(first) or decides(first))
 
 
+def _without_annexes(blocks: list[Block]) -> list[Block]:
+    """Leave out what is appended after the signatures, which may have §§ of its own."""
+    decided = signatures = False
+    for place, one in enumerate(blocks):
+        text = one.text if isinstance(one, Paragraph) else one.lines[0].text
+        if signatures and _ANNEX.match(text):
+            return blocks[:place]
+        decided = decided or decides(text) is not None
+        signatures = signatures or (decided and _WRITTEN_BY.match(text) is not None)
+    return blocks
+
+
 def _without_margins(blocks: list[Block]) -> tuple[list[Block], list[str]]:
     """Take out what comes again at the edges of a PDF's pages, and what only stands there."""
     lines = [(place, one) for place, one in enumerate(blocks) if isinstance(one, Paragraph)]
@@ -166,7 +186,9 @@ def _begins_anew(text: str) -> bool:
         or COUNTED.match(text)
         or re.match(r"att(?:\t|  )|Exp\b|\w+( till)?: ", text)
     )
-    return bool(marked or signed(text) or decides(text))
+    return bool(
+        marked or signed(text) or decides(text) or (text[0].isupper() and ABOUT.match(text))
+    )
 
 
 def _joined(
@@ -201,7 +223,11 @@ def _by_lines(table: Table) -> Table:
 def _goes_on_in_a_cell(above: Sequence[Paragraph], following: Paragraph) -> bool:
     """Say it of the front page, where a full line is as often a whole name as half a sentence."""
     small = re.match(r"(?!kl)[a-zåäö\d]", following.text) and not COUNTED.match(following.text)
-    return "\t" not in following.text and bool(small or is_cut(above[-1].text))
+    in_a_name = above[-1].wrapped and re.search(
+        r":.*, .*(?:,| och) [A-ZÅÄÖ][\w-]+$", above[-1].text
+    )
+    goes_on = small or is_cut(above[-1].text) or (in_a_name and ":" not in following.text)
+    return "\t" not in following.text and bool(goes_on)
 
 
 def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
@@ -211,6 +237,8 @@ def _goes_on(above: Sequence[Paragraph], following: Paragraph) -> bool:
     ended = re.search(r"[.:;!?]$", line.text)
     if ATT.match(following.text) and (ended or re.search(r"(?:,|\bsamt|\boch)$", line.text)):
         return False
+    if line.page and following.text[0].islower() and not (ended or ATT.match(following.text)):
+        return True
     if line.page and line.page == following.page:
         return line.wrapped or is_cut(line.text)
     long = len(line.text) > _FULL_LINE and not ended
@@ -233,6 +261,7 @@ def _starts(blocks: Sequence[Block], shape: re.Pattern[str], *, bold: bool = Fal
         if isinstance(one, Paragraph)
         and (match := shape.fullmatch(one.text))
         and (one.bold or one.heading or not (bold or match["rest"][:1].islower()))
+        and match.groupdict().get("letter") in {None, "a"}  # § 53 b stays a part of § 53
     }
     best: list[tuple[float, list[_Start]]] = []
     for place, (one, match) in found.items():

@@ -7,7 +7,7 @@ from itertools import groupby
 
 from app.earlier.domain import ParagraphFacts
 from app.kernel.texts import one_line
-from app.moving_in.domain.minutes.layout import ATT, BULLET, COUNTED, Block, Section, decides
+from app.moving_in.domain.minutes.layout import ABOUT, ATT, BULLET, COUNTED, Block, Section, decides
 from app.moving_in.domain.source import SECRECY, Paragraph, Table, table_of
 
 _NUMBER = r"(?P<number>(?:[A-ZÅÄÖ]{1,6}[ ./-]?)?\d{1,6}(?:[-–/:.]\d{1,6}){1,2})"
@@ -27,10 +27,6 @@ _PROPOSED = re.compile(
     r"|(?:\w+s )?(?:besluts)?förslag:?$|yrkanden?:?$",
     re.IGNORECASE,
 )
-_ABOUT = re.compile(
-    r"(?:ärendet|ärende|ärendebeskrivning|bakgrund|sammanfattning(?: av ärendet)?)(?::\s*|$)",
-    re.IGNORECASE,
-)
 _OTHER = re.compile(r"(?:besluts)?underlag:?$|reservation\w*:?$|bilag(?:a|or):?$", re.IGNORECASE)
 _RULED = re.compile(r"[-_–—.…\s]+$")
 _JOINT = re.compile(r"(?:[,;]?\s+(?:samt|och)|[,;.])$")
@@ -44,6 +40,13 @@ _NO_NAME = re.compile(r"(?:Paragrafen|Beslutet|Ärendet|Protokollet|Ansökan|Fö
 _NEXT_CLAUSE = re.compile(
     r"((?:(?! att ).)+?(?=(?:[,;]? (?:samt|och)|;) att )|.+?(?=\. Att )).*? [Aa]tt (.+)"
 )
+_IN_THE_LINE = re.compile(r"(?<=[.!]) +(?=[-•] |\w+ (?:beslutar|beslutade|beslöt)\b|Beslut:)")
+_A_SENTENCE = 5  # words
+_IN_SO_MANY_WORDS = re.compile(  # a decision that nothing announces
+    r"(?:Styrelsen|\w+utskottet) (?:godkänner|beviljar|avslår|fastställer|utser|antar|väljer)\b"
+    r"|\w+ (?:godkänns|fastställs|godkändes|fastställdes)\b"
+)
+_NEXT_SENTENCE = re.compile(rf"\. (?={_DECIDING.pattern}|Paragrafen )")
 _RECEIVERS = re.compile(r"\s*[,;]\s*| (?:och|samt) (?=[A-ZÅÄÖ])(?!\w+ kommuner)")
 
 
@@ -57,8 +60,10 @@ class _Part(Enum):
 def read(section: Section) -> ParagraphFacts:
     """Return what a § says."""
     reader = _Reader()
-    for block in (Paragraph(section.rest), *_with_tables(section.blocks)):
+    for block in (*map(Paragraph, _run_in(section.rest)), *_with_tables(section.blocks)):
         reader.take(block)
+    if not reader.clauses and reader.text and _IN_SO_MANY_WORDS.match(reader.text[-1]):
+        reader.clauses, reader.plain = [reader.text.pop()], True
     text = "\n".join(reader.text)
     return ParagraphFacts(
         number=section.number,
@@ -71,6 +76,14 @@ def read(section: Section) -> ParagraphFacts:
         tables=tuple(reader.tables),
         withheld=bool(SECRECY.search("\n".join([reader.heading, text, *reader.clauses]))),
     )
+
+
+def _run_in(rest: str) -> list[str]:
+    """Part a heading from text that follows it on its line, and that text from its decision."""
+    heading, colon, text = rest.partition(": ")
+    if not colon or not text.rstrip().endswith(".") or len(text.split()) < _A_SENTENCE:
+        return [rest]
+    return [heading, *_IN_THE_LINE.split(text.strip())]
 
 
 def _with_tables(blocks: Sequence[Block]) -> Iterator[Block]:
@@ -86,7 +99,7 @@ def _with_tables(blocks: Sequence[Block]) -> Iterator[Block]:
 def _width(block: Block) -> int:
     if isinstance(block, Table):
         return 0
-    marks = (ATT, BULLET, COUNTED, _SENT, _DNR, _ABOUT)
+    marks = (ATT, BULLET, COUNTED, _SENT, _DNR, ABOUT)
     marked = decides(block.text) or any(mark.match(block.text) for mark in marks)
     return 0 if marked else len(re.split(r"\t+", block.text))
 
@@ -147,7 +160,7 @@ class _Reader:
             if self._led and rest and not (ATT.match(rest) or ":" in found["verb"]):
                 self._led = rest.lower().rstrip(":") == "att"
                 return "" if self._led else text[found.start("verb") :]
-        elif (found := _ABOUT.match(text)) or self._is_subheading(text, bold=bold):
+        elif (found := ABOUT.match(text)) or self._is_subheading(text, bold=bold):
             self._part = _Part.TEXT
         return text[found.end() :] if found else text
 
@@ -182,7 +195,9 @@ class _Reader:
         while two := _NEXT_CLAUSE.fullmatch(clause):
             self.clauses.append(two[1])
             clause = two[2]
-        self.clauses.append(_JOINT.sub("", clause))
+        first, *more = _NEXT_SENTENCE.split(clause) if not att else [clause]
+        for one in (first, *(text[0].lower() + text[1:] for text in more)):
+            self.clauses.append(_JOINT.sub("", one))
         return True
 
 
