@@ -1,5 +1,7 @@
 """Surveys that have closed, for tests of their results."""
 
+from dataclasses import replace
+
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
@@ -7,6 +9,7 @@ from app.surveys import services
 from app.surveys.domain import Question, SurveyEvent, catalogue
 from app.surveys.services import answering
 
+_FIRST = catalogue.NATIONAL["1.ongoing"]
 _OWN = Question("own.1", "ongoing", "Trivs du?", ("Nej", "Ja"), 1)
 
 
@@ -20,10 +23,11 @@ def closed_survey(
     actor: Actor,
     year: int,
     title: str = "Indikatorer",
+    words: str = _FIRST.text,
     **initiatives: tuple[int, int, int, int],
 ) -> None:
     """Ask 30 participants in each initiative; its numbers are women's part and whole, and men's."""
-    questions = [catalogue.NATIONAL["1.ongoing"], _OWN]
+    questions = [replace(_FIRST, text=words), _OWN]
     survey = services.create(
         session, actor=actor, year=year, title=title, groups=catalogue.GROUPS, questions=questions
     )

@@ -7,6 +7,7 @@ from sqlalchemy.orm import Session
 
 from app.devtools.demo import earlier_years
 from app.devtools.demo.plans import at
+from app.devtools.seed_files import read
 from app.kernel.actor import Actor
 from app.surveys import domain, services
 from app.surveys.domain import Question, SurveyEvent, catalogue, counting, wording
@@ -16,11 +17,10 @@ from app.surveys.services import answering, designing
 
 # Group and part; then for each year how many were asked, and how many answered by gender.
 _LINKS: dict[tuple[str, str], dict[int, tuple[int, tuple[int, ...]]]] = {
-    ("ongoing", "Samkraft"): {2023: (58, (10, 10, 3)), 2024: (66, (17, 4, 3))},
-    ("ongoing", "Steget framåt"): {2023: (41, (9, 8, 2)), 2024: (44, (9, 7, 0))},
-    ("ongoing", "Växthuset"): {2023: (47, (7, 8, 4)), 2024: (71, (17, 9, 1))},
-    ("ended", "Samkraft"): {2023: (52, (5, 6, 1)), 2024: (61, (7, 1, 0))},
-    ("ended", "Växthuset"): {2023: (19, (1, 2, 1)), 2024: (31, (3, 0, 0))},
+    ("ongoing", "Samkraft"): {2023: (52, (15, 13, 0)), 2024: (66, (19, 14, 0))},
+    ("ongoing", "Steget framåt"): {2023: (22, (7, 6, 0)), 2024: (24, (9, 8, 0))},
+    ("ongoing", "Växthuset"): {2023: (14, (7, 4, 0)), 2024: (16, (9, 3, 0))},
+    ("ended", "Samkraft"): {2023: (44, (11, 10, 0)), 2024: (47, (13, 11, 0))},
     ("staff", ""): {2023: (27, (16,)), 2024: (31, (22,))},
     ("managers", ""): {2023: (30, (16,)), 2024: (32, (7,))},
     ("board", ""): {2023: (8, (4,)), 2024: (8, (5,))},
@@ -30,24 +30,19 @@ _OWN = Question(
     "own.recommend", "ongoing", "Skulle du tipsa en vän om insatsen?", catalogue.YES.answers, 1
 )
 _INTRO = "Vi vill veta hur stödet fungerar. Dina svar hjälper oss att göra det bättre."
-_ARABIC = {
-    wording.WORDS["heading"]: "ما رأيك؟",
-    wording.WORDS["scan"]: "وجّه كاميرا هاتفك نحو الرمز للإجابة.",
-    wording.WORDS["skip"]: "تخطَّ السؤال",
-    wording.WORDS["send"]: "أرسل الإجابات",
-    wording.WORDS["thanks"]: "شكرًا على إجاباتك!",
-    catalogue.NATIONAL["1.ongoing"].text: "هل تتلقى الدعم بطريقة تفيدك كثيرًا؟",
-    catalogue.NATIONAL["2.ongoing"].text: "هل تشارك في تحديد الدعم الذي ستحصل عليه؟",
-    catalogue.NATIONAL["3.ongoing"].text: "هل يأخذ الدعم الوقت الذي تحتاجه؟",
-    **dict(zip(catalogue.YES.answers, ("لا", "نعم"), strict=True)),
-    **dict(
-        zip(
-            catalogue.OFTEN.answers,
-            ("أبدًا", "نادرًا", "أحيانًا", "غالبًا", "في معظم الأحيان", "دائمًا"),
-            strict=True,
-        )
-    ),
-}
+
+
+def _english() -> dict[str, str]:
+    """Return every text of the open survey in English."""
+    given = read("survey-english")
+    asked = catalogue.NATIONAL | {_OWN.key: _OWN}
+    texts = {_INTRO: given["intro"], asked["6.ended.2"].help: given["help"]}
+    texts |= {wording.WORDS[name]: text for name, text in given["words"].items()}
+    texts |= {asked[key].text: text for key, text in given["questions"].items()}
+    texts |= zip(wording.GENDER_ANSWERS.values(), given["genders"], strict=True)
+    for name, scale in catalogue.SCALES.items():
+        texts |= zip(scale.answers, given["scales"][name], strict=True)
+    return texts
 
 
 def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> Counts:
@@ -90,7 +85,7 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
 
 
 def ask(session: Session, actor: Actor, today: date) -> None:
-    """Make the surveys; the one that is open has a bundle typed in and a begun translation."""
+    """Make the surveys; the one that is open has a bundle typed in and is in English too."""
     for year in (2023, 2024):
         _earlier(session, actor, year)
     survey = designing.start(
@@ -101,7 +96,7 @@ def ask(session: Session, actor: Actor, today: date) -> None:
         national=True,
     )
     survey.intro, survey.last_day = _INTRO, today + timedelta(days=45)
-    survey.translations = {"ar": _ARABIC}
+    survey.translations = {"en": _english()}
     session.flush()
     designing.save_question(session, actor=actor, survey=survey, question=_OWN, version=0)
     services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)

@@ -187,6 +187,11 @@ def _kept(table: Data, piece: _Piece) -> list[bool]:
     return [*kept, table.get("anmarkning_foljer", False)][: len(rows)]
 
 
+# Reached is green and missed is red, beside the sign and the word; both read well on white.
+_SIGNED = {
+    f"{sign}\u00a0": f'<w:rPr><w:b/><w:color w:val="{colour}"/></w:rPr>'
+    for sign, colour in (("✔", "1B6B34"), ("✘", "B3261E"))
+}
 _ROW_STYLES = {"huvud": "Tabellrubrik", "rubrikrad": "Tabellmellanrubrik", "summa": "Tabellsumma"}
 
 
@@ -203,7 +208,7 @@ def _row(table: Data, row: Data, piece: _Piece, run: Run, *, keep: bool) -> str:
         own = '<w:vAlign w:val="bottom"/>'
     cells = ""
     for column, width in columns:
-        text = _run(row["celler"][column])
+        text = _run(row["celler"][column], _SIGNED.get(row["celler"][column][:2], ""))
         if column == 1 and "not" in row:
             text = _link(row["not"], text)
         side = '<w:jc w:val="right"/>' if table["kolumner"][column]["tal"] else ""

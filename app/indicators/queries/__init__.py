@@ -78,18 +78,6 @@ def key_figures(session: Session, year: int) -> list[KeyFigure]:
     return [one for one in _results(session, year).figures.values() if one.ask.positive]
 
 
-def asks(session: Session, year: int) -> list[Ask]:
-    """Return what can get a key figure: the national questions, and the year's own."""
-    own = {
-        question.key: ask_of(question, one.groups[question.group].name)
-        for one in surveys.every(session)
-        if one.year == year
-        for question in one.questions
-        if question.positive
-    }
-    return list((ASKS | own).values())
-
-
 def surveyed(session: Session, year: int) -> set[str]:
     """Return the keys of the entries that a closed survey has answers to already."""
     found = results(year, surveys=surveys.counted(session, year), least=FEWEST)

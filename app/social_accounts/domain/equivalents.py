@@ -127,8 +127,10 @@ def _change(now: Mean | None, before: Mean | None) -> Cell:
 def _groups(figures: Figures, places: Collection[str]) -> dict[str, list[str]]:
     regions = regions_in(figures)
     ours = among(regions, places)
-    found = {one: [one] for one in regions if one != NATION}
+    found = {one: [one] for one in ours}
     found |= {OURS: ours} if len(ours) == len(places) > 1 else {}
+    others = (one for one in regions if one not in {*ours, NATION})
+    found |= {f"{one} (till jämförelse)" if ours else one: [one] for one in others}
     return found | ({NATION: [NATION]} if NATION in regions else {})
 
 

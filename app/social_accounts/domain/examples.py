@@ -73,7 +73,8 @@ def _asked_of_chair(_actor: Actor | None, obj: object | None) -> bool:
     return obj is None or (isinstance(obj, Access) and obj.asks_chair and obj.state is _S.ASKED)
 
 
-chair = has_role(Role.CHAIR, Role.VICE_CHAIR)
+CHAIRS = frozenset({Role.CHAIR, Role.VICE_CHAIR})
+chair = has_role(*CHAIRS)
 READ_EXAMPLE = permission("social_accounts.read_example", office, (chair, _asked_of_chair))
 
 
@@ -107,12 +108,15 @@ _DIAGNOSIS = (
 _BY_WORDS = {
     "Ålder": re.compile(rf"\b(?:{_AGE})\b", re.IGNORECASE),
     "Diagnos": re.compile(rf"\b(?:{_DIAGNOSIS})\b", re.IGNORECASE),
+    "Telefon eller e-post": re.compile(r"(?:\+46|\b0)(?:[ –-]?\d){7,10}\b|\b[\w.+-]+@[\w.-]*\w"),
 }
 # A capital letter inside a sentence begins a name: of a place, a workplace or a person.
 _NAME = re.compile(r"(?<=[^\s.!?:#*•–-])[ \t]+[”\"(]?([A-ZÅÄÖ][a-zåäöéü]+(?:-\w+)?)")
+# Also first in a sentence, before an age ("Amina, 34"); and a workplace in capitals.
+_OTHER_NAME = re.compile(r"\b[A-ZÅÄÖ][a-zåäöéü]+(?=,? \(?\d\d\b(?:[,)]| år))|\b[A-ZÅÄÖ]{3,}\b")
 _EVERYWHERE = re.compile(
     "arbetsförmedling|försäkringskass|socialtjänst|samordnings|region|kommun|finsam|hälsocentral"
-    "|vårdcentral|sverige|komvux"
+    "|vårdcentral|sverige|komvux|sfi$|sip$|ips$|lss$|efter$|under$"
 )
 
 
@@ -121,6 +125,7 @@ def pointed_out(texts: Mapping[str, str], places: Iterable[str]) -> dict[str, li
     text = "\n".join(texts.values())
     found = {kind: pattern.findall(text) for kind, pattern in _BY_WORDS.items()}
     own = [re.findall(rf"\b{re.escape(one)}\w*", text, re.IGNORECASE) for one in places]
-    names = [one for one in _NAME.findall(text) if not _EVERYWHERE.match(one.lower())]
+    capitals = [*_NAME.findall(text), *_OTHER_NAME.findall(text)]
+    names = [n for n in capitals if not _EVERYWHERE.match(n.lower()) and n not in found["Diagnos"]]
     found["Ort eller namn"] = [*(word for words in own for word in words), *names]
     return {kind: list(dict.fromkeys(words)) for kind, words in found.items() if words}

@@ -11,7 +11,7 @@ from app.kernel.money import HARD_SPACE
 from app.social_accounts.domain import goals
 from app.social_accounts.domain.goals import Reading, Yardstick
 
-LEAST_SHARE, MOST_POINTS = 40, 20
+MOST_SHARE, MOST_POINTS = 60, 20
 DIFFERENCE = "difference"
 NUMBERS = ("women", "men", "women_whole", "men_whole")
 SOURCES = {
@@ -78,13 +78,14 @@ def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
         return Compared(name, "–", "–", rule, None)
     both = pair.women + pair.men
     wholes = (pair.women_whole or 0, pair.men_whole or 0) if apart else (both, both)
-    least = 1 if source == "seats" else max(least, 1)
+    # Who has a seat is known, and a survey's figures come with what is small hidden already.
+    least = 1 if source == "seats" or source.startswith(goals.ASKED) else max(least, 1)
     if min(wholes) < least:
         said = HIDDEN if max(wholes) or pair.hidden else "–"
         return Compared(name, said, said, rule, None)
     parts = list(zip((pair.women, pair.men), wholes, strict=True))
     women, men = (percent(part, whole) for part, whole in parts)
-    even = abs(women - men) <= MOST_POINTS if apart else min(women, men) >= LEAST_SHARE
+    even = abs(women - men) <= MOST_POINTS if apart else max(women, men) <= MOST_SHARE
     of = "svarande" if apart else "personer"
     read = [goals.of_persons(Result(share(*one, of), *one), least) for one in parts]
     if pair.hidden or (not apart and any(one.hidden for one in read)):

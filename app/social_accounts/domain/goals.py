@@ -80,6 +80,7 @@ class Reading:
     whole: int | None = None
     hidden: bool = False
     early: bool = False
+    of: str = ""  # the question in the words of the year, which may be others than the goal's
 
 
 NOTHING = Reading("Uppgift saknas")
@@ -188,7 +189,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> Outcome:
     shown = replace(found, value=None, whole=None) if found.hidden else found
     return Outcome(
         text=goal.text,
-        indicator=goal.indicator,
+        indicator=found.of or goal.indicator,
         target=goal.target_words,
         measure=goal.measure,
         result=f"Hittills: {found.words}" if early else found.words,

@@ -38,7 +38,7 @@ def years(session: Session, *also: int) -> list[int]:
     """Return the years with goals or examples, and those around this one."""
     this = clock.today().year
     found = session.scalars(union(select(GoalYear.year), select(GoodExample.year)))
-    return sorted({*found, *also, this - 1, this, this + 1})
+    return sorted({*found, *also, this - 1, this, this + 1}, reverse=True)
 
 
 def is_final(session: Session, year: int) -> bool:

@@ -16,10 +16,9 @@ from app.budget import queries as budget
 from app.budget.domain.plan import is_contribution
 from app.figures import queries as figures
 from app.figures.domain import Gender
-from app.figures.domain.goals import Result
 from app.figures.domain.showing import number, share
 from app.indicators import queries as indicators
-from app.indicators.domain import KeyFigure, Share
+from app.indicators.domain import KeyFigure
 from app.kernel import clock, db
 from app.reports import queries as reports
 from app.reports.queries import Schedule
@@ -31,6 +30,7 @@ from app.social_accounts.domain.gender import Compared, Pair
 from app.social_accounts.domain.goals import ASKED, Reading, Yardstick
 from app.social_accounts.domain.participants import Participants, participants
 from app.social_accounts.models import EquivalentsFile, GenderMeasure, GoalYear, GoodExample
+from app.surveys import queries as surveys
 from app.surveys.domain import catalogue
 
 
@@ -58,14 +58,15 @@ def saved_files(session: Session) -> list[EquivalentsFile]:
 
 def questions(session: Session, year: int, *, by_gender: bool = False) -> dict[str, Yardstick]:
     """Return the national questions, and those that the association has asked lately."""
-    groups = {one.key: one.name for one in catalogue.GROUPS if one.asks_gender or not by_gender}
-    national = (one for one in catalogue.QUESTIONS if one.group in groups)
-    names = {one.key: f"{groups[one.group]}: {one.text}" for one in national}
-    for when in (year - 2, year - 1, year):
-        found = indicators.key_figures(session, when)
-        asks = (one.ask for one in found if Gender.WOMEN in one.genders or not by_gender)
-        names |= {one.key: f"{one.group_word}: {one.text}" for one in asks}
-    return {ASKED + key: Yardstick(ASKED + key, name, goals.SURVEYS) for key, name in names.items()}
+    lately = [one for one in reversed(surveys.every(session)) if year - 2 <= one.year <= year]
+    offered = [({one.key: one for one in catalogue.GROUPS}, catalogue.QUESTIONS)]
+    names = {
+        ASKED + one.key: f"{groups[one.group].name}: {one.text}"
+        for groups, asked in [*offered, *((one.groups, one.questions) for one in lately)]
+        for one in asked
+        if one.positive and (groups[one.group].asks_gender or not by_gender)
+    }
+    return {key: Yardstick(key, name, goals.SURVEYS) for key, name in names.items()}
 
 
 class Sources:
@@ -100,7 +101,8 @@ class Sources:
     @cached_property
     def key_figures(self) -> dict[str, KeyFigure]:
         """Return the surveys' results by the key of the measure."""
-        return {ASKED + one.ask.key: one for one in indicators.key_figures(self.session, self.year)}
+        found = indicators.key_figures(self.session, self.year)
+        return {ASKED + one.ask.key: one for one in found if one.genders}  # not riket's alone
 
     @cached_property
     def equivalents(self) -> Figures:
@@ -153,13 +155,16 @@ class Sources:
         return {key: replace(one, early=self.runs) for key, one in found.items()}
 
     def _of_surveys(self) -> dict[str, Reading]:
-        def read(found: Share | None) -> Reading:
-            if found is None:
-                return goals.TOO_FEW
-            numbers = found.part, found.whole
-            return goals.of_persons(Result(share(*numbers, "svarande"), *numbers), self.least)
+        """Return each figure as the indicator report prints it, which has hidden what is small."""
 
-        return {key: read(one.share) for key, one in self.key_figures.items() if one.genders}
+        def read(figure: KeyFigure) -> Reading:
+            found, asked = figure.share, f"{figure.ask.group_word}: {figure.ask.text}"
+            if found is None:
+                return replace(goals.TOO_FEW, of=asked)
+            numbers = found.part, found.whole
+            return Reading(share(*numbers, "svarande"), *numbers, of=asked)
+
+        return {key: read(one) for key, one in self.key_figures.items()}
 
     def _of_books(self) -> dict[str, Reading]:
         booked = books.outcome(self.session, self.year)

@@ -100,7 +100,7 @@ def ask(year: int, example_id: int) -> Answer:
         row = queries.example(session, year, example_id)
         services.ask(session, actor=acting(), example=row, chair="chair" in request.form)
     whom = "ordföranden och vice ordföranden" if row.asks_chair else "dina kolleger"
-    said = f"Exemplet står nu under Att göra hos {whom}."
+    said = f"Exemplet står nu under Att göra hos {whom}, som också får e-post."
     return see_done(said, ".example", year=year, example_id=example_id)
 
 

@@ -7,6 +7,7 @@ from app.kernel import clock, history, tables
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.reading import UnreadableError
+from app.social_accounts import queries
 from app.social_accounts.domain import scb
 from app.social_accounts.models import EquivalentsFile
 from app.social_accounts.queries.sources import places
@@ -34,8 +35,10 @@ def understood(content: bytes, ours: list[str]) -> scb.Understood:
 
 
 def read(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
-    """Read a file; nothing counts until it is saved."""
+    """Read a file; nothing counts until it is saved, and one that was left unsaved is dropped."""
     found = understood(content, places(session))
+    for left in queries.unsaved_files(session):
+        remove(session, actor=actor, file=left)
     file = EquivalentsFile(
         name=clean_filename(name),
         read_at=clock.now(),

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.kernel import editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.social_accounts import queries
+from app.social_accounts import notifications, queries
 from app.social_accounts.domain import check_texts
 from app.social_accounts.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
 from app.social_accounts.models import GoodExample
@@ -73,6 +73,7 @@ def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = F
     whom = "ordföranden" if chair else "en kollega"
     _advance(session, actor, example, Event.ASK, f"bad {whom} läsa exemplet")
     example.asks_chair = chair
+    notifications.mail_asked(session, actor, example)
 
 
 def answer(
@@ -95,6 +96,7 @@ def answer(
     example.read_by_id, example.remark = actor.person_id, remark
     if recognisable:
         _advance(session, actor, example, Event.RETURN, "svarade att någon kan kännas igen")
+        notifications.mail_returned(session, actor, example)
     else:
         _advance(session, actor, example, Event.PASS, "svarade att ingen kan kännas igen")
 

@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import io
+import re
 import zipfile
 from datetime import date
 
 import pytest
 from sqlalchemy import select
 
+from app.accounts.models import Person
 from app.applications.domain.tailoring import Rhythm
 from app.books import queries as books
 from app.books import services as bookkeeping
@@ -16,6 +18,7 @@ from app.books.domain import Chart
 from app.budget.domain.plan import Item
 from app.budget.services import adopting, drafting
 from app.indicators import services as indicators
+from app.indicators.domain.entries import Entry, Source, fingerprint
 from app.kernel.actor import Role
 from app.kernel.history import AuditEntry
 from app.reports import queries as reports
@@ -81,7 +84,7 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     assert anybody.get(public).status_code == 404
     indicators.choose_public(db_session, actor=director, year=2016, keys=["socialt-bokslut-1"])
     assert "Året i korthet." in in_word(anybody.get(public))
-    assert "Kön var lång." in anybody.get("/resultat/2016").words
+    assert "Kön var lång." in anybody.get("/resultat/2016/socialt-bokslut-1").words
     assert anybody.get("/resultat/2016/styrkort.docx").status_code == 404
 
     send(f"{YEAR}/oppna", reason="Fel siffra")
@@ -90,6 +93,37 @@ def test_rule_goal_a_year_goes_from_its_goals_to_the_public_page(
     send(f"{YEAR}/gor-slutligt")
     assert queries.is_final(db_session, 2016)
     assert anybody.get(public).status_code == 404, "a new edition is chosen anew"
+
+
+def test_the_scorecard_in_word_is_green_and_red_with_words(client, send, db_session):
+    for text, result in (("Styrgrupp finns", "Ja"), ("Plan finns", "Nej")):
+        send(f"{add(send, db_session, text, 'yes')}/resultat", result=result, comment="Se här.")
+
+    coloured = re.findall(
+        r'<w:color w:val="(\w+)"/></w:rPr><w:t[^>]*>([^<]+)',
+        in_word(client.get(f"{YEAR}/styrkort.docx")),
+    )
+
+    assert coloured == [("1B6B34", "✔\u00a0Uppnått"), ("B3261E", "✘\u00a0Inte uppnått")]
+
+
+def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
+    send, db_session, director
+):
+    add(send, db_session, "Stödet är till nytta", "asked:1.ongoing", "70")
+    closed_survey(db_session, director, 2016, words="Hjälper det?", Stora=(13, 16, 0, 0))
+    riket = {"1.ongoing": Entry("1.ongoing", 75)}
+    seen = fingerprint({}, riket)
+    indicators.enter(
+        db_session, actor=director, year=2016, source=Source.NATIONAL, given=riket, seen=seen
+    )
+
+    (goal,) = queries.areas(db_session, 2016)[0].goals
+
+    assert (goal.result, goal.indicator) == (
+        "13 av 16 svarande (81\u00a0%)",
+        "Deltagare, pågående: Hjälper det?",
+    )
 
 
 def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_session):
@@ -228,11 +262,13 @@ def test_results_come_from_reports_surveys_and_books_and_stay_once_final(
 
 
 def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
-    client, new_client, sign_in, send, db_session
+    client, new_client, sign_in, send, db_session, outbox
 ):
     chair, member = new_client(), new_client()
     sign_in(chair, Role.CHAIR)
     sign_in(member, Role.REGULAR)
+    for person in db_session.scalars(select(Person)):
+        person.email = f"person{person.id}@example.se"
     add(send, db_session, "Ett exempel", "examples", "0")
     new = f"{YEAR}/goda-exempel/nytt"
     assert "personnummer" in send(new, **EXAMPLE | {"changed": "19121212-1212"}).words
@@ -258,6 +294,9 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     assert "Skriv vad som gör" in answer(chair, "ja")
     read = chair.get(path).form()
     answer(chair, "ja", "Åldern.")
+    asked, returned = outbox()
+    assert (path in asked.body, path in returned.body) == (True, True)
+    assert (asked.recipient != returned.recipient, "23-åring" in asked.body) == (True, False)
     assert "Skriv om ett gott exempel" in client.get("/oversikt").words
     assert "gott exempel" not in chair.get("/oversikt").words
     assert "Ett gott exempel är inte godkänt" in client.get(f"{YEAR}/gor-slutligt").words

@@ -29,6 +29,10 @@ from app.social_accounts.domain.examples import (
         ("Sjukskriven för F43.8.", "Diagnos", "F43.8"),
         ("Hade flyttat till Umeå.", "Ort eller namn", "Umeå"),
         ("Sedan började Mio på kurs.", "Ort eller namn", "Mio"),
+        ("Amina, 34, fick praktik.", "Ort eller namn", "Amina"),
+        ("Läste SFI och jobbar på ICA.", "Ort eller namn", "ICA"),
+        ("Nås på 070-174 06 05.", "Telefon eller e-post", "070-174 06 05"),
+        ("Skriv till amina@example.se.", "Telefon eller e-post", "amina@example.se"),
         ("Norsjöbon fick praktik.", "Ort eller namn", "Norsjöbon"),
     ],
 )

@@ -1,0 +1,46 @@
+"""Letters about a good example. They never hold its text, which may point somebody out."""
+
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.kernel import clock
+from app.kernel.actor import OFFICE, Actor
+from app.kernel.settings import full_address
+from app.reminders.services import Letter, queue_letter
+from app.social_accounts.domain.examples import CHAIRS
+from app.social_accounts.models import GoodExample
+
+_ASKED = """{name} ber dig läsa ett gott exempel till det sociala bokslutet för {year}. Det får \
+inte visas förrän någon som inte har skrivit det har svarat på frågan: kan någon kännas igen?
+
+Läs och svara här:
+{link}"""
+
+_RETURNED = """{name} har läst ditt goda exempel för {year} och tror att någon kan kännas igen.
+
+Läs kommentaren och skriv om exemplet här:
+{link}"""
+
+
+def _text(words: str, actor: Actor, example: GoodExample) -> str:
+    link = full_address(f"/mal/{example.year}/goda-exempel/{example.id}")
+    return words.format(name=actor.name, year=example.year, link=link)
+
+
+def mail_asked(session: Session, actor: Actor, example: GoodExample) -> None:
+    """Ask those who may be the second reader."""
+    roles, writers = CHAIRS if example.asks_chair else OFFICE, example.access.writers
+    seats = association.all_seats_at(session, clock.today())
+    asked = [(s.name, s.email) for s in seats if s.role in roles and s.person_id not in writers]
+    text, why = _text(_ASKED, actor, example), "kansliet har bett dig läsa exemplet"
+    queue_letter(session, Letter(asked, "Läs ett gott exempel", text, why), example)
+
+
+def mail_returned(session: Session, actor: Actor, example: GoodExample) -> None:
+    """Tell the writers that somebody can be recognised."""
+    seats = association.office_at(session, clock.today())
+    writers = [(one.name, one.email) for one in seats if one.person_id in example.access.writers]
+    text, why = _text(_RETURNED, actor, example), "du har skrivit i exemplet"
+    queue_letter(
+        session, Letter(writers, "Ett gott exempel behöver skrivas om", text, why), example
+    )
