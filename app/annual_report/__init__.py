@@ -6,14 +6,14 @@ from app.annual_report import notifications, queries, routes
 from app.annual_report.domain.sentences import SENTENCES
 from app.annual_report.policies import READ_DOCUMENT
 from app.annual_report.routes import panels
-from app.annual_report.services import adopting, drafts, signing
+from app.annual_report.services import adopting, auditing, drafts, signing
 from app.budget.services.consulting import plan_papers
-from app.kernel import errors, menu, worker
+from app.kernel import audit, errors, menu, worker
 from app.kernel.hooks import tasks
 from app.registry import services as registry
 from app.reminders.services import awaited
 from app.sealing.services import may_read_pdf
-from app.statements.queries import signed_tables
+from app.statements.queries import frozen_tables, signed_tables
 
 
 def init_app(app: Flask) -> None:
@@ -29,10 +29,13 @@ def init_app(app: Flask) -> None:
     registry.case_panels.subscribe(panels.case_panel)
     plan_papers.subscribe(drafts.plan_for_members)
     signed_tables.subscribe(queries.signed_tables)
+    frozen_tables.subscribe(queries.frozen_tables)
+    audit.verifications.subscribe(signing.verify)
     tasks.subscribe(panels.tasks)
     may_read_pdf.subscribe(panels.may_read_pdf)
     awaited.subscribe(notifications.awaited)
     worker.now_and_then.subscribe(worker.seldom(signing.finish_after_ended_terms))
+    worker.now_and_then.subscribe(worker.seldom(auditing.close_answered))
     menu.add_place(
         app,
         "Året",

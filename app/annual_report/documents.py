@@ -27,11 +27,16 @@ def paper(
         draft.chapters,
         draft.annexed,
         subtitle=_period(found, draft),
-        state=state,
+        state=_stating(state, found),
         case_number=found.case.number if found.case else "",
         signers=tuple(Signer(one.name, _function(one)) for one in signers),
         signing="Årsredovisningen skrivs under av styrelsens ledamöter." if signers else "",
     )
+
+
+def _stating(state: str, found: YearDocument) -> str:
+    replaces = found.replaces and f"Ersätter den version som fastställdes i {found.replaces}"
+    return ". ".join(filter(None, (state, replaces)))
 
 
 def _period(found: YearDocument, draft: Draft) -> str:
@@ -45,12 +50,18 @@ def _period(found: YearDocument, draft: Draft) -> str:
 
 def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> Paper:
     """Return the frozen paper with the decision, and with how each one signed."""
-    state = f"Fastställd av styrelsen, {life.decided_in(found.paragraph_label, adopted_on)}"
+    where = life.decided_in(found.paragraph_label, adopted_on)
+    state = _stating(f"Fastställd av styrelsen, {where}", found)
     signing = (
         "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes.\n"
         f"Den underskrivna filen har kontrollsumman (SHA-256) {sha256}."
     )
-    signers = tuple(Signer(one.name, _function(one), how(one)) for one in found.signatures)
+    places = {one.name: place for place, one in enumerate(frozen.signers)}  # the chair first
+    answered = sorted(
+        found.signatures,
+        key=lambda one: (one.way is Way.EXCUSED, places.get(one.name, len(places))),
+    )
+    signers = tuple(Signer(one.name, _function(one), how(one)) for one in answered)
     return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
 
 

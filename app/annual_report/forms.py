@@ -124,6 +124,12 @@ class ExcuseForm(Form):
     )
 
 
+class CorrectionForm(Form):
+    """Why an adopted document is made anew."""
+
+    reason = Text("Skäl", "Skriv varför dokumentet rättas.", description="Står under Händelser.")
+
+
 class SendForm(Form):
     """Who gets the document; :func:`send_form` gives it a row for each."""
 

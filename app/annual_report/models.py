@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import cast
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, Table, UniqueConstraint
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.annual_report.domain import life
@@ -16,6 +16,8 @@ from app.kernel.db import Base, in_enum
 from app.kernel.outbox import OutboxMessage
 from app.registry.models import Case
 
+_CURRENT = text("replaced_on IS NULL")
+
 
 class YearDocument(Base):
     """An årsredovisning, a delårsrapport or a verksamhetsplan och budget."""
@@ -24,7 +26,14 @@ class YearDocument(Base):
     __table_args__ = (
         in_enum("kind", Kind),
         in_enum("state", DocumentState),
-        UniqueConstraint("kind", "year"),
+        Index(
+            "uq_year_document_current",
+            "kind",
+            "year",
+            unique=True,
+            sqlite_where=_CURRENT,
+            postgresql_where=_CURRENT,
+        ),
         CheckConstraint("state = 'drafting' OR frozen_id IS NOT NULL", name="frozen_has_file"),
         CheckConstraint(
             "(state IN ('drafting', 'proposed')) = (adopted_on IS NULL)", name="adopted_some_day"
@@ -37,6 +46,7 @@ class YearDocument(Base):
     kind: Mapped[Kind]
     year: Mapped[int]  # that it is about
     state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
+    until: Mapped[date | None]  # the last day of a delårsrapport's books, which newer ones leave
     annexes: Mapped[list[str]] = mapped_column(JSON)  # the keys of those chosen
     explanations: Mapped[dict[str, str]] = mapped_column(JSON)  # by what a failed check said
     case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
@@ -55,6 +65,10 @@ class YearDocument(Base):
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     audited_on: Mapped[date | None]
     published_on: Mapped[date | None]
+    replaced_on: Mapped[
+        date | None
+    ]  # when a corrected one was begun; only the register has it then
+    replaces: Mapped[str] = mapped_column(default="")  # "§ 7 den 24 mars 2025" of the one before
 
     case: Mapped[Case | None] = relationship()
     frozen: Mapped[FileVersion | None] = relationship(foreign_keys=[frozen_id])

@@ -29,8 +29,8 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
         f"Skriv under: {found.title}",
         f"Styrelsen har fastställt årsredovisningen för {found.year}. Läs den och skriv under:\n\n"
         f"{full_address(f'{found.path}/skriv-under')}\n\n"
-        "Du behöver ditt lösenord och din kodapp eller passnyckel. Vill du hellre skriva under på "
-        "papper hör du av dig till kansliet.",
+        "Du behöver ditt lösenord och din kodapp eller passnyckel. Har du ingen inloggning, eller "
+        "vill du hellre skriva under på papper, hör du av dig till kansliet.",
         "du är ordinarie ledamot i styrelsen",
     )
 

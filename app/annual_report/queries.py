@@ -18,42 +18,63 @@ from app.figures.domain import keeping
 from app.figures.domain.exhibits import Paper, Table, tables_in
 from app.kernel import clock, db
 from app.kernel.actor import Role
-from app.kernel.errors import NotFound
+from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
 from app.meetings.models import Meeting
 from app.registry.domain import DecisionRecorded
 from app.registry.models import Record
 from app.sealing import queries as sealing
 from app.sealing.models import PdfExport
+from app.statements.domain import Frozen
+
+
+def _current() -> Select[YearDocument]:
+    return select(YearDocument).where(YearDocument.replaced_on.is_(None))
+
+
+@db.prepared
+def _of_year(*, year: int) -> Select[YearDocument]:
+    return _current().where(YearDocument.year == year)
 
 
 def find(session: Session, kind: Kind, year: int) -> YearDocument | None:
     """Return the document of a kind about a year, or None before somebody has begun it."""
-    return session.scalar(select(YearDocument).filter_by(kind=kind, year=year))
+    return of_year(session, year).get(kind)
 
 
 def document(session: Session, document_id: int, *, locked: bool = False) -> YearDocument:
-    """Return one document, if ``locked`` as it is now and until the commit; raises NotFound."""
+    """Return one document, if ``locked`` as it is now and until the commit.
+
+    Raises:
+        NotFound: when there is none.
+        DomainError: ``year_document.replaced``, since nothing more is done with such a one.
+    """
     if locked:
         session.flush()
     found = session.get(YearDocument, document_id, with_for_update=locked, populate_existing=locked)
+    if db.required(found).replaced_on:
+        raise DomainError("year_document.replaced")
     return db.required(found)
 
 
 def of_year(session: Session, year: int) -> dict[Kind, YearDocument]:
     """Return the documents about a year that somebody has begun."""
-    return {one.kind: one for one in session.scalars(select(YearDocument).filter_by(year=year))}
+
+    def ask() -> dict[Kind, YearDocument]:
+        return {one.kind: one for one in db.ask(session, _of_year(year=year)).scalars()}
+
+    return db.remembered(session, f"documents of {year}", ask)
 
 
 def documents(session: Session) -> Sequence[YearDocument]:
     """Return every document, the latest year first."""
-    ordered = select(YearDocument).order_by(YearDocument.year.desc(), YearDocument.kind)
+    ordered = _current().order_by(YearDocument.year.desc(), YearDocument.kind)
     return session.scalars(ordered).all()
 
 
 def before(session: Session, kind: Kind, year: int) -> YearDocument | None:
     """Return the latest document of a kind about an earlier year."""
-    earlier = select(YearDocument).where(YearDocument.kind == kind, YearDocument.year < year)
+    earlier = _current().where(YearDocument.kind == kind, YearDocument.year < year)
     return session.scalar(earlier.order_by(YearDocument.year.desc()).limit(1))
 
 
@@ -69,7 +90,7 @@ def of_final(session: Session, file_id: int) -> YearDocument | None:
 
 def in_state(session: Session, state: DocumentState) -> Sequence[YearDocument]:
     """Return the documents that are in a state, the oldest first."""
-    found = select(YearDocument).filter_by(state=state).order_by(YearDocument.id)
+    found = _current().filter_by(state=state).order_by(YearDocument.id)
     return session.scalars(found).all()
 
 
@@ -114,7 +135,8 @@ class DischargeRow:
 
 def discharges(session: Session, year: int) -> list[DischargeRow]:
     """Return one row for each member of the year, whether it has answered or not."""
-    report = select(YearDocument.id).filter_by(kind=Kind.ANNUAL, year=year).scalar_subquery()
+    current = select(YearDocument.id).filter_by(kind=Kind.ANNUAL, year=year, replaced_on=None)
+    report = current.scalar_subquery()
     member = MemberOrganisation
     sent_on = select(func.max(YearSending.sent_on)).where(
         YearSending.document_id == report,
@@ -135,6 +157,7 @@ def discharges(session: Session, year: int) -> list[DischargeRow]:
             Discharge, (Discharge.member_id == member.id) & (Discharge.document_id == report)
         )
         .where(or_(member.left_on.is_(None), member.left_on > date(year, 1, 1)))
+        .where(or_(member.joined_on.is_(None), member.joined_on <= date(year, 12, 31)))
         .order_by(member.position, member.id)
     )
     return db.read(session, DischargeRow, statement)
@@ -148,7 +171,7 @@ def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]
 
 def standing(session: Session, found: YearDocument) -> Standing:
     """Return how far a document has come."""
-    rows = discharges(session, found.year) if found.state is DocumentState.AUDITED else []
+    rows = discharges(session, found.year) if found.audit_id else []
     unanswered = [one for one in rows if one.decided_on is None]
     return Standing(
         found.kind,
@@ -159,6 +182,7 @@ def standing(session: Session, found: YearDocument) -> Standing:
         sent=found.final_id is not None and bool(found.sendings),
         without_audit=sum(one.sent_on is None for one in unanswered),
         unanswered=tuple(one.name for one in unanswered),
+        denied=tuple(one.name for one in rows if one.granted is False),
     )
 
 
@@ -166,7 +190,7 @@ def standing(session: Session, found: YearDocument) -> Standing:
 def _under_way() -> Select[YearDocument]:
     at_rest = (DocumentState.DRAFTING, DocumentState.CLOSED)
     return (
-        select(YearDocument)
+        _current()
         .where(
             YearDocument.state.not_in(at_rest),
             (YearDocument.kind == Kind.ANNUAL) | ~YearDocument.sendings.any(),
@@ -178,6 +202,19 @@ def _under_way() -> Select[YearDocument]:
 def under_way(session: Session) -> Sequence[YearDocument]:
     """Return the frozen documents that have not come to their end."""
     return db.ask(session, _under_way()).scalars().all()
+
+
+def final_ones(session: Session, year: int) -> Sequence[YearDocument]:
+    """Return what was adopted during a year and has become final, also if it is replaced since."""
+    during = YearDocument.adopted_on.between(date(year, 1, 1), date(year, 12, 31))
+    asked = select(YearDocument).where(during, YearDocument.final_id.is_not(None))
+    return session.scalars(asked.order_by(YearDocument.id)).all()
+
+
+def adopted(session: Session) -> Sequence[YearDocument]:
+    """Return every document that has ever been adopted."""
+    asked = select(YearDocument).where(YearDocument.adopted_on.is_not(None))
+    return session.scalars(asked.order_by(YearDocument.id)).all()
 
 
 def published(session: Session) -> Sequence[YearDocument]:
@@ -201,6 +238,14 @@ def signed_tables(session: Session, year: int) -> tuple[Table, ...]:
     if found is None or found.signed_on is None:
         return ()
     return tuple(tables_in(frozen_paper(found).chapters))
+
+
+def frozen_tables(session: Session, kind: Kind, year: int) -> Frozen | None:
+    """Return the tables that a document was frozen with, while they should be today's."""
+    found = find(session, kind, year)
+    if found is None or not life.follows_books(kind, found.state):
+        return None
+    return Frozen(found.title, found.path, tuple(tables_in(frozen_paper(found).chapters)))
 
 
 def sealed(session: Session, found: YearDocument) -> PdfExport | None:

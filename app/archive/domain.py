@@ -20,6 +20,7 @@ class RecordKind(StrEnum):
     PROOF = "Bevis om anslag"
     DELEGATED = "Beslut utanför sammanträde"
     PER_CAPSULAM = "Beslut per capsulam"
+    YEAR_DOCUMENT = "Årets dokument"
     EARLIER = "Inflyttat protokoll"  # goes as it came: no PDF is made of it
 
 

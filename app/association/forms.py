@@ -90,6 +90,10 @@ class MemberForm(Form):
 class MemberEditForm(MemberForm):
     """One member organisation that may have left."""
 
+    joined_on = Day(
+        "Första dag som medlem",
+        description="Bara om den kom med senare. Den prövar inte ansvarsfrihet för åren innan.",
+    )
     left_on = Day("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
 
 

@@ -42,6 +42,7 @@ class MemberOrganisation(Base):
     name: Mapped[str] = mapped_column(unique=True)
     party_type: Mapped[PartyType]
     position: Mapped[int]  # the order in lists
+    joined_on: Mapped[date | None]  # None: from the start
     left_on: Mapped[date | None]
 
 

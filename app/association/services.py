@@ -61,12 +61,14 @@ def edit_member(
     member_id: int,
     name: str,
     party_type: domain.PartyType,
+    joined_on: date | None,
     left_on: date | None,
 ) -> None:
     """Change a member organisation; with a last day it stays in what has been."""
     member = queries.one(session, models.MemberOrganisation, member_id)
     _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
-    before = _change(member, {"name": name, "party_type": party_type, "left_on": left_on})
+    days = {"joined_on": joined_on, "left_on": left_on}
+    before = _change(member, {"name": name, "party_type": party_type, **days})
     _note(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)
 
 

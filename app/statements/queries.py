@@ -26,6 +26,7 @@ from app.statements.domain import (
     EXHIBITS,
     Fault,
     Field,
+    Frozen,
     Kind,
     Lack,
     Part,
@@ -41,15 +42,25 @@ from app.statements.domain.operations import OVERVIEW_YEARS, Expected
 
 # The tables of a year's signed årsredovisning (rule LAST).
 signed_tables: Hook[[Session, int], Sequence[Table]] = Hook("signed_tables")
+# Those of a frozen document that should agree with today's.
+frozen_tables: Hook[[Session, Kind, int], Frozen | None] = Hook("frozen_tables")
 
 
 def statements(
-    session: Session, kind: Kind, year: int, *, signed: Sequence[Table] = ()
+    session: Session,
+    kind: Kind,
+    year: int,
+    *,
+    signed: Sequence[Table] = (),
+    until: date | None = None,
 ) -> Statements:
-    """Return tables, fields and failed checks; ``signed`` are the tables signed for last year."""
+    """Return tables, fields and failed checks.
+
+    ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
+    """
     if kind is Kind.PLAN:
         return _plan(session, year)
-    made = of_money(session, kind, year, signed=signed)
+    made = of_money(session, kind, year, signed=signed, until=until)
     found = _participation(session, year)
     parts = annex(found)
     return replace(
@@ -68,15 +79,24 @@ def closing(session: Session, year: int, *, overview: bool = True) -> Statements
     found = booked(session, year)
     kind = Kind.INTERIM if found and not found.whole_year else Kind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
-    return of_money(session, kind, year, signed=signed, overview=overview)
+    made = of_money(session, kind, year, signed=signed, overview=overview)
+    frozen = filter(None, frozen_tables(session, kind, year))
+    since = [fault for one in frozen for fault in checks.overtaken(one, made.tables)]
+    return replace(made, faults=(*since, *made.faults))
 
 
 def of_money(
-    session: Session, kind: Kind, year: int, *, signed: Sequence[Table], overview: bool = True
+    session: Session,
+    kind: Kind,
+    year: int,
+    *,
+    signed: Sequence[Table],
+    overview: bool = True,
+    until: date | None = None,
 ) -> Statements:
     """Return what the books and the budget give an årsredovisning or a delårsrapport."""
     whole = kind is Kind.ANNUAL
-    found, plan = _books(session, year, whole=whole), budget.plan(session, year)
+    found, plan = _books(session, year, until, whole=whole), budget.plan(session, year)
     planned = _expected(plan, year) if plan and plan.adopted else None
     # Without a budget the forecast would only be what is booked so far.
     forecast = _forecast(session, year) if planned and not whole else None
@@ -139,9 +159,16 @@ def booked(session: Session, year: int) -> Outcome | None:
     )
 
 
-def _books(session: Session, year: int, *, whole: bool) -> Books | None:
+def part_years(session: Session, year: int) -> list[date]:
+    """Return the last days of the books that a delårsrapport can be made of, in order."""
+    every = _periods(session, year).items()
+    return [day for day, one in every if one.year == year and not one.whole_year]
+
+
+def _books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
     every = _periods(session, year)
     own = [one for one in every.values() if one.year == year and one.whole_year is whole]
+    own = [one for one in own if one.ends_on == until] or own
     if not own:
         return None
     month = None if whole else (year - 1, own[-1].ends_on.month)
@@ -149,7 +176,7 @@ def _books(session: Session, year: int, *, whole: bool) -> Books | None:
     return Books(own[-1], every.get(date(year - 1, 12, 31)), books.lines(session), same)
 
 
-def until(session: Session, year: int, day: str) -> Books | None:
+def ending_on(session: Session, year: int, day: str) -> Books | None:
     """Return the books of a year that end on a day, written as in an address; else the latest."""
     every = _periods(session, year)
     own = {str(last): one for last, one in every.items() if last.year == year}

@@ -38,7 +38,7 @@ def year(year: int) -> Answer:
 @requires(SEE_STATEMENTS)
 def accounts(year: int, key: str) -> Answer:
     """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
-    books = queries.until(db.session(), known_year(year), request.args.get("till", ""))
+    books = queries.ending_on(db.session(), known_year(year), request.args.get("till", ""))
     found = behind.accounts(db.required(books), db.required(behind.AMOUNTS.get(key)))
     return render_template("statements/behind.html", year=year, accounts=found)
 

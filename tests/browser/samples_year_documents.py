@@ -30,7 +30,7 @@ def _also_unbegun(session: Session) -> Iterator[Values]:
 
 
 _PAGES = """read word workbook new_section discard annexes checks freeze reopen place decision sign
-on_paper excuse send audit discharges public_file"""
+on_paper excuse correct send audit discharges public_file"""
 _SECTIONS = _each(lambda one: [{"section_id": one.sections[-1].id}])
 
 BY_ENDPOINT: dict[str, Maker] = {

@@ -35,6 +35,7 @@ class Standing:
     sent: bool = False
     without_audit: int = 0  # members that have neither got the revisionsberättelse nor answered
     unanswered: tuple[str, ...] = ()
+    denied: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,8 +92,9 @@ def _after_decision(now: Standing) -> Next:
             "Revisorerna granskar. De kan lämna sin berättelse här, eller skicka den till kansliet."
         )
         return Next(Stage.AUDIT, text, "Lämna revisionsberättelsen", "revisionsberattelse")
+    denied = f" {listed(now.denied)} har inte beviljat den." if now.denied else ""
     if now.state is DocumentState.CLOSED:
-        return Next(None, "Alla medlemmar har prövat ansvarsfriheten.")
+        return Next(None, f"Alla medlemmar har prövat ansvarsfriheten.{denied}")
     if now.without_audit:
         text = f"{counted(now.without_audit, 'En medlem', 'medlemmar')} har inte fått berättelsen."
         return Next(Stage.DISCHARGE, text, "Skicka revisionsberättelsen till medlemmarna", "skicka")

@@ -73,6 +73,16 @@ def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
     return order.index(state) >= order.index(wanted)
 
 
+def follows_books(kind: Kind, state: DocumentState) -> bool:
+    """Say whether a frozen document should agree with today's figures.
+
+    An adopted plan or delårsrapport is meant to be overtaken by the year.
+    """
+    if kind is Kind.ANNUAL:
+        return state is not DocumentState.DRAFTING
+    return state is DocumentState.PROPOSED
+
+
 def last_year_to_begin(kind: Kind, today: date) -> int:
     """Return the latest year that a document can be about: only a plan looks ahead."""
     return today.year + (kind is Kind.PLAN)

@@ -47,7 +47,7 @@ _ECONOMY = _asked(
     GOALS,
     "costs",
 )
-_NOTES = _computed("notes", "Redovisningsprinciperna, och om de har ändrats. Noterna räknas fram.")
+_NOTES = _computed("notes", "Noterna räknas fram. Skriv här om någon post behöver förklaras.")
 
 OUTLINES = {
     Kind.ANNUAL: (
@@ -87,6 +87,13 @@ OUTLINES = {
             "”Förbundet har inga panter eller ansvarsförbindelser.”",
         ),
         _computed("cash_flow"),
+        _asked(
+            "principles",
+            "Redovisningsprinciper",
+            "Vilken lag och vilka rekommendationer som följs, när bidragen blir intäkt, och om "
+            "principerna har ändrats sedan förra året.",
+            level=1,
+        ),
         _NOTES,
         _computed("operating"),
         _computed("investments"),

@@ -12,6 +12,7 @@ _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
 # A field has its unit, so one that is typed after it is not printed again.
 _WITH_UNIT = re.compile(rf"{_FIELD.pattern}(?:[^\S\n]?(:-|%|(?:kr|kronor|procent)\b))?")
 _UNITS = {":-": "kr", "kr": "kr", "kronor": "kr", "%": "%", "procent": "%"}
+_BEFORE_WHOLE = re.compile(rf"{_FIELD.pattern} av\b")
 _SINGLE = re.compile(r"(?<!\{)\{([^{}\n]{1,80})\}(?!\})")
 _HALF = re.compile(r"\{\{[\w.]{0,40}\}?|\{?[\w.]{0,40}\}\}")
 _PLAIN = str.maketrans("åäö ", "aao_")
@@ -51,7 +52,7 @@ class Remark:
 
 def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
     """Return the fields that cannot be filled, and the figures that are typed by hand."""
-    found, unknown_yet = [], []
+    found, unknown_yet = [], {}
     for written in dict.fromkeys(_FIELD.findall(text)):
         field, shown = fields.get(_name(written)), f"{{{{{written}}}}}"
         if field is None:
@@ -59,9 +60,15 @@ def remarks(text: str, fields: Mapping[str, Field]) -> list[Remark]:
             meant = f"Menar du {{{{{near[0]}}}}}?" if near else "Välj ett fält ur listan."
             found.append(Remark(f"Fältet {shown} finns inte. {meant}"))
         elif field.value is None:
-            unknown_yet.append(shown)
+            unknown_yet[shown] = field.source
     if unknown_yet:
-        found.append(Remark(f"Det finns inget värde för {listed(unknown_yet)} ännu."))
+        told = f"Det finns inget värde för {listed(unknown_yet)} ännu."
+        found.append(Remark(" ".join([told, *filter(None, unknown_yet.values())])))
+    for written in dict.fromkeys(_BEFORE_WHOLE.findall(text)):
+        field = fields.get(_name(written))
+        if field and " av " in (field.value or ""):
+            told = f"{{{{{written}}}}} blir ”{field.value}”, så ”av” efter fältet behövs inte."
+            found.append(Remark(told, stops=False))
     rest = _FIELD.sub(" ", text)
     single = [one[0] for one in _SINGLE.finditer(rest) if _name(one[1]) in fields]
     found += [

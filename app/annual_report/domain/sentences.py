@@ -23,6 +23,12 @@ SENTENCES = {
         "det får stå kvar."
     ),
     "year_document.not_proposed": "Det går bara medan dokumentet är ett låst förslag.",
+    "year_document.not_adopted": "Dokumentet är inte fastställt, så det kan ändras som det är.",
+    "year_document.answered": (
+        "En medlem har redan prövat ansvarsfriheten. Rätta felet i nästa års årsredovisning."
+    ),
+    "year_document.no_cause": "Skriv varför dokumentet rättas.",
+    "year_document.replaced": "Dokumentet är ersatt av en rättad version. Ladda om sidan.",
     "year_document.no_meeting": "Välj ett av styrelsens kommande sammanträden.",
     "year_document.no_paragraph": "Ingen justerad paragraf väntar på att läsas.",
     "year_document.not_awaited": (

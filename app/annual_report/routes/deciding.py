@@ -167,3 +167,19 @@ def take_back(year: int, name: str, signature_id: int) -> Answer:
     with db.transaction() as session:
         services.take_back(session, actor=acting(), document_id=found.id, signature_id=signature_id)
     return done("Anteckningen är borttagen, och underskriften väntas igen.", found)
+
+
+@pages.route(f"{ONE}/ratta", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def correct(year: int, name: str) -> Answer:
+    """Ask why, then begin a corrected version of an adopted document."""
+    decided = DocumentState.ADOPTED, DocumentState.SIGNED, DocumentState.AUDITED
+    found, form = only_in(load(year, name, WRITE_DOCUMENT), *decided), forms.CorrectionForm()
+    if form.validate_on_submit() and form.does(
+        services.begin_correction,
+        actor=acting(),
+        document_id=found.id,
+        reason=form.reason.data or "",
+    ):
+        return done("En rättad version är påbörjad.", found)
+    return form.rendered("annual_report/correct.html", found=found)

@@ -50,7 +50,8 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     found = queries.of_case(session, case.id)
     if found is None or not actor.may(READ_DOCUMENT, found):
         return CasePanel()
-    link = PanelLink(found.title, address(found), note=STATE_WORDS[found.state])
+    said = "Ersatt av en rättad version" if found.replaced_on else STATE_WORDS[found.state]
+    link = PanelLink(found.title, address(found), note=said)
     return CasePanel("Årets dokument", (link,))
 
 

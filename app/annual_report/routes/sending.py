@@ -9,6 +9,7 @@ from app.annual_report.policies import HAND_IN_AUDIT, READ_DOCUMENT, WRITE_DOCUM
 from app.annual_report.routes import loading
 from app.annual_report.routes.loading import BOTH, ONE, done, load, only_in, pages
 from app.annual_report.services import Recipient
+from app.budget import queries as budget
 from app.kernel import db, web
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
@@ -21,7 +22,7 @@ _AUDITED = (DocumentState.AUDITED, DocumentState.CLOSED)
 def _send_form(found: YearDocument) -> forms.SendForm:
     """Offer members and auditors; those who have not got these very papers are ticked."""
     session = db.session()
-    addresses = queries.last_addresses(session)
+    addresses = budget.addresses(session) | queries.last_addresses(session)
     members = {
         f"m{one.member_id}": Recipient(one.name, addresses.get(one.member_id, ""), one.member_id)
         for one in queries.discharges(session, found.year)

@@ -19,8 +19,11 @@ from app.figures.services import as_word, as_workbook
 from app.kernel import clock, db, history, outbox, spreadsheets, ui, web
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.web import Answer
+from app.kernel.words import listed
+from app.meetings.queries.by_link import can_log_in
 from app.registry.domain import DecisionCited
 from app.registry.services import places_of
+from app.statements.queries import part_years
 
 
 def state_tag(found: YearDocument) -> dict[str, str]:
@@ -135,8 +138,11 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
         )
     # What the list of sections says already is not said twice.
     flaws = [one for one in draft.flaws if one.stops or not one.section_id]
+    days = part_years(session, found.year) if found.kind is Kind.INTERIM else []
     return {
         "rows": rows,
+        "periods": days,
+        "until": found.until if found.until in days else max(days, default=None),
         "flaws": flaw_lines(found, flaws),
         "annexes": [outline.ANNEX_WORDS[one] for one in draft.annexes],
         "checks": len(draft.checks),
@@ -145,11 +151,13 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
 
 def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
     actor, awaited = acting(), queries.awaited(session, found)
+    able = can_log_in(session) if awaited else ()
     cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
     return {
         "may_write": actor.may(WRITE_DOCUMENT),
         "may_audit": actor.may(HAND_IN_AUDIT),
         "awaited": awaited,
+        "no_login": listed(one.name for one in awaited if one.person_id not in able),
         "may_sign": any(one.person_id == actor.person_id for one in awaited),
         "how": documents.how,
         "letter_of": outbox.letter_of,

@@ -179,6 +179,16 @@ def annexes(year: int, name: str) -> Answer:
     return form.rendered("annual_report/annexes.html", found=found)
 
 
+@pages.post(f"{ONE}/period")
+@requires(WRITE_DOCUMENT)
+def period(year: int, name: str) -> Answer:
+    """Choose which part of the year a delårsrapport is about."""
+    found, until = _draft(year, name), request.form.get("until", "")
+    with db.transaction() as session:
+        services.choose_period(session, actor=acting(), document_id=found.id, until=until)
+    return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
+
+
 @pages.route(f"{ONE}/avvikelser", methods=BOTH)
 @requires(WRITE_DOCUMENT)
 def checks(year: int, name: str) -> Answer:

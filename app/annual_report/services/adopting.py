@@ -180,7 +180,7 @@ def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> No
     A § in other words, or about an earlier version, waits for the office to say what it means.
     """
     found = queries.of_case(session, came.case_id)
-    if found is None or came.body_name != association.board(session).name:
+    if found is None or found.replaced_on or came.body_name != association.board(session).name:
         return
     found = queries.document(session, found.id, locked=True)
     if found.adopted_on is not None:

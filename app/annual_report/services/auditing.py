@@ -96,8 +96,22 @@ def note_discharge(
     did = "beviljade" if answer.granted else "inte beviljade"
     sentence = f"förde in att {name} {did} ansvarsfrihet den {day_words(answer.day)}"
     note(session, actor, found, "discharge_noted", sentence, replaced=replaced)
-    all_in = all(one.decided_on for one in queries.discharges(session, found.year))
-    if all_in and found.state is DocumentState.AUDITED:
+    _close(session, found)
+
+
+def close_answered(session: Session) -> None:
+    """Close what waited only for somebody who turned out to be no member; the worker does."""
+    for one in queries.in_state(session, DocumentState.AUDITED):
+        if one.discharges and _all_in(session, one):
+            _close(session, queries.document(session, one.id, locked=True))
+
+
+def _all_in(session: Session, found: YearDocument) -> bool:
+    return all(one.decided_on for one in queries.discharges(session, found.year))
+
+
+def _close(session: Session, found: YearDocument) -> None:
+    if _all_in(session, found) and found.state is DocumentState.AUDITED:
         sentence = "avslutade året, eftersom alla medlemmar har svarat"
         advance(session, None, found, DocumentEvent.CLOSE, sentence)
 

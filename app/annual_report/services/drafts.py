@@ -7,7 +7,7 @@ from typing import NamedTuple
 from sqlalchemy.orm import Session
 
 from app.annual_report import documents, queries
-from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain import DocumentState, Kind, life
 from app.annual_report.domain.composing import Draft, Written
 from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex
 from app.annual_report.models import YearDocument
@@ -27,7 +27,7 @@ _BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
 def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
-    computed = statements(session, found.kind, found.year, signed=signed)
+    computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
     goals = social.goals_table(session, found.year, results=found.kind is not Kind.PLAN)
     if goals and found.kind is Kind.ANNUAL and not social.is_final(session, found.year):
         text = f"Resultaten av förbundets mål för {found.year} är inte fastställda."
@@ -91,12 +91,8 @@ class Changes(NamedTuple):
 
 
 def changed_since(session: Session, found: YearDocument) -> Changes | None:
-    """Return what has changed since a document was frozen, if anything.
-
-    An adopted plan or delårsrapport is meant to be overtaken by the year, and is not compared.
-    """
-    watched = found.kind is Kind.ANNUAL or found.state is DocumentState.PROPOSED
-    if found.state is DocumentState.DRAFTING or not watched:
+    """Return what has changed since a document was frozen, if anything."""
+    if not life.follows_books(found.kind, found.state):
         return None
     now = draft_of(session, found).tables
     if keeping.digest(now) == found.figures_sha256:

@@ -11,10 +11,11 @@ from app.annual_report.domain import DocumentEvent, DocumentState, life
 from app.annual_report.domain.life import Signatory, Way
 from app.annual_report.models import YearDocument, YearSignature
 from app.annual_report.services.recording import Upload, advance, check_day, note, take_in
-from app.documents.services import check_upload
+from app.documents.services import check_upload, fault
 from app.figures.services import keep_as_word
 from app.kernel import clock, db
 from app.kernel.actor import Actor
+from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
 from app.kernel.words import listed
 from app.planning.domain import DutyKind
@@ -178,3 +179,15 @@ def make_final(session: Session, actor: Actor | None, found: YearDocument) -> No
         file_version_ids=[found.final.id],
     )
     sealing.ask(session, source=found.final, sealed=True)
+
+
+def verify(session: Session) -> list[Verified]:
+    """Look whether every signature is of the file that was adopted, and that it is whole."""
+    every = queries.adopted(session)
+    findings = tuple(
+        Finding(f"year_document {one.id}", f"{one.title} har inte den fil som fastställdes.")
+        for one in every
+        if fault(sha256 := db.required(one.frozen).sha256)
+        or any(signature.sha256 != sha256 for signature in one.signatures)
+    )
+    return [Verified(f"{len(every)} fastställda årsdokument", findings)]

@@ -12,10 +12,11 @@ from app.annual_report.domain import DocumentState, Kind, life, outline
 from app.annual_report.models import YearDocument, YearSection
 from app.annual_report.services.drafts import draft_of
 from app.annual_report.services.recording import locked_in, note
-from app.kernel import clock, editing, history
+from app.kernel import clock, db, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.words import listed
+from app.kernel.words import day_words, listed
+from app.statements.queries import part_years
 
 _LABELS = {"heading": "Rubrik", "text": "Text"}
 _SAME_SITTING = timedelta(minutes=15)
@@ -45,9 +46,29 @@ def begin(session: Session, *, actor: Actor, kind: Kind, year: int) -> YearDocum
             session.add(made)
     except IntegrityError:  # two people at the same moment
         return begin(session, actor=actor, kind=kind, year=year)
+    _keep_period(session, made)
     start = f", med texten från {earlier.year}" if earlier else ""
     note(session, actor, made, "begun", f"började på {made.title.lower()}{start}")
     return made
+
+
+def _keep_period(session: Session, found: YearDocument) -> None:
+    """Tie a delårsrapport to the latest books, so that newer ones change nothing under its text."""
+    if found.kind is Kind.INTERIM and found.until is None:
+        found.until = max(part_years(session, found.year), default=None)
+
+
+def choose_period(session: Session, *, actor: Actor, document_id: int, until: str) -> None:
+    """Let a delårsrapport be made of the books that end on a day.
+
+    Raises:
+        DomainError: ``year_document.frozen``.
+        NotFound: when there are no such books.
+    """
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    days = part_years(session, found.year) if found.kind is Kind.INTERIM else []
+    found.until = day = db.required({str(one): one for one in days}.get(until))
+    note(session, actor, found, "period_chosen", f"valde perioden till den {day_words(day)}")
 
 
 def _usual(kind: Kind) -> list[YearSection]:
@@ -78,7 +99,7 @@ def discard(session: Session, *, actor: Actor, document_id: int) -> None:
         DomainError: ``year_document.frozen``, ``.has_case``.
     """
     found = locked_in(session, document_id, DocumentState.DRAFTING)
-    if found.case_id is not None:
+    if found.case_id is not None or found.replaces:
         raise DomainError("year_document.has_case")
     for one in found.sections:
         _note_gone(session, actor, one)
@@ -103,7 +124,9 @@ def write(
         DomainError: ``year_document.frozen``; on ``heading`` when there is none.
         EditConflict: with both texts, when somebody else saved first.
     """
-    section = queries.section(locked_in(session, document_id, DocumentState.DRAFTING), section_id)
+    found = locked_in(session, document_id, DocumentState.DRAFTING)
+    section = queries.section(found, section_id)
+    _keep_period(session, found)
     session.refresh(section)
     values = {"heading": _heading(heading), "text": text.strip()}
     earlier = editing.save(session, section, values, version=version, labels=_LABELS)

@@ -11,13 +11,15 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
+from app.annual_report import queries as annual
+from app.annual_report.domain.life import Way
 from app.archive import domain, queries
 from app.association import queries as association
 from app.correction import queries as correction
 from app.delegation import queries as delegation
 from app.documents import queries as documents
 from app.earlier import queries as earlier
-from app.kernel import clock, occasion
+from app.kernel import clock, db, occasion
 from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, SignerRole
 from app.per_capsulam import queries as per_capsulam
 from app.publication import queries as publication
@@ -27,6 +29,7 @@ from app.signing import services as signing
 from app.signing.domain import how_signed
 
 if TYPE_CHECKING:
+    from app.annual_report.models import YearDocument
     from app.delegation.models import DelegatedDecision
     from app.documents.models import FileVersion
     from app.minutes.models import Attestation, MinutesVersion
@@ -173,7 +176,50 @@ def bundles(session: Session, year: int) -> list[Bundle]:
         for _, own in groupby(versions, key=lambda version: version.meeting_id)
     ]
     found = [*meetings, *outside(session, year), *_earlier(session, year)]
+    found += [_year_document(session, one) for one in annual.final_ones(session, year)]
     return sorted(found, key=lambda one: (one.held_on, one.key))
+
+
+def _year_document(session: Session, one: YearDocument) -> Bundle:
+    """Return an årsredovisning or its like with what has come in about it, as it came."""
+    final, frozen, day = (
+        db.required(one.final),
+        db.required(one.frozen),
+        db.required(one.adopted_on),
+    )
+    others = [
+        Other(frozen, "original", "De byte som fastställdes (Word)"),
+        Other(final, "faststalld", "Med beslut och underskrifter (Word)"),
+    ]
+    scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
+    for number, file_id in enumerate(scans, start=1):
+        page = documents.file_version(session, file_id)
+        others.append(
+            Other(page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad")
+        )
+    if one.audit:
+        others.append(Other(one.audit, "revisionsberattelse", "Revisionsberättelse"))
+    for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
+        others.append(Other(file, f"ansvarsfrihet-{number}", f"Beslut om ansvarsfrihet {number}"))
+    signed = [row for row in one.signatures if row.way is not Way.EXCUSED]
+    replaced = [f"Ersatt av en rättad version {one.replaced_on}"] if one.replaced_on else []
+    paper = Paper(
+        key=f"year_document {one.id}",
+        kind=domain.RecordKind.YEAR_DOCUMENT,
+        title=one.title,
+        decided_on=day,
+        source=final,
+        sealed=True,
+        others=tuple(others),
+        created=final.created_at,
+        agents=tuple(
+            domain.AgentFacts("other_signatory", row.name, row.function) for row in signed
+        ),
+        notes=(f"Fastställd i {one.paragraph_label}", *replaced),
+        e_signed=any(row.way is Way.LOGIN for row in signed),
+        sha256=frozen.sha256,
+    )
+    return _bundle(paper, association.board(session).name, one.case, f"{one.title} {one.id}")
 
 
 def _earlier(session: Session, year: int) -> Iterator[Bundle]:

@@ -51,6 +51,7 @@ class Field:
     name: str
     explanation: str
     value: str | None
+    source: str = ""  # where a missing value is entered, unless that goes without saying
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +72,15 @@ class Lack:
     text: str
     href: str
     stops: bool = True  # otherwise the tables can be printed without it
+
+
+@dataclass(frozen=True, slots=True)
+class Frozen:
+    """The tables of a document that no longer follows the books."""
+
+    title: str
+    path: str
+    tables: tuple[Table, ...]
 
 
 @dataclass(frozen=True, slots=True)

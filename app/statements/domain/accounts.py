@@ -6,6 +6,7 @@ from datetime import date
 
 from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, Line, Section
 from app.books.domain.outcome import Outcome
+from app.budget.domain.plan import LUMP, is_contribution
 from app.figures.domain.exhibits import Table
 from app.kernel.words import day_words
 from app.statements.domain import HEADINGS, Part
@@ -256,7 +257,11 @@ def _note(books: Books, section: Section) -> Table:
 
     def amounts(booked: Outcome) -> dict[str, int]:
         ore = booked.lines
-        return {line.key: ore.get(line.key, 0) for line in own} | {"total": booked.total(section)}
+        # Contributions that are booked together do not say that a member has paid nothing.
+        known = (
+            one for one in own if one.key in ore or not (ore.get(LUMP) and is_contribution(one.key))
+        )
+        return {line.key: ore.get(line.key, 0) for line in known} | {"total": booked.total(section)}
 
     items = (*(Item(line.key, line.name, rare=True) for line in own), total("total", "Summa"))
     columns = books.columns(

@@ -15,10 +15,11 @@ from app.figures.domain.exhibits import Table, Weight
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE, kronor
 from app.kernel.words import listed
-from app.statements.domain import Fault
+from app.statements.domain import Fault, Frozen
 from app.statements.domain.operations import DEVIATION
 
 _HALF_A_KRONA = 50
+OVERTAKEN = "LAST:frozen"
 ROUNDED = "Beloppen är avrundade från ören, så en summa kan skilja någon krona från sina delar."
 LAST_YEAR = -1  # the place of its column, but in the overview
 
@@ -49,6 +50,7 @@ _SUMS: Mapping[str, Sequence[tuple[str, ...]]] = {
         ("closing", "opening", "change"),
     ],
 }
+_OUTCOME = ("income_statement.result", "balance_sheet.equity")
 _CHIEF = (
     *(f"income_statement.{row}" for row in ("income", "cost", "result")),
     *(f"balance_sheet.{row}" for row in ("assets", "equity")),
@@ -282,11 +284,11 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
     now, then = Cells(tables), Cells(signed)
     if not then.tables or now.value("income_statement.result", LAST_YEAR) is None:
         return
-    for name in dict.fromkeys([*_own_rows(now), *_own_rows(then)]):
+    for name in dict.fromkeys([*_OUTCOME, *_own_rows(now), *_own_rows(then)]):
         here, there = now.at(name, LAST_YEAR), then.at(name)
         ore, was = now.value(name, LAST_YEAR) or 0, then.value(name) or 0
         spot = here or there
-        if spot and abs(ore - was) > 2 * _HALF_A_KRONA:
+        if spot and (here is None or here.value is not None) and abs(ore - was) > 2 * _HALF_A_KRONA:
             text = (
                 f"”{spot.label}” ({spot.where}) är nu {_kr(ore)}, men i den underskrivna "
                 f"årsredovisningen för {year - 1} står {_kr(was)}. "
@@ -304,6 +306,13 @@ def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
             yield f"{was.label}: {_kr(was.value)} i dokumentet, {_kr(ore)} i dag."
 
 
+def overtaken(frozen: Frozen, tables: Iterable[Table]) -> Iterator[Fault]:
+    """Yield a warning when the books have been changed after a document was frozen."""
+    if amounts := " ".join(moved(frozen.tables, tables)):
+        text = f"Bokföringen stämmer inte längre med {frozen.title.lower()}. {amounts}"
+        yield Fault(OVERTAKEN, "LAST", text, frozen.path)
+
+
 def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str]) -> Iterator[Fault]:
     """Yield where what is paid in Klubba is not what is booked on the initiative (rule PAID).
 
@@ -312,8 +321,8 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
     ore = booked.initiatives
     if not ore and any(paid.values()):
         text = (
-            f"I Klubba är {_kr(sum(paid.values()))} utbetalt för {booked.year}, men i bokföringen "
-            "står ingenting på någon insats. Utbetalningarna kan därför inte stämmas av."
+            f"Förbundet har betalat ut {_kr(sum(paid.values()))} för {booked.year}, men i "
+            "bokföringen står ingenting på någon insats. Det kan därför inte stämmas av."
         )
         yield Fault(f"PAID:all:{sum(paid.values())}", "PAID", text, f"/bokforing/{booked.year}")
         return
@@ -321,7 +330,7 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
         difference = ore.get(key, 0) - paid.get(key, 0)
         if key in paid and abs(difference) > 2 * _HALF_A_KRONA:
             text = (
-                f"{name}: {_kr(ore.get(key, 0))} är bokfört, men i Klubba är {_kr(paid[key])} "
+                f"{name}: {_kr(ore.get(key, 0))} är bokfört, men {_kr(paid[key])} är "
                 f"utbetalt för {booked.year}. Skillnaden är {_kr(abs(difference))}."
             )
             yield Fault(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")

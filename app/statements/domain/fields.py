@@ -114,7 +114,8 @@ def of_whole_year(tables: Iterable[Table]) -> Iterator[Field]:
     """Yield what only an årsredovisning knows."""
     cells = Cells(tables)
     staff = cells.value("overview.staff")
-    yield Field("anstallda", "Antal anställda", None if staff is None else number(staff))
+    source = "Antal anställda skrivs in under Ekonomi, Bokföring, Nyckeltal."
+    yield Field("anstallda", "Antal anställda", None if staff is None else number(staff), source)
     deviation = _ore(cells, "operating.result", cells.column("operating", DEVIATION))
     yield Field("avvikelse", "Resultatet minus det budgeterade", _money(deviation))
 

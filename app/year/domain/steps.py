@@ -63,6 +63,7 @@ class Written:
     adopted_on: date | None = None
     signed_on: date | None = None
     audited_on: date | None = None
+    denied: bool = False  # ansvarsfrihet, by some member
 
 
 @dataclass(frozen=True, slots=True)
@@ -185,7 +186,8 @@ def _reporting(facts: Facts) -> Iterator[Step]:
         (Stage.DISCHARGE, DocumentState.CLOSED, None),
     ):
         if facts.reached(Kind.ANNUAL, state):
-            yield Step(stage, "done", day or None)
+            denied = stage is Stage.DISCHARGE and facts.documents[Kind.ANNUAL].denied
+            yield Step(stage, "done", day or None, "Inte beviljad av alla" if denied else "")
         elif report.state == "coming":
             yield Step(stage, "coming")
         else:

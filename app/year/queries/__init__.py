@@ -45,6 +45,10 @@ def _during(day: InstrumentedAttribute[Any], year: int) -> ColumnElement[bool]:
     return day.between(date(year, 1, 1), date(year, 12, 31))
 
 
+def _denied(document: YearDocument) -> bool:
+    return document.audit_id is not None and not all(one.granted for one in document.discharges)
+
+
 def of_year(session: Session, year: int) -> Year:
     """Return how far a year has come, without computing its tables."""
     written, budgets = documents.of_year(session, year), budget.versions(session, year)
@@ -60,7 +64,7 @@ def of_year(session: Session, year: int) -> Year:
             if duty_year(year, one.kind) == during
         },
         documents={
-            kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on)
+            kind: Written(one.state, one.adopted_on, one.signed_on, one.audited_on, _denied(one))
             for kind, one in written.items()
         },
         wants_interim=association.charter(session).interim_report,

@@ -16,7 +16,7 @@ from app.kernel.words import listed
 from app.planning import services as planning
 from app.planning.domain import NOT_OURS
 from app.statements import queries as statements
-from app.statements.domain import Kind, Statements
+from app.statements.domain import Kind, Statements, checks
 from app.year import queries
 from app.year.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, steps
 from app.year.domain.steps import Stage, Want
@@ -91,6 +91,9 @@ def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
 def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> Iterator[Want]:
     """Yield what should be seen to, though the present step does not wait for it."""
     facts = found.facts
+    for since in closing.faults if closing else ():
+        if since.key == checks.OVERTAKEN:
+            yield Want(since.text, since.href, kind="warning")
     if closing and stage and not facts.reached(closing.kind, life.DocumentState.PROPOSED):
         planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
         for one in closing.faults if planning_left else closing.remarks:

@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.annual_report import services
+from app.annual_report import queries, services
 from app.annual_report.domain import DocumentState, Kind
 from app.annual_report.services import adopting
 from app.books.domain.lines import STATE
@@ -139,3 +139,28 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     page = office.get(found.path).words
     assert "PDF för arkivet" in page
     assert "Skicka till medlemmarna" in page
+
+
+def test_a_delarsrapport_is_frozen_adopted_and_sent(
+    office, db_session, world, director, outbox, clock, sign_in
+):
+    make.book(db_session, world, 2016)
+    make.book(db_session, world, 2017, month=1, equity=300_000)
+    found = make.written(db_session, world, Kind.INTERIM, 2017)
+    clock.stop("2017-04-10T12:00")
+    make.book(db_session, world, 2017, month=3, equity=300_000)
+    sign_in(office, world.director)
+    assert "till och med den 31 januari 2017. Nyare" in office.get(found.path).words
+    assert office.post(f"{found.path}/period", data={"until": "2017-02-28"}).status_code == 404
+    office.post(f"{found.path}/period", data={"until": "2017-03-31"})
+    assert "jan–mar 2017" in office.get(f"{found.path}/text").words
+    office.post(f"{found.path}/period", data={"until": "2017-01-31"})
+    services.freeze(db_session, actor=director, document_id=found.id)
+    make.place(db_session, world, found)
+    make.decide(db_session, found)
+    assert found.final.data["underrubrik"] == "1 januari–31 januari 2017"
+    assert (found.final.data["underskrifter"], queries.awaited(db_session, found)) == ([], [])
+    to = [services.Recipient("Revisorn", "revisor@example.org")]
+    services.send(db_session, actor=director, document_id=found.id, recipients=to)
+    assert "Dokumentet är fastställt och skickat." in office.get(found.path).words
+    assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"

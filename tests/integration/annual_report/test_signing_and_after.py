@@ -9,8 +9,10 @@ import pytest
 from sqlalchemy import select
 
 from app.annual_report import notifications, queries, services
-from app.annual_report.domain import DocumentState
-from app.annual_report.services import signing
+from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.services import auditing, signing
+from app.archive.services import exporting
+from app.archive.services.papers import bundles
 from app.association.models import Seat
 from app.planning import queries as planning
 from app.planning.domain import DutyKind
@@ -19,6 +21,7 @@ from app.sealing import services as sealing
 from tests.factories import year_documents as make
 from tests.factories.people import PASSWORD
 from tests.integration.annual_report.conftest import REPORT
+from tests.integration.archive.conftest import make_pdfs
 from tests.support.second_factor import strong
 
 TODAY = date(2017, 2, 15)
@@ -123,6 +126,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     office.post(send, data=office.get(send).form())
     second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
     assert [one.recipient for one in second] == [f"r{one}@medlem.example" for one in ids]
+    assert f"Ange diarienummer {found.case.number}." in second[0].body
     assert second[0].attachments[1]["filename"] == "Revisionsberättelse.pdf"
 
     answer = {"granted": "yes", "day": "2017-02-15"}
@@ -138,7 +142,9 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     assert refusal(services.take_audit, found, day=TODAY, file=make.SCAN) == "audit_stays"
     for one in ids[1:]:
         office.post(f"{REPORT}/ansvarsfrihet/{one}", data=answer)
-    assert "Alla medlemmar har prövat" in auditor.get(REPORT).words
+    closed = f"prövat ansvarsfriheten. {world.members[0].name} har inte beviljat den."
+    assert closed in auditor.get(REPORT).words
+    assert "alla har inte beviljat ansvarsfrihet" in auditor.get("/aret/2016").words
     rows = auditor.get(f"{REPORT}/ansvarsfrihet").words
     assert "Inte beviljad 2017-02-15 Brister i attesten Protokollsutdrag" in rows
     for _ in range(2):
@@ -160,3 +166,94 @@ def test_the_public_reads_it_only_while_it_is_published(office, new_client, db_s
     office.post(f"{REPORT}/publicera", data={"public": "no"})
     assert anyone.get(file).status_code == 404
     assert not sealing.may_read(db_session, None, queries.sealed(db_session, found))
+
+
+@pytest.mark.both_databases
+def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_way_again(
+    office, db_session, world, refusal
+):
+    old = make.signed(db_session, world)
+    make.book(db_session, world, costs=925_000)
+    for path in ("/aret/2016", "/aret/2016/revision", REPORT, f"{REPORT}/text"):
+        told = office.get(path).words.replace("\u00a0", " ")
+        assert "Årets resultat: 100 000 kr i dokumentet, 75 000 kr i dag." in told
+    assert refusal(services.begin_correction, old, reason=" ") == "no_cause"
+    form = office.get(f"{REPORT}/ratta").form() | {"reason": "En faktura saknades"}
+    for _ in range(2):
+        office.post(f"{REPORT}/ratta", data=form)
+    assert "Det här är en rättad version" in office.get(REPORT).words
+    db_session.expire_all()
+    new = queries.find(db_session, Kind.ANNUAL, 2016)
+    assert planning.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
+    assert refusal(services.publish, old, public=True) == "replaced"
+    assert refusal(services.begin_correction, new, reason="Igen") == "not_adopted"
+    assert refusal(services.discard, new) == "has_case"
+
+    services.freeze(db_session, actor=make.office(world), document_id=new.id)
+    make.decide(db_session, old, paragraph_label="§ 8")
+    make.decide(db_session, new, paragraph_label="§ 9")
+    services.state_decision(db_session, actor=make.office(world), document_id=new.id, adopts=True)
+    make.on_paper(db_session, world, new, slice(None))
+    assert new.final.data["lage"].endswith(
+        "Ersätter den version som fastställdes i § 7 den 15 februari 2017"
+    )
+    assert "i dokumentet" not in office.get("/aret/2016").words
+    assert (old.paragraph_label, old.state) == ("§ 7", DocumentState.SIGNED)
+    assert [one.papers[0].notes[1:] for one in bundles(db_session, 2017)] == [
+        ("Ersatt av en rättad version 2017-02-15",),
+        (),
+    ]
+
+
+def answered(session, world, members):
+    found = make.signed(session, world)
+    at = {"actor": make.office(world), "document_id": found.id}
+    services.take_audit(session, **at, day=TODAY, file=make.AUDIT)
+    for one in members:
+        answer = services.Answer(TODAY, granted=True, extract=make.SCAN)
+        services.note_discharge(session, **at, member_id=one.id, answer=answer)
+    return found
+
+
+def test_rule_f25_a_member_that_joined_later_is_not_waited_for(office, db_session, world, refusal):
+    found, late = answered(db_session, world, world.members[:-1]), world.members[-1]
+    assert refusal(services.begin_correction, found, reason="Fel") == "answered"
+    auditing.close_answered(db_session)
+    assert found.state is DocumentState.AUDITED
+    page = f"/forbundet/medlemmar/{late.id}"
+    office.post(page, data=office.get(page).form() | {"joined_on": "2017-01-01"})
+    auditing.close_answered(db_session)
+    assert found.state is DocumentState.CLOSED
+
+
+def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
+    office, new_client, db_session, world, outbox, tmp_path
+):
+    found = answered(db_session, world, world.members[:1])
+    make_pdfs(db_session, bundles(db_session, 2017))
+    pdf, at = queries.sealed(db_session, found).file_version, {"document_id": found.id}
+    to = [services.Recipient(one.name, "r@medlem.example", one.id) for one in world.members[:2]]
+    services.send(db_session, actor=make.office(world), **at, recipients=to)
+    office.post(f"{REPORT}/publicera", data={"public": "yes"})
+    first, second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
+    assert first.attachments[0]["sha256"] == pdf.sha256
+    assert ["protokollsutdrag" in one.body for one in (first, second)] == [False, True]
+    assert new_client().get("/arsredovisningar/2016/arsredovisning").mimetype == "application/pdf"
+
+    package = exporting.export(db_session, year=2017, out=tmp_path).package
+    assert [one.path.rpartition("/")[2] for one in package.files] == [
+        "arkivexemplar.pdf",
+        "original.docx",
+        "faststalld.docx",
+        "skannad-sida-1.pdf",
+        "revisionsberattelse.pdf",
+        "ansvarsfrihet-1.pdf",
+    ]
+
+
+def test_rule_f22_verifying_finds_a_signature_of_other_bytes(db_session, world):
+    found = make.signed(db_session, world)
+    assert signing.verify(db_session)[0].findings == ()
+    found.signatures[0].sha256 = "0" * 64
+    (finding,) = signing.verify(db_session)[0].findings
+    assert finding.sentence == "Årsredovisning 2016 har inte den fil som fastställdes."

@@ -107,15 +107,15 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
     office.post(REPORT)
     found = queries.find(db_session, Kind.ANNUAL, 2016)
     page = office.get(REPORT).words
-    assert page.count("Från 2015") == 8
+    assert page.count("Från 2015") == 9
     assert "Tomma bilagor kommer inte med: Indikatorrapport, Socialt bokslut och Styrkort." in page
     here = address(found, "events")
     assert "Om händelser av väsentlig betydelse 2016." in office.get(here).words
     office.post(here, data=office.get(here).form() | {"do": "save"})
-    assert office.get(REPORT).words.count("Från 2015") == 8
+    assert office.get(REPORT).words.count("Från 2015") == 9
     onward = office.post(here, data=office.get(here).form() | {"do": "next"})
     assert onward.location == address(found, "governance")
-    assert office.get(REPORT).words.count("Från 2015") == 7
+    assert office.get(REPORT).words.count("Från 2015") == 8
     office.post(f"{REPORT}/bilagor")
     assert "Inga bilagor är valda" in office.get(REPORT).words
 

@@ -102,7 +102,7 @@ def test_the_checks_reach_the_page(client, sign_in, db_session, office):
     read_in(db_session, office, "#FLAGGA 0\n#UB 0 1940 5\n#RES 0 3999 -5", date(2016, 12, 31))
     sign_in(client, Role.DIRECTOR)
     said = words(client, "/aret/2016/bokslut")
-    assert "Bron 2016: 500 000 kr är bokfört, men i Klubba är 0 kr utbetalt för 2016." in said
+    assert "Bron 2016: 500 000 kr är bokfört, men 0 kr är utbetalt för 2016." in said
     assert "har saldo men ingen rad" in said
     assert "Se vad som inte stämmer" in words(client, "/aret/2016")
 

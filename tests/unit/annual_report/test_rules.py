@@ -145,3 +145,9 @@ def test_a_unit_after_a_field_is_printed_once_and_single_braces_are_pointed_out(
     assert prose.filled("{{resultat}} %", FIELDS) == "423 486 kr %"
     (remark,) = prose.remarks("{resultat} och {annat}", FIELDS)
     assert (remark.text.startswith("”{resultat}” är inget helt fält"), remark.stops) == (True, True)
+
+
+def test_a_whole_that_the_field_names_already_is_pointed_out():
+    known = {**FIELDS, "andel": Field("andel", "", "90 % av kostnaderna")}
+    (remark,) = prose.remarks("{{andel}} av allt och {{resultat}} av det", known)
+    assert ("blir ”90 % av kostnaderna”" in remark.text, remark.stops) == (True, False)

@@ -132,7 +132,7 @@ def test_rule_paid_sets_what_is_paid_against_what_is_booked():
     assert not [*checks.unbooked(NOW, {1: 600 * KR + 40, 2: 0}, NAMES)]
     assert not [*checks.unbooked(NOW, {2: 0}, NAMES)]  # nobody knows what the first was paid
     assert texts(checks.unbooked(NOW, {1: 600 * KR, 2: 75 * KR}, NAMES)) == [
-        "Samkraft: 0 kr är bokfört, men i Klubba är 75 kr utbetalt för 2024. Skillnaden är 75 kr."
+        "Samkraft: 0 kr är bokfört, men 75 kr är utbetalt för 2024. Skillnaden är 75 kr."
     ]
     (fault,) = checks.unbooked(LAST, {1: KR, 2: KR}, NAMES)
     assert "kan därför inte stämmas av" in fault.text
@@ -330,3 +330,17 @@ def test_the_annex_has_last_years_participants_also_of_initiatives_that_ended_th
     assert made[0].columns[-1] == "Deltagare 2023"
     assert printed(made, "participants.initiative-3") == [*"––––––", "6"]
     assert printed(made, "participants.total")[::6] == ["28", "15"]
+
+
+def test_contributions_that_are_booked_together_leave_each_members_unknown():
+    made = tables(booked(2024, contributions=900), LAST)
+    assert printed(made, "note_1.state") == ["–", "900"]
+
+
+def test_rule_last_tells_first_that_the_result_is_another():
+    signed = tables(booked(2023, state=900, rent=760, cash=540))
+    said = texts(checks.changed(tables(NOW, LAST, names=NAMES), signed, 2024))
+    assert [one.partition(" (")[0] for one in said[:2]] == [
+        "”Årets resultat”",
+        "”Summa eget kapital”",
+    ]
