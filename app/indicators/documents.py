@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING
 
@@ -25,7 +24,7 @@ from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
 from app.reports.domain.results import COLUMNS
-from app.reports.queries.results import SoFar, situation, so_far
+from app.reports.queries.results import SoFar, openly
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -104,7 +103,7 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
         Offer(
             f"insats.{one.id}",
             f"Insatsen {without_numbers(one.name)}",
-            "Syfte, beviljat belopp, deltagare och mål enligt godkända rapporter.",
+            "Huvudman och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
             partial(_initiative, session, one, year),
         )
         for one in sorted(every.values(), key=lambda one: one.name)
@@ -120,25 +119,12 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
         f"Huvudman är {found.owner}. Förbundet har beviljat {kronor(of_year)} för {year} och "
         f"{kronor(found.granted_ore)} sammanlagt."
     )
-    own = reports.schedule(session, found)
     # The very figures of the initiative's own public page: two periods could be subtracted.
     least = association.charter(session).smallest_group
-    results = so_far(session, own, own.accepted, least=least)
-    if results:
-        results = _as_in_the_year(session, found.id, year, results)
-    secret = reports.is_marked(session, found, list(own.accepted.values()))  # rule O3
-    reported = _reported(found.id, results) if results and not secret else ()
+    results = openly(session, reports.schedule(session, found), least=least)
+    reported = _reported(found.id, results) if results else ()
     texts = map(without_numbers, filter(None, [purpose, said]))
     return [Chapter("Om insatsen", (*texts, *reported))]
-
-
-def _as_in_the_year(session: Session, initiative_id: int, year: int, found: SoFar) -> SoFar:
-    """Hide what the year's table of initiatives hides: its sums may be public (rule SMALL)."""
-    every, least = reports.every_schedule(session), found.results.least
-    table = situation(session, every, year=year, today=clock.today(), least=least).results
-    line = table.lines.get(initiative_id, {})
-    whole = {key: None if line.get(key, 0) is None else n for key, n in found.results.whole.items()}
-    return replace(found, results=replace(found.results, whole=whole, lines={initiative_id: whole}))
 
 
 def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:

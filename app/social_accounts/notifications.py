@@ -1,13 +1,14 @@
 """Letters about a good example. They never hold its text, which may point somebody out."""
 
+from collections.abc import Sequence
+
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.kernel import clock
-from app.kernel.actor import OFFICE, Actor
+from app.kernel.actor import Actor
 from app.kernel.settings import full_address
 from app.reminders.services import Letter, queue_letter
-from app.social_accounts.domain.examples import CHAIRS
 from app.social_accounts.models import GoodExample
 
 _ASKED = """{name} ber dig läsa ett gott exempel till det sociala bokslutet för {year}. Det får \
@@ -27,11 +28,10 @@ def _text(words: str, actor: Actor, example: GoodExample) -> str:
     return words.format(name=actor.name, year=example.year, link=link)
 
 
-def mail_asked(session: Session, actor: Actor, example: GoodExample) -> None:
-    """Ask those who may be the second reader."""
-    roles, writers = CHAIRS if example.asks_chair else OFFICE, example.access.writers
-    seats = association.all_seats_at(session, clock.today())
-    asked = [(s.name, s.email) for s in seats if s.role in roles and s.person_id not in writers]
+def mail_asked(
+    session: Session, actor: Actor, example: GoodExample, asked: Sequence[tuple[str, str]]
+) -> None:
+    """Ask those who may be the second reader, each a name and an address."""
     text, why = _text(_ASKED, actor, example), "kansliet har bett dig läsa exemplet"
     queue_letter(session, Letter(asked, "Läs ett gott exempel", text, why), example)
 

@@ -14,7 +14,7 @@ from app.figures.domain import GENDERS, Gender
 from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Day, Form, LongText, Text, ValidationError, Version, Whole, chosen_id
 from app.kernel.texts import BULLET
-from app.surveys.domain import Group, Question, catalogue, counting, pasting
+from app.surveys.domain import Group, Question, catalogue, counting, pasting, seems_best_first
 from app.surveys.domain.counting import SHEETS, Counts
 from app.surveys.domain.wording import field_of
 
@@ -86,6 +86,7 @@ class KeyFigureForm(Form):
             help=question.help,
             scale=scales.get(question.answers, _OWN),
             answers="" if question.answers in scales else "\n".join(question.answers),
+            in_order=seems_best_first(question.answers),
             positive=None if usual else question.positive,
             indicator=question.indicator or 0,
             version=version,
@@ -114,16 +115,26 @@ class QuestionForm(KeyFigureForm):
         limit=1000,
         description="Ett på varje rad, från det sämsta till det bästa.",
     )
+    in_order = BooleanField("Ordningen är rätt: det sista svaret är det bästa")
 
     def validate_answers(self, field: Field) -> None:
         """Do not let answers that somebody has written be passed over in silence."""
         if field.data and self.scale.data != _OWN:
             raise ValidationError("Välj Egna här ovanför, eller töm rutan.")
+        counted = self.positive.data != 0 and not self.in_order.data
+        if counted and seems_best_first(typed := self._typed()):
+            raise ValidationError(
+                f"Nyckeltalet skulle räkna ”{typed[-1]}” som det bästa svaret. Vänd på ordningen, "
+                "så att det bästa står sist, eller kryssa i att den är rätt."
+            )
+
+    def _typed(self) -> tuple[str, ...]:
+        return tuple(filter(None, map(_plain, (self.answers.data or "").splitlines())))
 
     def question(self, before: Question) -> Question:
         """Return the question as it was typed."""
-        typed = tuple(filter(None, map(_plain, (self.answers.data or "").splitlines())))
-        answers = typed if self.scale.data == _OWN else catalogue.SCALES[self.scale.data].answers
+        scale = catalogue.SCALES.get(self.scale.data)
+        answers = scale.answers if scale else self._typed()
         text, explained = _plain(self.text.data or ""), _plain(self.help.data or "")
         return super().question(replace(before, text=text, help=explained, answers=answers))
 

@@ -4,8 +4,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import takewhile
 
-from app.annual_report.domain import outline, prose
+from app.annual_report.domain import outline
 from app.annual_report.domain.outline import ANNEX_WORDS, Annex
+from app.figures.domain import prose
 from app.figures.domain.exhibits import Chapter, Table, tables_in
 from app.kernel import finding
 from app.kernel.words import listed

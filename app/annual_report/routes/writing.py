@@ -3,12 +3,13 @@
 from flask import jsonify, render_template, request
 
 from app.annual_report import forms, queries, services
-from app.annual_report.domain import DocumentState, outline, prose
+from app.annual_report.domain import DocumentState, outline
 from app.annual_report.domain.composing import Draft, Written
 from app.annual_report.models import YearDocument
 from app.annual_report.policies import WRITE_DOCUMENT
 from app.annual_report.routes.loading import BOTH, ONE, done, load, only_in, pages
 from app.annual_report.routes.workspace import section_state
+from app.figures.domain import prose
 from app.kernel import db, history, web
 from app.kernel.authz import acting, requires
 from app.kernel.forms import chosen_id

@@ -226,6 +226,15 @@ def _turnout(group: str, heap: _Heap, national: int | None, least: int) -> Turno
     return Turnout(heap.words[group], sheets.total(), asked, parts, national)
 
 
+def overanswered(found: Results) -> Iterator[str]:
+    """Yield the groups and initiatives that have more answers than people who were asked."""
+    for one in found.turnouts.values():
+        for margin, asked in one.asked.items():
+            if (answers := one.parts.get(margin) or 0) > asked and margin != Place():
+                who = f"{one.word}, {margin.name}" if isinstance(margin, Place) else one.word
+                yield f"{who}: {answers} har svarat, men bara {asked} är tillfrågade."
+
+
 def doubts(found: Results) -> Iterator[tuple[Ask, str]]:
     """Yield what cannot be true of the year's figures together, or hardly can."""
     for ask, figure in found.figures.items():

@@ -10,7 +10,7 @@ from app.figures.domain.exhibits import tables_in
 from app.indicators import documents, queries, services
 from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS
 from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
-from app.indicators.domain.results import doubts
+from app.indicators.domain.results import doubts, overanswered
 from app.indicators.forms import CommentForm
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
@@ -36,16 +36,22 @@ def _exact() -> bool:
 
 def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
     """Return what the office should look at, each with the way there."""
+    exact = queries.report(db.session(), report.now.year, exact=True).now
     said = [
         (chapter_key(ask), f"{heading(chapter_key(ask))}, {ask.group_word.lower()}: {text}")
-        for ask, text in doubts(queries.report(db.session(), report.now.year, exact=True).now)
+        for ask, text in doubts(exact)
     ]
     said += [
         (key, f"{heading(key)}: kommentaren nämner {listed(shares)}, som inte står i tabellerna.")
         for key in report.comments
         if (shares := report.strange_shares(key))
     ]
-    return [
+    asked = [
+        {"text": one, "kind": "warning", "href": url_for("surveys.index")}
+        for one in overanswered(exact)
+        if not only
+    ]
+    return asked + [
         {
             "text": text,
             "kind": "warning",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -19,7 +19,7 @@ from app.kernel.words import counted
 from app.reports.domain import Period, ReportState
 from app.reports.domain.results import Results, results
 from app.reports.models import ReportVersion
-from app.reports.queries import Schedule
+from app.reports.queries import Schedule, every_schedule, is_marked
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,3 +198,25 @@ def so_far(
         attended=attended if attended >= least else 0,
         goals=[recounted(one, every, choices) for one in said],
     )
+
+
+def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
+    """Return what everybody may read of an initiative's accepted reports (rules SMALL, O3).
+
+    What a year's table of all initiatives hides is hidden here too, since its sums may be public.
+    Why people ended tells of health, also in a large group and from one report to the next.
+    """
+    found = so_far(session, own, own.accepted, least=least)
+    if found is None or is_marked(session, own.initiative, list(own.accepted.values())):
+        return None
+    every, choices, whole = (
+        every_schedule(session),
+        figures.choices(session),
+        {**found.results.whole},
+    )
+    for year in (one for one in years_of(own) if _sent_about(own, one)):
+        table = results(reported(session, every, year), choices, year=year, least=least)
+        whole |= {key: n for key, n in table.lines.get(own.initiative.id, {}).items() if n is None}
+    lines = {own.initiative.id: whole}
+    shown = replace(found.results, whole=whole, lines=lines, reasons=(), referrers=())
+    return replace(found, results=shown)

@@ -21,7 +21,7 @@ from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries
 from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
 from app.reports.queries import Schedule
-from app.reports.queries.results import SoFar, so_far
+from app.reports.queries.results import SoFar, openly, so_far
 from app.reports.services.reminding import awaited_of
 
 if TYPE_CHECKING:
@@ -95,12 +95,8 @@ def results_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
 
 def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:
     """Return what accepted reports say, without small groups (rule SMALL) or secrets (rule O3)."""
-    own = queries.schedule(session, found)
-    if queries.is_marked(session, found, list(own.accepted.values())):
-        return None
-    return _results(
-        so_far(session, own, own.accepted, least=association.charter(session).smallest_group)
-    )
+    least = association.charter(session).smallest_group
+    return _results(openly(session, queries.schedule(session, found), least=least))
 
 
 def _results(found: SoFar | None) -> InitiativePanel | None:

@@ -57,6 +57,10 @@ SENTENCES = {
     "social.personal_number": "Texten innehåller ett personnummer ({number}). Ta bort det.",
     "social.other_share": "{part} av {whole} är {right} %, men i texten står det {said} %.",
     "example.own": "Du har själv skrivit i exemplet. Någon annan måste läsa det.",
+    "example.nobody": (
+        "Det finns ingen som kan läsa exemplet. Lägg först in en ordförande eller en kollega under "
+        "Förbundet."
+    ),
     "example.changed": "Exemplet har ändrats sedan du öppnade det. Läs det igen.",
     "example.say_what": "Skriv vad som gör att någon kan kännas igen.",
     "example.say_why": "Klubba pekar ut ord i exemplet. Skriv varför ingen kan kännas igen ändå.",

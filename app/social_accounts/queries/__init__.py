@@ -9,17 +9,19 @@ from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.figures.domain import keeping
+from app.figures.domain import keeping, prose
 from app.figures.domain.exhibits import Chapter, Paper, Table
 from app.figures.domain.goals import Outcome, Verdict
 from app.kernel import clock, db
+from app.kernel.actor import OFFICE
 from app.kernel.words import listed
 from app.social_accounts.domain import DOCUMENT_WORDS, Document, equivalents, goals
 from app.social_accounts.domain import chapters as telling
-from app.social_accounts.domain.examples import ExampleState
+from app.social_accounts.domain.examples import CHAIRS, ExampleState
+from app.social_accounts.domain.fields import fields
 from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import Area
-from app.social_accounts.models import EquivalentsFile, GoalYear, GoodExample
+from app.social_accounts.models import EquivalentsFile, GoalArea, GoalYear, GoodExample
 from app.social_accounts.queries.sources import Sources, places
 
 
@@ -100,17 +102,31 @@ def _participants(sources: Sources) -> list[str | Table]:
     return [" ".join(said).strip(), *found.tables(names)]
 
 
+def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.Field]:
+    """Return what the prose may hold, as today's figures make it."""
+    by_id = dict(zip((one.id for one in sources.plan.goals), goals.goals_in(found), strict=True))
+    return fields(sources.year, by_id, sources.participants, sources.measures)
+
+
+def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | None, prose.Remark]]:
+    """Return what there is to say of the prose, each with its area; None is the introduction."""
+    known, plan = fields_of(sources, found), sources.plan
+    texts = [(None, plan.text), *((one, one.text) for one in plan.areas)]
+    return [(area, one) for area, text in texts for one in prose.remarks(text, known)]
+
+
 def live_paper(sources: Sources, document: Document, found: Sequence[Area]) -> Paper:
     """Return a document as today's figures make it."""
     session, year, kind = sources.session, sources.year, DOCUMENT_WORDS[document]
     if document is Document.SCORECARD:
         told = telling.scorecard(found, year)
     else:
+        known = fields_of(sources, found)
         told = list(
             telling.accounts(
                 year,
-                intro=sources.plan.text,
-                areas=found,
+                intro=prose.filled(sources.plan.text, known),
+                areas=[replace(one, text=prose.filled(one.text, known)) for one in found],
                 before=areas(session, year - 1),
                 participants=_participants(sources),
                 measures=sources.measures,
@@ -172,10 +188,10 @@ def waiting_examples(session: Session) -> Sequence[GoodExample]:
     return session.scalars(select(GoodExample).where(waiting).order_by(GoodExample.id)).all()
 
 
-def has_colleague(session: Session, found: GoodExample) -> bool:
-    """Say whether the office has somebody who has not written in an example."""
-    seats = association.office_at(session, clock.today())
-    return any(one.person_id not in found.access.writers for one in seats)
+def readers(session: Session, found: GoodExample, *, chair: bool) -> list[association.SeatRow]:
+    """Return the chairs, or else those of the office, who have not written in an example."""
+    seats, roles = association.all_seats_at(session, clock.today()), CHAIRS if chair else OFFICE
+    return [s for s in seats if s.role in roles and s.person_id not in found.access.writers]
 
 
 def equivalents_file(session: Session, file_id: int) -> EquivalentsFile:

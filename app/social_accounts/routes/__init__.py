@@ -5,6 +5,7 @@ from typing import Any, TypeVar
 
 from flask import Blueprint, render_template, request, url_for
 
+from app.figures.domain.prose import Field
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.forms import Form, chosen_id
@@ -94,6 +95,25 @@ def _lacks(plan: GoalYear, areas: list[Area]) -> Iterator[dict[str, str]]:
             yield {"text": text, "href": url_for(".result", year=plan.year, goal_id=row.id)}
 
 
+def remarks_on(sources: Sources, areas: list[Area]) -> list[dict[str, str]]:
+    """Return fields that cannot be filled and figures typed by hand, each with the way there."""
+    return [
+        {
+            "text": f"{area.name if area else 'Inledningen'}: {remark.text}",
+            "href": url_for("social_accounts.area", year=sources.year, area_id=area.id)
+            if area
+            else url_for("social_accounts.intro", year=sources.year),
+        }
+        | ({} if remark.stops else {"kind": "warning"})
+        for area, remark in queries.remarks(sources, areas)
+    ]
+
+
+def _fields(plan: GoalYear) -> list[Field]:
+    sources = Sources(db.session(), plan)
+    return list(queries.fields_of(sources, queries.live_areas(sources)).values())
+
+
 def _warnings(sources: Sources) -> Iterator[str]:
     if sources.runs:
         yield f"År {sources.year} är inte slut."
@@ -163,7 +183,7 @@ def area(year: int, area_id: int | None = None) -> Answer:
         place=form.chosen_place,
     ):
         return see_done("Målområdet är sparat.", ".year", year=year)
-    return form.rendered("social_accounts/area.html", year=year, area=row)
+    return form.rendered("social_accounts/area.html", year=year, area=row, fields=_fields(plan))
 
 
 @pages.post(f"{YEAR}/omraden/<int:area_id>/ta-bort")
@@ -268,7 +288,7 @@ def intro(year: int) -> Answer:
         return see_done(
             "Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut"
         )
-    return form.rendered("social_accounts/intro.html", year=year)
+    return form.rendered("social_accounts/intro.html", year=year, fields=_fields(plan))
 
 
 @pages.route(f"{YEAR}/gor-slutligt", methods=BOTH)
@@ -281,11 +301,14 @@ def make_final(year: int) -> Answer:
     if form.validate_on_submit() and form.does(services.make_final, actor=acting(), plan=plan):
         return see_done("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
     sources = Sources(db.session(), plan)
+    areas = queries.live_areas(sources)
+    remarks = remarks_on(sources, areas)
     return form.rendered(
         "social_accounts/final.html",
         year=year,
-        lacks=list(_lacks(plan, queries.live_areas(sources))),
-        warnings=[{"text": one, "kind": "warning"} for one in _warnings(sources)],
+        lacks=[*_lacks(plan, areas), *(one for one in remarks if "kind" not in one)],
+        warnings=[{"text": one, "kind": "warning"} for one in _warnings(sources)]
+        + [one for one in remarks if "kind" in one],
     )
 
 

@@ -18,7 +18,8 @@ from app.kernel.web import Answer, download
 from app.social_accounts import queries
 from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
 from app.social_accounts.models import GoalYear
-from app.social_accounts.routes import NUMBER, YEAR, begun, frame
+from app.social_accounts.queries.sources import Sources
+from app.social_accounts.routes import NUMBER, YEAR, begun, frame, remarks_on
 
 pages = Blueprint("social_documents", __name__)
 _NAME = f"<any({', '.join(repr(one.value) for one in Document)}):name>"
@@ -44,14 +45,19 @@ def _is_public(plan: GoalYear | None, document: Document) -> bool:
 def page(year: int, name: str) -> Answer:
     """Show a document."""
     session, document = db.session(), Document(name)
-    plan = queries.plan(session, year)
+    plan, remarks = queries.plan(session, year), []
+    values = frame(year, plan)
+    if plan and values["may_edit"] and document is Document.ACCOUNTS:
+        sources = Sources(session, plan)
+        remarks = remarks_on(sources, queries.live_areas(sources))
     return render_template(
         "social_accounts/document.html",
         name=name,
         kind=DOCUMENT_WORDS[document],
         paper=queries.paper(session, year, document),
         public=_is_public(plan, document),
-        **frame(year, plan),
+        remarks=remarks,
+        **values,
     )
 
 

@@ -87,7 +87,7 @@ def example(year: int, example_id: int) -> Answer:
         found=examples.pointed_out(row.texts, places(session)),
         office=actor.may(EDIT_GOALS),
         may_answer=row.state is ExampleState.ASKED and actor.person_id not in row.access.writers,
-        has_colleague=queries.has_colleague(session, row),
+        has_colleague=bool(queries.readers(session, row, chair=False)),
         events=history.events(session, row),
     )
 

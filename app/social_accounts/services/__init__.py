@@ -235,6 +235,7 @@ def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
     areas = queries.live_areas(sources)
     outcomes = goals.goals_in(areas)
     lacks = list(filter(None, map(goals.lack, outcomes))) if outcomes else ["Året har inga mål."]
+    lacks += [one.text for _, one in queries.remarks(sources, areas) if one.stops]
     if lacks:
         raise DomainError("social.lacks", lacks=" ".join(lacks))
     frozen = queries.to_freeze(sources, areas)

@@ -67,13 +67,15 @@ def write(
 
 def ask(session: Session, *, actor: Actor, example: GoodExample, chair: bool = False) -> None:
     """Ask a colleague to read an example; the chair when there is none, or when so wished."""
-    chair = chair or not queries.has_colleague(session, example)
+    chair = chair or not queries.readers(session, example, chair=False)
+    if not (readers := queries.readers(session, example, chair=chair)):
+        raise DomainError("example.nobody")
     if example.state is ExampleState.ASKED and example.asks_chair is chair:
         return
     whom = "ordföranden" if chair else "en kollega"
     _advance(session, actor, example, Event.ASK, f"bad {whom} läsa exemplet")
     example.asks_chair = chair
-    notifications.mail_asked(session, actor, example)
+    notifications.mail_asked(session, actor, example, [(one.name, one.email) for one in readers])
 
 
 def answer(

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 
 from app.figures.domain.exhibits import Chart, Table
+from app.figures.domain.prose import Field
 from app.kernel.actor import auditor, board, office, permission
 
 SEE_STATEMENTS = permission("statements.see", office, board, auditor)
@@ -42,16 +43,6 @@ EXHIBITS = {
     Kind.INTERIM: _OF_THE_BOOKS,
     Kind.PLAN: ("budget", "contributions", "planned"),
 }
-
-
-@dataclass(frozen=True, slots=True)
-class Field:
-    """What prose may hold as ``{{name}}``; ``value`` is None while the figure is not known."""
-
-    name: str
-    explanation: str
-    value: str | None
-    source: str = ""  # where a missing value is entered, unless that goes without saying
 
 
 @dataclass(frozen=True, slots=True)

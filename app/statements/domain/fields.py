@@ -5,9 +5,9 @@ from collections.abc import Iterable, Iterator, Mapping
 from app.books.domain.outcome import whole_kronor
 from app.figures.domain.exhibits import Table
 from app.figures.domain.goals import summary
+from app.figures.domain.prose import Field
 from app.figures.domain.showing import number, percent, share
 from app.kernel.money import HARD_SPACE, kronor
-from app.statements.domain import Field
 from app.statements.domain.checks import LAST_YEAR, Cells
 from app.statements.domain.initiatives import Participation
 from app.statements.domain.operations import DEVIATION

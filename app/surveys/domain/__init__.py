@@ -57,6 +57,11 @@ SENTENCES = {
     "paste.number": "”{cell}” är inget antal. Klistra in hela tal, inte procent.",
 }
 MOST_ANSWERS = 10
+_BAD = re.compile(
+    r"\b(?:nej|aldrig|sällan|inte|ej|ing(?:en|et|a)|dålig|missnöjd|sämre|sämst|svår|otrygg|lågt?)"
+    r"(?:t|a)?\b",
+    re.IGNORECASE,
+)
 _NO_GRADE = re.compile(
     r"\b(?:vet (?:ej|inte)|(?:ej|inte) (?:aktuell|relevant|tillämp)|ingen (?:uppfattning|åsikt)"
     r"|(?:vill|kan) (?:ej|inte) (?:svara|bedöma|uppge|ta ställning)|minns (?:ej|inte)|avstår)",
@@ -182,6 +187,12 @@ def is_overdue(last_day: date | None, today: date) -> bool:
 def questions_to(group: str, questions: Sequence[Question]) -> list[Question]:
     """Return a group's questions, in their order."""
     return [one for one in questions if one.group == group]
+
+
+def seems_best_first(answers: Sequence[str]) -> bool:
+    """Say whether answers end with a bad one, as "Ja, Delvis, Nej" does; it may be meant so."""
+    graded = [one for one in answers if not _NO_GRADE.search(one)]
+    return bool(graded and _BAD.search(graded[-1]) and not _BAD.search(graded[0]))
 
 
 def check_question(question: Question, others: Sequence[Question]) -> None:

@@ -160,8 +160,15 @@ def test_a_public_initiative_tells_what_accepted_reports_say(db_session, new_cli
     row = reporting.save(db_session, version=0, answers=answers, **which)
     reporting.send(db_session, version=row.version_id, **which)
     # Those who ended in all initiatives, less this one's, would tell the other's three.
-    assert "Avslutade dolt" in everybody.get(f"/resultat/2017/insats.{found.id}").words
+    for page in (f"/resultat/2017/insats.{found.id}", f"/beviljade-insatser/{found.id}"):
+        assert "Avslutade dolt" in everybody.get(page).words
 
     mark = Confidentiality("OSL 26 kap. 1 §", "Förbundet", date(2017, 8, 21))
     registry.mark_case(db_session, actor=office, case_id=found.case_id, mark=mark)
     assert found.name not in everybody.get("/resultat").words
+
+
+def test_more_answers_than_people_asked_are_named(db_session, client, office):
+    closed_survey(db_session, office, 2016, Stora=(15, 34, 0, 0), Lilla=(3, 12, 0, 0))
+
+    assert "pågående, Stora: 34 har svarat, men bara 30" in client.get(YEAR).words

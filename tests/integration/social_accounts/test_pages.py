@@ -126,6 +126,23 @@ def test_a_goal_gets_the_figure_and_the_words_of_the_years_reworded_question(
     )
 
 
+def test_the_prose_holds_fields_and_a_typed_per_cent_is_pointed_out(client, send, db_session):
+    goal = add(send, db_session, "Alla har en plan", "persons", "70")
+    send(f"{goal}/resultat", result="77 av 104 deltagare")
+    field = f"{{{{mal.{goal.rpartition('/')[2]}}}}}"
+    assert field in client.get(f"{YEAR}/inledning").words
+
+    page = send(f"{YEAR}/inledning", text=f"År {{{{ar}}}} hade {field} en plan, alltså 77 %.")
+    assert "År 2016 hade 77 av 104 deltagare (74 %) en plan" in page.words
+    assert "Inledningen: Skrivet för hand: 77 %" in page.words
+
+    area = f"{YEAR}/omraden/{queries.plan(db_session, 2016).areas[0].id}"
+    send(area, text="Vi nådde {{deltagare}}.")
+    assert "inget värde för {{deltagare}}" in client.post(f"{YEAR}/gor-slutligt").words
+    send(area, text="{{mal}}")
+    assert "är slutliga" in send(f"{YEAR}/gor-slutligt").words
+
+
 def test_next_year_starts_with_the_goals_but_not_their_results(client, send, db_session):
     goal = add(send, db_session, "Fyra möten", "number", "4")
     send(f"{goal}/resultat", result="3", comment="Ett ställdes in.")
@@ -316,6 +333,12 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     assert "Inga exempel" in send(f"{path}/ta-bort").words
     log = [(one.sentence, one.details) for one in db_session.scalars(select(AuditEntry))]
     assert not [text for text in EXAMPLE.values() if text in str(log)]
+
+
+def test_nobody_is_asked_where_there_is_nobody(client, send):
+    path = send(f"{YEAR}/goda-exempel/nytt", **EXAMPLE).request.path
+
+    assert "ingen som kan läsa" in client.post(f"{path}/be-om-lasning").words
 
 
 def test_a_colleague_is_asked_before_the_chair(client, new_client, sign_in, send, db_session):

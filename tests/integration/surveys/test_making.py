@@ -179,6 +179,15 @@ def test_those_who_do_not_know_are_never_counted_as_the_best_answer(db_session, 
     assert "Den har inget nyckeltal" in send(client, address, positive="0", **typed).words
 
 
+@pytest.mark.parametrize("answers", ["Ja\nDelvis\nNej", "Mycket bra\nBra\nDåligt\nMycket dåligt"])
+def test_the_best_answer_first_is_refused_unless_it_is_meant(db_session, client, director, answers):
+    address = f"{survey_page(surveys.drafted(db_session, director))}/grupp/staff/fraga/ny"
+    typed = {"text": "Har du ont?", "scale": "own", "answers": answers}
+
+    assert "Ordningen är rätt" in send(client, address, **typed).words
+    assert "Frågan är sparad" in send(client, address, in_order="y", **typed).words
+
+
 def test_the_key_figure_can_be_corrected_after_the_opening_but_not_the_words(
     db_session, client, director, link
 ):

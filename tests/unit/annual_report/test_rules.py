@@ -7,13 +7,14 @@ from datetime import date
 
 import pytest
 
-from app.annual_report.domain import DocumentState, Kind, composing, journey, life, outline, prose
+from app.annual_report.domain import DocumentState, Kind, composing, journey, life, outline
 from app.annual_report.domain.composing import Draft, Written
 from app.annual_report.domain.life import Meaning, Signatory
 from app.annual_report.domain.outline import Annex
-from app.figures.domain import keeping
+from app.figures.domain import keeping, prose
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Signer, Table, Unit
-from app.statements.domain import Fault, Field, Lack, Statements
+from app.figures.domain.prose import Field
+from app.statements.domain import Fault, Lack, Statements
 
 FIELDS = {
     "resultat": Field("resultat", "Årets resultat", "423 486 kr"),

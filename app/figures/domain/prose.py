@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from difflib import get_close_matches
 
 from app.kernel.words import listed
-from app.statements.domain import Field
 
 _FIELD = re.compile(r"\{\{([^{}\n]{0,80})\}\}")
 # A field has its unit, so one that is typed after it is not printed again.
@@ -22,6 +21,16 @@ _TYPED = re.compile(
     re.IGNORECASE,
 )
 _MOST_NAMED = 5
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """What prose may hold as ``{{name}}``; ``value`` is None while the figure is not known."""
+
+    name: str
+    explanation: str
+    value: str | None
+    source: str = ""  # where a missing value is entered, unless that goes without saying
 
 
 def _name(written: str) -> str:
