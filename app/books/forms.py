@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from flask_wtf.file import FileField, FileRequired
-from wtforms import BooleanField, RadioField, SelectField
+from wtforms import BooleanField, Field, RadioField, SelectField
 from wtforms.fields.choices import SelectChoice  # type: ignore[attr-defined]  # stubs are older
-from wtforms.validators import NumberRange, Optional
+from wtforms.validators import Optional, ValidationError
 
 from app.books.domain import CHART_WORDS, Chart, charts, checks
 from app.books.domain.ledger import dimension_of
@@ -20,7 +20,14 @@ from app.kernel.forms import Day, Form, Money, Text, Version, Whole, chosen_id
 
 _PLANNED = "budget:"
 _ANY = [Optional()]
-_NOT_NEGATIVE = [Optional(), NumberRange(0, message="Skriv det utan minus.")]
+
+
+def _not_negative(_form: Form, field: Field) -> None:
+    if field.data and field.data < 0:
+        raise ValidationError("Skriv det utan minus.")
+
+
+_NOT_NEGATIVE = [Optional(), _not_negative]
 
 
 class FileForm(Form):
@@ -225,7 +232,11 @@ class TypedYearForm(ActForm):
     result = Money(TYPED_WORDS["result"], _ANY, description="Ett underskott skrivs med minus.")
     equity = Money(TYPED_WORDS["equity"], _ANY, description="Vid årets slut, med årets resultat.")
     assets = Money(TYPED_WORDS["assets"], _NOT_NEGATIVE, description="Ger soliditeten.")
-    staff = Whole(TYPED_WORDS["staff"], _NOT_NEGATIVE)
+    staff = Whole(
+        TYPED_WORDS["staff"],
+        _NOT_NEGATIVE,
+        description="Personer vid årets slut, inte årsarbetare.",
+    )
 
     def figures(self) -> dict[str, int | None]:
         """Return what was typed; reports print costs with either sign."""

@@ -207,6 +207,13 @@ def in_use_to(session: Session, day: date | None) -> Book | None:
     return session.scalar(select(Book).filter_by(state=BookState.IN_USE, ends_on=day))
 
 
+def same_in_use(session: Session, found: Book) -> Book | None:
+    """Return a book in use that was read from the very same file."""
+    return session.scalars(
+        select(Book).filter_by(state=BookState.IN_USE, sha256=found.sha256)
+    ).first()
+
+
 def waiting(session: Session, year: int) -> Book | None:
     """Return the latest file of a year that has been read and is not used yet."""
     asked = _waiting(first=date(year, 1, 1), last=date(year, 12, 31))

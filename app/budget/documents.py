@@ -11,6 +11,7 @@ from app.association.domain import letterhead
 from app.budget import queries
 from app.budget.domain.sharing import Request, Standing
 from app.budget.models import Budget, BudgetYear, ContributionYear
+from app.budget.queries import outlook
 from app.documents.engine import prose
 from app.figures.domain.exhibits import Chapter, Paper, Table
 from app.kernel import clock
@@ -25,14 +26,17 @@ def _case_number(year: BudgetYear | None) -> str:
 def budget_paper(session: Session, row: Budget) -> Paper:
     """Return a version with the members' contributions."""
     plan = queries.plan_of(session, row)
+    equity = None if plan.adopted else outlook.equity(session, plan)
     parts: list[str | Table | None] = [
         row.comment,
+        queries.revision(session, plan),
         plan.table,
+        equity.words if equity else None,
         queries.contributions_table(session, row.year),
     ]
     return Paper(
         kind="Budget",
-        title=f"Budget {row.year}",
+        title=f"{plan.kind} {row.year}",
         subtitle=f"med plan för {row.year + 1}–{row.year + 2}",
         state=capfirst(plan.words),
         day=row.decided_on or clock.today(),
@@ -55,13 +59,15 @@ def views_paper(session: Session, year: int) -> Paper:
 
 
 def request_context(
-    session: Session, found: ContributionYear, member: Standing, request: Request, ore: int
+    session: Session, found: ContributionYear, member: Standing, request: Request, by: str
 ) -> dict[str, Any]:
     """Return the data of one member's letter, in the vocabulary of MEDLEMSBIDRAG."""
-    every = queries.standings(found)
+    every, (ore, _) = queries.standings(found), request.asked[member.member_id]
     decided = queries.adopted_words(session, found.year)
+    head = letterhead(association.get_association(session))
     return {
-        "forbund": letterhead(association.get_association(session)),
+        "forbund": head,
+        "fragor": ", ".join(filter(None, [by or "Kansliet", head["telefon"], head["epost"]])),
         "dokumenttyp": "Begäran",
         "organ": "Kansliet",
         "datum": clock.today().isoformat(),

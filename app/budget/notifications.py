@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -26,6 +27,10 @@ def _attached(file: FileVersion) -> list[dict[str, str]]:
     return [{"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}]
 
 
+def _contact(said: Mapping[str, Any]) -> str:
+    return f"Frågor besvaras av {said.get('fragor', 'kansliet')}."
+
+
 def mail_request(
     session: Session, found: ContributionYear, entry: ContributionEntry, file: FileVersion
 ) -> None:
@@ -36,7 +41,7 @@ def mail_request(
         f"{found.giro.lower()} senast den {said['senast']} och märk betalningen "
         f"”{said['referens']}”."
     )
-    more = "Begäran är bifogad som Word-dokument."
+    more = f"Begäran är bifogad som Word-dokument. {_contact(said)}"
     letter = _to_member(said["mottagare"], entry.sent_to, said["rubrik"], text, more)
     queue_letter(session, letter, found, _attached(file))
 
@@ -53,7 +58,7 @@ def mail_reminder(
         f"{kronor(ore)} av ert bidrag för {found.year} skulle ha betalats senast den "
         f"{said['senast']}, men har inte kommit in. Betala till {found.giro.lower()} och märk "
         f"betalningen ”{said['referens']}”.",
-        "Har ni redan betalat kan ni bortse från det här. Vår begäran är bifogad.",
+        f"Bortse från det här om ni redan har betalat. Begäran är bifogad. {_contact(said)}",
     )
     queue_letter(session, letter, found, _attached(file))
 

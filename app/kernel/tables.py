@@ -103,6 +103,8 @@ def _packed(content: bytes) -> list[Sheet]:
         raise UnreadableError("Filen är skadad och går inte att öppna. Spara den igen.") from error
     if "xl/workbook.xml" in parts:
         raise UnreadableError("Arbetsboken är för stor. Spara bara bladet med listan.")
+    if parts.keys() & {"word/document.xml", "content.xml"}:
+        raise UnreadableError(f"Filen är ett dokument av annat slag. {_SAVE_AS}")
     raise UnreadableError(f"Filen är packad eller ingen tabell. Packa upp den. {_SAVE_AS}")
 
 

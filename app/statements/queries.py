@@ -13,7 +13,7 @@ from app.books.domain.outcome import Outcome
 from app.budget import queries as budget
 from app.budget.domain.outlook import Column
 from app.budget.domain.plan import Plan
-from app.budget.queries.outlook import outlook
+from app.budget.queries.outlook import equity, outlook
 from app.economy.models import Payment, PaymentPart
 from app.figures.domain.exhibits import Chart, Table
 from app.followup.models import Initiative
@@ -317,6 +317,9 @@ def _plan(session: Session, year: int) -> Statements:
             "planned": (operations.planned(years, _names(session)),),
         }
         ore = years[0].operations(plan.lines)
+        if left := equity(session, plan):
+            exhibits["budget"] += (left.words,)
+            lacks += [Lack(left.warning, f"/budget/{year}", stops=False)] if left.warning else []
     else:
         lacks.append(Lack(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
     if contributions := budget.contributions_table(session, year):

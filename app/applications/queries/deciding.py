@@ -512,7 +512,7 @@ def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
     """Return the §§ that the decided sums of some years are made of, the oldest first."""
     ore = cast(func.sum(GrantLine.ore), BigInteger)
     statement = (
-        _standing()
+        standing_grants()
         .with_only_columns(GrantLine.year, Application, ore)
         .where(GrantLine.year.in_(years))
         .group_by(Application.id)
@@ -525,7 +525,8 @@ def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
     ]
 
 
-def _standing() -> Select[*tuple[Any, ...]]:
+def standing_grants() -> Select[*tuple[Any, ...]]:
+    """Return the statement of what is granted and not declined, by year (rule FRAME)."""
     return (
         _granted()
         .join(Application, Application.id == ApplicationDecision.application_id)
@@ -582,7 +583,7 @@ def frame_facts(
 
 def _decided(session: Session) -> dict[int, int]:
     """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
-    found = _sums(session, _standing())
+    found = _sums(session, standing_grants())
     for year, ore in (one for answer in never_used(session) for one in answer):
         found[year] = found.get(year, 0) - ore
     return found

@@ -79,7 +79,7 @@ _WORDS = {
     "individual": r"individ|insats|köp av (?:huvud)?verksamhet",
     "audit": r"revis",
     "accounting": r"redovisning|bokföring|ekonomitjänst",
-    "board": r"styrelse",
+    "board": r"styrelse|förtroendeval",
     "education": r"utbildning|konferens",
     "rent": r"lokal",
     "administration": r"\badm|^kansli\w*$",
@@ -131,6 +131,8 @@ def fitting(ledger: Ledger, key: str, lines: Mapping[str, Line]) -> list[Line]:
 def suggested_line(ledger: Ledger, chart: Chart, key: str, lines: Mapping[str, Line]) -> str | None:
     """Return the key of a line; an object gets one by its name only."""
     section, name = section_of(ledger, chart, key), ledger.names.get(key, "").lower()
+    if section is Section.RECEIVABLES and "koncernkonto" in name:  # a kommun is the bank
+        return Section.CASH.value
     if not dimension_of(key):
         numbered = _by_number(chart, key)
         return line_by_name(name, section, lines) or (numbered.key if numbered else None)
@@ -177,9 +179,10 @@ def says_direction(ledger: Ledger, key: str) -> bool:
 
 
 def suggested_initiative(name: str, initiatives: Mapping[K, str]) -> K | None:
-    """Return the one initiative that is called as the account or object is, or is named in it."""
+    """Return the one initiative that is called as the account or object is, wholly or in part."""
     said = _stems(name)
     stems = {key: _stems(one) for key, one in initiatives.items()}
     found = [key for key, own in stems.items() if own == said]
     found = found or [key for key, own in stems.items() if own and own < said]
+    found = found or [key for key, own in stems.items() if said and said < own]
     return found[0] if len(found) == 1 else None

@@ -127,6 +127,11 @@ def read(content: bytes) -> Ledger:
             if row == len(lines) and error.code == "books.record":
                 raise DomainError("books.cut_off", where=f"mitt i rad {row}") from error
             raise
+    if re.match("(?i)#PSALDO|#OUB", lines[-1]):  # the balances cannot tell that such a line is cut
+        reader.ledger.remarks.append(
+            f"Filen slutar utan radslut på rad {len(lines)} och kan vara avklippt. Kontrollera "
+            "beloppen per projekt, eller be om filen igen."
+        )
     return reader.finished()
 
 

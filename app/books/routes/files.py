@@ -41,6 +41,8 @@ def bring() -> Answer:
             brought = services.read(file.filename, file.read(), keep=form.keep.data)
             with db.transaction() as session:
                 book = services.add(session, actor=acting(), brought=brought)
+            if same := queries.same_in_use(db.session(), book):
+                flash(f"Samma fil är redan inläst, och används som {same.called}.", "warning")
             return _onwards(book)
     return _index(form)
 

@@ -127,9 +127,9 @@ def _forecast(entry: Entry, *, closed: bool) -> Post:
 
 def _left(entry: Entry) -> Iterator[Post]:
     """Yield the budget, less what is spoken for: granted, paid and booked are the same kronor."""
-    words = {Column.GRANTED: "beviljat", Column.BOOKED: "bokfört"}
-    if entry.line.section is Section.INCOME:  # the books spread a contribution over the months
-        words = {Column.PAID: "inbetalt"} if entry.of(Column.PAID) else {Column.BOOKED: "bokfört"}
+    is_income = entry.line.section.sign < 0
+    first = {Column.PAID: "inbetalt"} if is_income else {Column.GRANTED: "beviljat"}
+    words = first | {Column.BOOKED: "bokfört"}
     yield Post(entry.item, Column.LEFT, "Budget", entry.sum(Column.BUDGET) or 0)
     known = {column: ore for column in words if (ore := entry.sum(column)) is not None}
     if known:
@@ -288,8 +288,8 @@ class Outlook:
         remark = (
             "Beviljat, utbetalt och bokfört är samma pengar i olika skeden och läggs inte ihop. "
             "Kvar är budgeten minus det högsta av beviljat och bokfört. För medlemsbidrag står "
-            "det beslutade under Beviljat och det inbetalda under Utbetalt, och Kvar är det som "
-            "inte har kommit in."
+            "det beslutade under Beviljat och det inbetalda under Utbetalt, och Kvar är budgeten "
+            "minus det högsta av inbetalt och bokfört."
         )
         columns = ("Post", *COLUMN_WORDS.values())
         return Table("economy", f"Ekonomi {self.year}, kronor", columns, rows, remark)

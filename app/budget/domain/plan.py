@@ -194,6 +194,11 @@ class Plan:
         return self.state is BudgetState.ADOPTED
 
     @property
+    def kind(self) -> str:
+        """Return what its document and its item on an agenda are called."""
+        return "Reviderad budget" if self.number > 1 else "Budget"
+
+    @property
     def words(self) -> str:
         """Return "version 1, fastställd 2026-11-20, § 45"."""
         state = f"fastställd {self.decided_on}, {self.reference}" if self.adopted else "förslag"
@@ -292,19 +297,6 @@ class Plan:
 
 def _row(key: str, label: str, years: Iterable[int], weight: Weight = Weight.PLAIN) -> Row:
     return Row(key, label, tuple(map(amount, years)), weight)
-
-
-def shortfalls(plan: Plan, granted: Amounts) -> Iterator[tuple[int, str]]:
-    """Yield the years in which a version has less than is granted, each with a sentence."""
-    for at, year in enumerate(plan.years):
-        if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
-            frame = f"men budgetens ram är {kronor(plan.frame(year))}"
-            yield year, f"{kronor(taken)} är redan beviljat för {year}, {frame}."
-    for item, (ore, *_) in () if plan.adopted else granted.items():
-        has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
-        if has < ore:
-            own = f"{kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"
-            yield plan.year, f"{item.name} har beviljats {kronor(ore)} för året, men har {own}."
 
 
 def rolled(before: Plan, year: int) -> dict[Item, tuple[int, ...]]:

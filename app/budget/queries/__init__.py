@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import Any, TypeVar
 
-from sqlalchemy import case, func, null, select, union, union_all
-from sqlalchemy.orm import Session
+from sqlalchemy import Integer, case, cast, extract, func, null, select, union, union_all
+from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.domain import hash_token
 from app.applications.models import ApplicationDecision, GrantLine
@@ -17,7 +18,7 @@ from app.association.models import MemberOrganisation
 from app.books import queries as books
 from app.books.domain.lines import Line
 from app.books.models import Book
-from app.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing
+from app.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
 from app.budget.domain.plan import BudgetState, Item, Plan
 from app.budget.domain.sharing import EntryKind, Member, Standing
 from app.budget.models import (
@@ -36,6 +37,8 @@ from app.kernel.errors import NotFound
 from app.registry.domain import MeetingAhead
 from app.registry.services import meetings_ahead
 
+R = TypeVar("R")
+
 
 def known_year(year: int) -> int:
     """Return a year that can have a budget; raises NotFound."""
@@ -47,16 +50,35 @@ def known_year(year: int) -> int:
 def years(session: Session, *also: int) -> list[int]:
     """Return the years that have something to show, and those around this one; latest first."""
     this = clock.today().year
-    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
-    asked = union(select(Budget.year), select(ContributionYear.year), granted)
-    booked = (day.year for day in session.scalars(select(Book.ends_on).distinct()) if day)
-    found = {*session.scalars(asked), *booked, this - 1, this, this + 1, *also}
+    found = {*db.rows(session, _years()).scalars(), this - 1, this, this + 1, *also}
     return sorted((one for one in found if FIRST_YEAR <= one <= this + YEARS_AHEAD), reverse=True)
+
+
+@db.prepared
+def _years() -> db.Statement:
+    granted = select(GrantLine.year).join(ApplicationDecision).where(IN_EFFECT)
+    booked = select(cast(extract("year", Book.ends_on), Integer)).where(Book.ends_on.is_not(None))
+    return union(select(Budget.year), select(ContributionYear.year), granted, booked)
+
+
+@db.prepared
+def _of_year(kind: Any, *, year: int) -> db.Statement:
+    """Return the rows of a year with all that hangs on them, in one statement."""
+    entries = joinedload(ContributionYear.contributions).joinedload(Contribution.entries)
+    parts = {Budget: [joinedload(Budget.lines)], ContributionYear: [entries]}
+    return select(kind).filter_by(year=year).options(*parts.get(kind, ()))
+
+
+def _rows(session: Session, kind: type[R], year: int) -> Sequence[R]:
+    def ask() -> Sequence[R]:
+        return db.ask(session, _of_year(kind, year=year)).scalars().unique().all()
+
+    return db.remembered(session, f"{kind.__name__} {year}", ask)
 
 
 def budget_year(session: Session, year: int) -> BudgetYear | None:
     """Return the row of a year, once a budget has been begun."""
-    return session.scalar(select(BudgetYear).filter_by(year=year))
+    return next(iter(_rows(session, BudgetYear, year)), None)
 
 
 def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
@@ -66,30 +88,28 @@ def year_of_case(session: Session, case_id: int) -> BudgetYear | None:
 
 def versions(session: Session, year: int) -> Sequence[Budget]:
     """Return a year's versions, the latest first; only the latest can be open."""
-    return session.scalars(select(Budget).filter_by(year=year).order_by(Budget.number.desc())).all()
+    return sorted(_rows(session, Budget, year), key=lambda one: -one.number)
 
 
 def version(session: Session, year: int, number: int) -> Budget:
     """Return one version; raises NotFound."""
-    return db.required(session.scalar(select(Budget).filter_by(year=year, number=number)))
+    return db.required(next((one for one in versions(session, year) if one.number == number), None))
 
 
 def open_version(session: Session, year: int) -> Budget | None:
     """Return the version that is not yet adopted."""
-    asked = select(Budget).where(Budget.year == year, Budget.state != BudgetState.ADOPTED)
-    return session.scalar(asked)
+    return next((one for one in versions(session, year) if not one.decided_on), None)
 
 
 def adopted(session: Session, year: int, *, by: date = date.max) -> Budget | None:
     """Return the version that holds, or that held on a day."""
-    asked = select(Budget).where(Budget.year == year, Budget.decided_on <= by)
-    return session.scalar(asked.order_by(Budget.number.desc()).limit(1))
+    every = versions(session, year)
+    return next((one for one in every if one.decided_on and one.decided_on <= by), None)
 
 
-def latest_until(session: Session, year: int, *, adopted_only: bool = True) -> Budget | None:
-    """Return the latest version of a year, or else of the nearest year before it."""
-    asked = select(Budget).where(Budget.year <= year)
-    asked = asked.filter_by(state=BudgetState.ADOPTED) if adopted_only else asked
+def latest_until(session: Session, year: int) -> Budget | None:
+    """Return the version that holds for a year, or else for the nearest year before it."""
+    asked = select(Budget).where(Budget.year <= year).filter_by(state=BudgetState.ADOPTED)
     return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
 
 
@@ -110,6 +130,13 @@ def plan(session: Session, year: int, *, newest: bool = False) -> Plan | None:
     every = versions(session, year)
     held = [one for one in every if newest or one.state is BudgetState.ADOPTED]
     return plan_of(session, (held or every)[0]) if every else None
+
+
+def revision(session: Session, found: Plan) -> Table | None:
+    """Return what a version changes in the one before it."""
+    if found.number == 1:
+        return None
+    return weighing.changes(plan_of(session, version(session, found.year, found.number - 1)), found)
 
 
 def adopted_words(session: Session, year: int) -> str:
@@ -185,7 +212,7 @@ def members(session: Session, year: int) -> list[Member]:
 
 def contribution_year(session: Session, year: int) -> ContributionYear | None:
     """Return a year's contributions, once they have been shared out."""
-    return session.scalar(select(ContributionYear).filter_by(year=year))
+    return next(iter(_rows(session, ContributionYear, year)), None)
 
 
 def nearest_contributions(session: Session, year: int) -> ContributionYear | None:
@@ -245,7 +272,7 @@ def addresses(session: Session, *, money: bool = False) -> dict[int, str]:
 
 def consultation(session: Session, year: int) -> Consultation | None:
     """Return the samråd about a year's budget."""
-    return session.scalar(select(Consultation).filter_by(year=year))
+    return next(iter(_rows(session, Consultation, year)), None)
 
 
 def consulted_plan(session: Session, found: Consultation) -> Plan:

@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import Any, Self
 
-from sqlalchemy import BigInteger, cast, func, select, union_all
-from sqlalchemy.orm import Session
+from sqlalchemy import BigInteger, Label, cast, func, select, union_all
+from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.applications.domain import Direction
-from app.applications.models import Application
+from app.applications.models import Application, GrantLine
 from app.applications.queries import deciding
 from app.books import queries as books
 from app.books.domain.lines import INDIVIDUAL, RESULTS, STRUCTURAL, Line, Section
@@ -20,14 +21,16 @@ from app.budget.domain import outlook as rules
 from app.budget.domain.outlook import Column, Outlook, Post
 from app.budget.domain.plan import FRAME_LINES, YEARS, Item, Plan
 from app.budget.domain.sharing import EntryKind
+from app.budget.domain.weighing import Equity
 from app.economy.domain import KIND_WORDS
 from app.economy.models import LineChange, Payment, PaymentPart, PaymentRequest
 from app.figures.domain import Measure
 from app.figures.models import Figure, FigureBatch
 from app.followup.models import Initiative, InitiativeExtension
-from app.kernel import clock
+from app.kernel import clock, db
 from app.reports.models import ProgressReport, ReportVersion
 
+_Posts = Iterator[tuple[int, Post]]  # each with its year
 _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way
 
 
@@ -42,88 +45,123 @@ class _Initiatives:
     by_id: Mapping[int, Item]
     by_application: Mapping[int, Item]
 
-    def of(self, application: Application) -> Item:
+    def of(self, grant: Any) -> Item:
         """Return the row of a grant; before its agreement is signed it has only a name."""
-        found = self.by_application.get(application.id)
         return (
-            found
-            or self.by_application.get(application.extends_id or 0)
-            or Item(_line(application.direction), application.name)
+            self.by_application.get(grant.id)
+            or self.by_application.get(grant.extends_id or 0)
+            or Item(_line(grant.direction), grant.name)
         )
 
 
-def _initiatives(session: Session) -> _Initiatives:
+@db.prepared
+def _signed() -> db.Statement:
     signed = union_all(
         select(Initiative.id.label("initiative_id"), Initiative.application_id),
         select(InitiativeExtension.initiative_id, InitiativeExtension.application_id),
     ).subquery()
-    rows = session.execute(
-        select(Initiative.id, Initiative.name, Initiative.direction, signed.c.application_id).join(
-            signed, signed.c.initiative_id == Initiative.id
-        )
-    ).all()
-    by_id = {row.id: Item(_line(row.direction), row.name, row.id) for row in rows}
-    return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows})
+    asked = select(Initiative.id, Initiative.name, Initiative.direction, signed.c.application_id)
+    return asked.join(signed, signed.c.initiative_id == Initiative.id)
 
 
-def _granted(session: Session, year: int, known: _Initiatives) -> Iterator[Post]:
+def _initiatives(session: Session) -> _Initiatives:
+    def ask() -> _Initiatives:
+        rows = db.rows(session, _signed()).all()
+        by_id = {row.id: Item(_line(row.direction), row.name, row.id) for row in rows}
+        return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows})
+
+    return db.remembered(session, "rows of initiatives", ask)
+
+
+def _sum(ore: InstrumentedAttribute[int]) -> Label[int]:
+    return cast(func.sum(ore), BigInteger).label("ore")
+
+
+@db.prepared
+def _grants(*, years: Sequence[int]) -> db.Statement:
+    one, ore = Application, _sum(GrantLine.ore)
+    said = one.id, one.extends_id, one.direction, one.name, one.paragraph_label, one.decided_on
+    return (
+        deciding.standing_grants()
+        .with_only_columns(GrantLine.year, ore, *said)
+        .where(GrantLine.year.in_(years))
+        .group_by(one.id)
+        .having(ore != 0)
+        .order_by(one.decided_on, one.id)
+    )
+
+
+@db.prepared
+def _given_back(*, years: Sequence[int]) -> db.Statement:
+    back = select(LineChange).filter_by(target=None, struck_on=None)
+    return back.where(LineChange.year.in_(years)).order_by(LineChange.id)
+
+
+def _granted(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
     """Yield what the frame counts as decided: the §§, less what has gone back (rule FRAME)."""
-    for row in deciding.decided_for(session, [year]):
-        one = row.application
-        href = f"/ansokningar/{one.id}"
-        text = f"Beslut {one.paragraph_label}"
-        yield Post(known.of(one), Column.GRANTED, text, row.ore, one.decided_on, href)
-    back = select(LineChange).filter_by(year=year, target=None, struck_on=None)
-    for change in session.scalars(back.order_by(LineChange.id)):
-        item, href = known.by_id[change.initiative_id], _money_page(change.initiative_id)
-        yield Post(item, Column.GRANTED, change.name, -change.ore, change.made_on, href)
+    for row in db.rows(session, _grants(years=years)):
+        text, href = f"Beslut {row.paragraph_label}", f"/ansokningar/{row.id}"
+        yield row.year, Post(known.of(row), Column.GRANTED, text, row.ore, row.decided_on, href)
+    for back in db.ask(session, _given_back(years=years)).scalars():
+        item, href = known.by_id[back.initiative_id], _money_page(back.initiative_id)
+        yield back.year, Post(item, Column.GRANTED, back.name, -back.ore, back.made_on, href)
 
 
 def _money_page(initiative_id: int) -> str:
     return f"/insatser/{initiative_id}/pengar"
 
 
-def _paid(session: Session, year: int, known: _Initiatives) -> Iterator[Post]:
-    """Yield the payments of the year's grants, whenever they were made."""
-    ore = cast(func.sum(PaymentPart.ore), BigInteger).label("ore")
-    rows = session.execute(
-        select(Payment.initiative_id, Payment.kind, Payment.paid_on, PaymentRequest.number, ore)
-        .join(PaymentPart, PaymentPart.payment_id == Payment.id)
+@db.prepared
+def _payments(*, years: Sequence[int]) -> db.Statement:
+    ore, year = _sum(PaymentPart.ore), PaymentPart.year
+    return (
+        select(
+            year, ore, Payment.initiative_id, Payment.kind, Payment.paid_on, PaymentRequest.number
+        )
+        .join_from(Payment, PaymentPart, PaymentPart.payment_id == Payment.id)
         .outerjoin(PaymentRequest, PaymentRequest.id == Payment.request_id)
-        .where(PaymentPart.year == year, Payment.paid_on.is_not(None), Payment.struck_on.is_(None))
-        .group_by(Payment.id, PaymentRequest.number)
+        .where(year.in_(years), Payment.paid_on.is_not(None), Payment.struck_on.is_(None))
+        .group_by(year, Payment.id, PaymentRequest.number)
         .having(ore != 0)
         .order_by(Payment.paid_on, Payment.id)
     )
-    for row in rows:
+
+
+def _paid(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
+    """Yield the payments of the years' grants, whenever they were made."""
+    for row in db.rows(session, _payments(years=years)):
         text = f"Rekvisition {row.number}" if row.number else KIND_WORDS[row.kind]
         item, href = known.by_id[row.initiative_id], _money_page(row.initiative_id)
-        yield Post(item, Column.PAID, text, row.ore, row.paid_on, href)
+        yield row.year, Post(item, Column.PAID, text, row.ore, row.paid_on, href)
 
 
-def _said(session: Session, year: int, known: _Initiatives) -> Iterator[Post]:
-    """Yield what each sent report expects of the whole year, or says was used; the latest last."""
-    last = date(year, 12, 31)
-    closes = (ProgressReport.ends_on >= last) | (
-        ProgressReport.final & (ProgressReport.ends_on >= Initiative.ends_on)
-    )
+@db.prepared
+def _reported(*, last_days: Sequence[date]) -> db.Statement:
+    report, last = ProgressReport, Figure.ends_on
+    closes = (report.ends_on >= last) | (report.final & (report.ends_on >= Initiative.ends_on))
     telling = ((Figure.measure == Measure.USED) & closes) | (
         (Figure.measure == Measure.FORECAST) & ~closes
     )
-    ore = cast(func.sum(Figure.value), BigInteger).label("ore")
-    rows = session.execute(
-        select(ProgressReport.initiative_id, FigureBatch.source, FigureBatch.given_at, ore)
-        .join(Initiative, Initiative.id == ProgressReport.initiative_id)
-        .join(ReportVersion, ReportVersion.report_id == ProgressReport.id)
+    return (
+        select(
+            report.initiative_id, last, FigureBatch.source, FigureBatch.given_at, _sum(Figure.value)
+        )
+        .join_from(report, Initiative, Initiative.id == report.initiative_id)
+        .join(ReportVersion, ReportVersion.report_id == report.id)
         .join(FigureBatch, FigureBatch.id == ReportVersion.batch_id)
         .join(Figure, Figure.batch_id == FigureBatch.id)
-        .where(Figure.ends_on == last, telling)
-        .group_by(ProgressReport.id, FigureBatch.id)
-        .order_by(ProgressReport.number, FigureBatch.id)
+        .where(last.in_(last_days), telling)
+        .group_by(last, report.id, FigureBatch.id)
+        .order_by(report.number, FigureBatch.id)
     )
-    for row in rows:
+
+
+def _said(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
+    """Yield what each sent report expects of a whole year, or says was used; the latest last."""
+    for row in db.rows(session, _reported(last_days=[date(year, 12, 31) for year in years])):
         item, day = known.by_id[row.initiative_id], clock.day_of(row.given_at)
-        yield Post(item, Column.SAID, f"{row.source.lower()}, inskickad {day}", row.ore, day)
+        text = f"{row.source.lower()}, inskickad {day}"
+        yield row.ends_on.year, Post(item, Column.SAID, text, row.ore, day)
 
 
 def _budgeted(plan: Plan | None, known: _Initiatives) -> Iterator[Post]:
@@ -163,50 +201,67 @@ def _booked(outcome: Outcome | None, known: _Initiatives) -> Iterator[Post]:
         yield Post(item, Column.BOOKED, text, post.ore, href=href)
 
 
-def _own_posts(session: Session, year: int, known: _Initiatives) -> list[Post]:
-    """Return the posts that are neither the budget's nor the books'."""
-    return [
-        *_contributed(session, year),
-        *_granted(session, year, known),
-        *_paid(session, year, known),
-        *_said(session, year, known),
-    ]
+@dataclass(frozen=True, slots=True)
+class Money:
+    """What is known of the money of some years, asked for once."""
+
+    session: Session
+    known: _Initiatives
+    lines: Mapping[str, Line]
+    own: Mapping[int, Sequence[Post]]  # the posts that are neither the budget's nor the books'
+    booked: Mapping[int, Outcome]
+
+    @classmethod
+    def of(cls, session: Session, *years: int) -> Self:
+        """Ask for some years."""
+        known = _initiatives(session)
+        own = {year: list(_contributed(session, year)) for year in years}
+        for source in (_granted, _paid, _said):
+            for year, post in source(session, years, known):
+                own[year].append(post)
+        return cls(session, known, books.lines(session), own, books.outcomes(session, years))
+
+    def outlook(self, year: int, plan: Plan | None = None) -> Outlook:
+        """Return one of them, by the budget that holds unless another is given."""
+        outcome, plan = self.booked.get(year), plan or queries.plan(self.session, year)
+        posts = [*_budgeted(plan, self.known), *self.own[year], *_booked(outcome, self.known)]
+        booked_to = outcome.ends_on if outcome else None
+        return rules.outlook(year, posts, self.lines, booked_to, plan.words if plan else "")
+
+    def hindsight(self, year: int) -> str:
+        """Say how wrong the forecast of the year before was at the same time of year, if known."""
+        today, before = clock.today(), year - 1
+        if before >= today.year:
+            return ""
+        leap = (today.month, today.day) == (2, 29)
+        day = date(before, *((today.month, today.day - leap) if year == today.year else _INTERIM))
+        then = queries.adopted(self.session, before, by=day)
+        budget = _budgeted(queries.as_plan(then, self.lines) if then else None, self.known)
+        return rules.hindsight(self.outlook(before), [*budget, *self.own[before]], self.lines, day)
 
 
-def _whole(
-    session: Session, year: int, known: _Initiatives, own: Sequence[Post], lines: Mapping[str, Line]
-) -> Outlook:
-    outcome, plan = books.outcome(session, year), queries.plan(session, year)
-    posts = [*_budgeted(plan, known), *own, *_booked(outcome, known)]
-    booked_to = outcome.ends_on if outcome else None
-    return rules.outlook(year, posts, lines, booked_to, plan.words if plan else "")
-
-
-def outlook(session: Session, year: int) -> Outlook:
+def outlook(session: Session, year: int, plan: Plan | None = None) -> Outlook:
     """Return a year's money: budget, granted, paid, booked, forecast and remainder."""
-    known = _initiatives(session)
-    return _whole(session, year, known, _own_posts(session, year, known), books.lines(session))
-
-
-def hindsight(session: Session, year: int) -> str:
-    """Say how wrong the forecast of the year before was at the same time of year, if known."""
-    today, before = clock.today(), year - 1
-    if before >= today.year:
-        return ""
-    leap = (today.month, today.day) == (2, 29)
-    day = date(before, *((today.month, today.day - leap) if year == today.year else _INTERIM))
-    known, lines = _initiatives(session), books.lines(session)
-    own, then = _own_posts(session, before, known), queries.adopted(session, before, by=day)
-    budget = _budgeted(queries.as_plan(then, lines) if then else None, known)
-    return rules.hindsight(_whole(session, before, known, own, lines), [*budget, *own], lines, day)
+    return Money.of(session, year).outlook(year, plan)
 
 
 def granted(session: Session, year: int) -> dict[Item, tuple[int, ...]]:
     """Return what each initiative is granted for a year and the two after it."""
-    known = _initiatives(session)
     found: dict[Item, list[int]] = {}
-    for at in YEARS:
-        for post in _granted(session, year + at, known):
-            row = next((one for one in found if one.is_same(post.item)), post.item)
-            found.setdefault(row, [0 for _ in YEARS])[at] += post.ore
+    for own, post in _granted(session, [year + at for at in YEARS], _initiatives(session)):
+        row = next((one for one in found if one.is_same(post.item)), post.item)
+        found.setdefault(row, [0 for _ in YEARS])[own - year] += post.ore
     return {item: tuple(years) for item, years in found.items() if any(years)}
+
+
+def equity(session: Session, plan: Plan) -> Equity | None:
+    """Return what a version does to eget kapital, when last year's is known or can be expected."""
+    last = plan.year - 1
+    known = books.key_figures(session, (last - 1, last))
+    if (closed := known[last].equity) is not None:
+        return Equity(plan, closed, expected=False)
+    booked = books.outcome(session, last)
+    opened = booked.equity - booked.result if booked else known[last - 1].equity
+    if opened is None:
+        return None
+    return Equity(plan, opened + outlook(session, last).result(), expected=True)

@@ -5,7 +5,7 @@ from dataclasses import replace
 from flask import Blueprint, render_template, url_for
 
 from app.budget import queries
-from app.budget.domain.outlook import COLUMN_WORDS, Column, Sum
+from app.budget.domain.outlook import COLUMN_WORDS, Sum
 from app.budget.forms import TieForm
 from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.queries import outlook
@@ -37,17 +37,14 @@ def year(year: int) -> Answer:
 
 def _page(year: int) -> Answer:
     session, around = db.session(), of_year("outlook.year", year)
-    found = outlook.outlook(session, year)
-
-    def href(row: str, column: Column) -> str:
-        return url_for("outlook.row", year=year, key=row, _anchor=column)
-
+    money = outlook.Money.of(session, year - 1, year)
+    found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
     shown = {one.item.initiative_id for one in found.entries}
     return render_template(
         "budget/outlook.html",
         found=found,
-        money=found.table(href),
-        hindsight=outlook.hindsight(session, year),
+        money=found.table(lambda row, column: f"{rows}{row}#{column}"),
+        hindsight=money.hindsight(year),
         unknown=[one for one in economy.payments_missing(session) if one.id in shown],
         **around,
     )
@@ -94,8 +91,8 @@ def _row_page(year: int, found: Sum, form: TieForm) -> Answer:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> Answer:
     """Give the table, and on a second sheet all that it is made of."""
-    session = db.session()
-    found = outlook.outlook(session, queries.known_year(year))
+    money = outlook.Money.of(db.session(), year - 1, queries.known_year(year))
+    found = money.outlook(year)
     title, table = f"Budgetuppföljning {year}", found.table()
-    remark = " ".join([found.sources, table.remark, outlook.hindsight(session, year)]).strip()
+    remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
     return as_excel(title, replace(table, caption=title, remark=remark), found.grounds)

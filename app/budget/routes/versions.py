@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from datetime import date, timedelta
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.budget import documents, forms, queries
-from app.budget.domain import pasting
+from app.budget.domain import pasting, weighing
 from app.budget.domain import plan as rules
 from app.budget.domain.plan import BudgetState, Plan
 from app.budget.models import Budget
@@ -91,17 +91,33 @@ def _page(year: int, row: Budget | None = None) -> Answer:
         this_year=clock.today().year,
         meetings=[one for answer in standing for one in answer if one.held_on >= since],
         consulted=queries.consultation(session, year),
-        cautions=list(_cautions(session, plan)) if row is every[0] else [],
+        revision=queries.revision(session, plan),
         places=registry.places_of(session, acting(), {v.cited for v in every if v.adopted_by_id}),
         events=history.events(session, found),
         **around,
+        **(_weighed(session, plan) if row is every[0] else {"cautions": (), "equity": None}),
     )
 
 
-def _cautions(session: Session, plan: Plan) -> Iterator[dict[str, str]]:
-    """Yield where a version differs from what is decided elsewhere."""
-    for year, text in rules.shortfalls(plan, outlook.granted(session, plan.year)):
-        yield {"text": text, "href": url_for("outlook.year", year=year), "kind": "warning"}
+def _weighed(session: Session, plan: Plan) -> dict[str, Any]:
+    """Return what should be known of the latest version: its equity, and what speaks against it."""
+    equity = None if plan.adopted else outlook.equity(session, plan)
+    cautions = [
+        {"text": text, "href": url_for(endpoint, year=year), "kind": "warning"}
+        for text, endpoint, year in _cautions(session, plan)
+    ]
+    if equity and equity.warning:
+        cautions.append({"text": equity.warning, "kind": "warning"})
+    return {"cautions": cautions, "equity": equity}
+
+
+def _cautions(session: Session, plan: Plan) -> Iterator[tuple[str, str, int]]:
+    """Yield where a version differs from what is decided or booked, with the page that shows it."""
+    for year, text in weighing.shortfalls(plan, outlook.granted(session, plan.year)):
+        yield text, "outlook.year", year
+    if plan.number > 1 and not plan.adopted:
+        for text in weighing.overspent(outlook.outlook(session, plan.year, plan)):
+            yield text, "outlook.year", plan.year
     decided = sum(one.decided for one in queries.contributions(session, plan.year))
     if decided != plan.contributions() and (decided or not plan.adopted):
         text = (
@@ -110,8 +126,7 @@ def _cautions(session: Session, plan: Plan) -> Iterator[dict[str, str]]:
             if decided
             else f"Medlemmarnas bidrag för {plan.year} är inte fördelade."
         )
-        href = url_for("contributions.year", year=plan.year)
-        yield {"text": text, "href": href, "kind": "warning"}
+        yield text, "contributions.year", plan.year
 
 
 @pages.post("/<int:year>")
@@ -189,8 +204,9 @@ def propose(year: int, number: int) -> Answer:
     ):
         return see_done("Budgeten står på dagordningen.", ".show", year=year, number=number)
     plan = queries.plan_of(session, row)
+    consulted = queries.consultation(session, year)
     return form.rendered(
-        "budget/propose.html", row=row, plan=plan, consulted=queries.consultation(session, year)
+        "budget/propose.html", row=row, plan=plan, consulted=consulted, **_weighed(session, plan)
     )
 
 
@@ -209,7 +225,8 @@ def enter(year: int, number: int) -> Answer:
     ):
         done = f"Budgeten är införd som fastställd, och ramen för {year} följer den."
         return see_done(done, ".show", year=year, number=number)
-    return form.rendered("budget/enter.html", row=row, plan=queries.plan_of(db.session(), row))
+    plan = queries.plan_of(db.session(), row)
+    return form.rendered("budget/enter.html", row=row, plan=plan, **_weighed(db.session(), plan))
 
 
 _ACTS: dict[str, tuple[str, Callable[..., None]]] = {

@@ -67,7 +67,7 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
         background.append(f"Förslaget har varit på samråd. {said}")
     matter = AgendaMatter(
         case_id,
-        f"{'Reviderad budget' if row.number > 1 else 'Budget'} för {row.year}",
+        f"{plan.kind} för {row.year}",
         "\n\n".join(filter(None, [*background, plan.in_short])),
         clauses=(row.clause,),
         papers=tuple(papers),

@@ -136,7 +136,7 @@ def _ask(
     asking: Request,
 ) -> None:
     member, (ore, row.email) = queries.standing(found, row), asking.asked[row.member_id]
-    context = documents.request_context(session, found, member, asking, ore)
+    context = documents.request_context(session, found, member, asking, actor.name if actor else "")
     file = registry.register_document(
         session,
         MEDLEMSBIDRAG,

@@ -23,6 +23,7 @@ from app.kernel.actor import Actor
 
 _WRITTEN = read("budgets")
 _RAISED = 150_000_00
+_LOWERED = {Item(INDIVIDUAL, "Samverkansteamen"): (4_100_000_00,) * 3}  # or equity would not last
 
 
 def keep_budgets(session: Session, actor: Actor, today: date) -> None:
@@ -40,7 +41,9 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
     _go_on(_Desk(session, actor, today.year), today)
     with at(today - timedelta(days=16)):
         following = _Desk(session, actor, today.year + 1)
-        following.draft(outlook.granted(session, following.year), _WRITTEN["later"]["comment"])
+        following.draft(
+            outlook.granted(session, following.year) | _LOWERED, _WRITTEN["later"]["comment"]
+        )
         following.consult()
 
 

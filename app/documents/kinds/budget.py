@@ -17,6 +17,7 @@ MEDLEMSBIDRAG = DocumentKind(
         "senast": need("Sista dag att betala."),
         "konto": need("Förbundets konto: ”Bankgiro 670-6600”."),
         "referens": need("Det som betalningen ska märkas med."),
+        "fragor": need("Vem som svarar på frågor, med förbundets telefon och e-post."),
         "beslutet": may("Beslutet om årets budget, när den är fastställd."),
         "meddelande": prose("Kansliets egna ord till medlemmarna."),
         "bidrag": need("Medlemmens bidrag för hela året."),

@@ -174,3 +174,30 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
     desk.fill(row)
     assert "Välj" in desk.fill(row, same_as="Något annat").words
     assert cells(desk.fill(row, same_as=""), "Summa insatser")[4] == "185 000"
+
+
+def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):
+    desk.draft(2017, rent="12 000")
+    desk.enter(2017)
+    book(desk, date(2017, 6, 30))
+
+    page = desk.draft(2017, rent="100")
+
+    assert cells(page, "Lokalhyra") == ["12 000", "100", "−11 900"]
+    told = "Lokalhyra har 100 kr i budgeten, men 5 000 kr är redan bokfört"
+    assert told in " ".join(desk.client.get("/budget/2017/2/beslut").words.split())
+
+
+@pytest.mark.parametrize(
+    ("ends_on", "opening"),
+    [(date(2016, 12, 31), "är 48 000 kr"), (date(2016, 6, 30), "prognosen vara 48 000 kr")],
+)
+def test_a_draft_tells_what_becomes_of_the_equity(desk, ends_on, opening):
+    book(desk, ends_on)
+
+    told = " ".join(desk.draft(2017, frame="150 000", state="100 000", rent="").words.split())
+
+    assert (
+        f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017" in told
+    )
+    assert "tar det egna kapitalet slut 2017" in told

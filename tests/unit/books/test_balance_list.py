@@ -131,6 +131,7 @@ def test_the_period_is_read_from_the_title(title, day):
         (PLAIN + "\n" * 20_000, "mer än 20 000 rader"),
         (workbook(Blad=PLAIN + "\n" * 20_000 + "x"), "mer än 20 000 rader"),
         (workbook(Blad=PLAIN)[:-40], "skadad"),
+        (zipped("word/document.xml", b""), "dokument av annat slag"),
         (zipped("bok.se", b"#FLAGGA 0"), "Packa upp den"),
         (zipped("xl/workbook.xml", b" " * 11_000_000), "Arbetsboken är för stor"),
         (bytes.fromhex("d0cf11e0a1b11ae1"), "äldre format"),

@@ -79,7 +79,7 @@ def test_accounts_are_text_of_any_length():
     ],
 )
 def test_an_object_is_a_part_of_its_account_and_is_counted_once(records):
-    found = read(sie(PROJECT + OPEN + records))
+    found = read(sie(f"{PROJECT}{OPEN}{records}\n"))
 
     assert found.years[0].parts == {"6:1": {"4010": 50_000}}
     assert (found.years[0].results["4010"], found.called("6:1")) == (70_000, "1 Vägen vidare")
@@ -209,3 +209,8 @@ def test_a_file_that_ends_before_its_results_and_balances_by_chance_is_told_of()
 
 def test_a_checksum_that_was_never_opened_is_left():
     assert read(sie(OPEN + "#KSUMMA 1")).checksum is None
+
+
+@pytest.mark.parametrize(("end", "remarks"), [("", 1), ("\n", 0)])
+def test_a_file_that_ends_within_a_projects_amount_is_remarked_on(end, remarks):
+    assert len(read(sie(f"{OPEN}#PSALDO 0 201606 4010 {{6 1}} 12{end}")).remarks) == remarks

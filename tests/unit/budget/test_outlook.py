@@ -38,7 +38,7 @@ def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
     assert found["Individinriktade insatser, ej fördelat"] == "200 – – – 0 200"
     assert found["Lokalhyra"] == "50 – – 30 50 20"
     assert found["Summa kostnader"] == "550 250 100 150 300 270"
-    assert found["Driftbidrag från staten"] == "600 590 300 400 590 300"
+    assert found["Driftbidrag från staten"] == "600 590 300 400 590 200"
     assert found["Resultat"] == "50 – – 245 285 –"
 
 

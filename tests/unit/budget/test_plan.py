@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, all_lines, member_line
-from app.budget.domain import pasting
+from app.budget.domain import pasting, weighing
 from app.budget.domain import plan as rules
 from app.budget.domain.plan import BudgetState, Item, Plan
 from app.kernel.errors import DomainError
@@ -178,6 +178,8 @@ def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
     draft = rules.Plan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES, ["Samordnare"])
 
     assert (draft.for_initiatives(), draft.frame()) == (1_200_00, 300_00)
-    over, lacking = (text for _, text in rules.shortfalls(draft, granted))
+    over, lacking = (text for _, text in weighing.shortfalls(draft, granted))
     assert ("ram är 300" in over, "ingen egen rad" in lacking) == (True, True)
-    assert not [*rules.shortfalls(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)]
+    assert not [
+        *weighing.shortfalls(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)
+    ]

@@ -1,0 +1,81 @@
+"""What the board should know of a version: what it changes, lacks and leaves. Pure, in öre."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from itertools import accumulate
+
+from app.books.domain.lines import Section
+from app.books.domain.outcome import whole_kronor
+from app.budget.domain import amount
+from app.budget.domain.outlook import Column, Outlook
+from app.budget.domain.plan import NOTHING, Amounts, Plan, in_order
+from app.figures.domain.exhibits import Row, Table, Weight
+from app.kernel.money import kronor
+from app.kernel.words import listed
+
+
+def shortfalls(plan: Plan, granted: Amounts) -> Iterator[tuple[int, str]]:
+    """Yield the years in which a version has less than is granted, each with a sentence."""
+    for at, year in enumerate(plan.years):
+        if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
+            frame = f"men budgetens ram är {kronor(plan.frame(year))}"
+            yield year, f"{kronor(taken)} är redan beviljat för {year}, {frame}."
+    for item, (ore, *_) in () if plan.adopted else granted.items():
+        has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
+        if has < ore:
+            own = f"{kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"
+            yield plan.year, f"{item.name} har beviljats {kronor(ore)} för året, men har {own}."
+
+
+def overspent(found: Outlook) -> Iterator[str]:
+    """Yield the costs of which more is booked than a budget has for them."""
+    for one in found.entries:
+        has, booked = one.sum(Column.BUDGET) or 0, whole_kronor(one.sum(Column.BOOKED) or 0) * 100
+        if one.line.section is Section.COST and 0 < has < booked:
+            spent = f"{kronor(booked)} är redan bokfört"
+            yield f"{one.label} har {kronor(has)} i budgeten, men {spent}."
+
+
+def changes(before: Plan, now: Plan) -> Table:
+    """Return the rows that a version changes in its own year, and what becomes of the result."""
+    rows = [
+        Row(item.key, item.label(now.lines), tuple(map(amount, (old, new, new - old))))
+        for item in in_order({*before.amounts, *now.amounts}, now.lines)
+        if (old := before.amounts.get(item, NOTHING)[0])
+        != (new := now.amounts.get(item, NOTHING)[0])
+    ]
+    results = before.result(), now.result(), now.result() - before.result()
+    rows.append(Row("resultat", "Resultat", tuple(map(amount, results)), Weight.SUM))
+    columns = ("Post", f"Version {before.number}", f"Version {now.number}", "Ändring")
+    return Table("revision", f"Det här ändras för {now.year}, kronor", columns, tuple(rows))
+
+
+@dataclass(frozen=True, slots=True)
+class Equity:
+    """Eget kapital when a version's year begins, and after each of its three years."""
+
+    plan: Plan
+    opening: int
+    expected: bool  # by last year's forecast, since its books are not whole
+
+    @property
+    def _closing(self) -> dict[int, int]:
+        results = map(self.plan.result, self.plan.years)
+        _, *after = accumulate(results, initial=whole_kronor(self.opening) * 100)
+        return dict(zip(self.plan.years, after, strict=True))
+
+    @property
+    def words(self) -> str:
+        """Return it in two sentences."""
+        verb = "beräknas enligt prognosen vara" if self.expected else "är"
+        after = listed(f"{kronor(ore)} efter {year}" for year, ore in self._closing.items())
+        return (
+            f"Det egna kapitalet {verb} {kronor(whole_kronor(self.opening) * 100)} när "
+            f"{self.plan.year} börjar. Med budgeten och planen blir det {after}."
+        )
+
+    @property
+    def warning(self) -> str:
+        """Say in which year it is used up, if it is."""
+        used_up = [year for year, ore in self._closing.items() if ore < 0]
+        return f"Med den här budgeten tar det egna kapitalet slut {used_up[0]}." if used_up else ""
