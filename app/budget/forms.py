@@ -12,7 +12,15 @@ from wtforms.validators import InputRequired
 from app.books.domain.lines import Line
 from app.budget.domain import SENTENCES, pasting, sharing
 from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
-from app.budget.domain.plan import FRAME_LINES, MOST_ROWS, YEARS, Amounts, Item, folded
+from app.budget.domain.plan import (
+    FRAME_LINES,
+    MOST_ROWS,
+    YEARS,
+    Amounts,
+    Item,
+    folded,
+    is_contribution,
+)
 from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, Request, Standing
 from app.economy.domain import GIROS
 from app.kernel import clock, reading
@@ -116,9 +124,12 @@ class BudgetForm(ActForm):
         rows: dict[tuple[str, bool], str] = {}
         for row in pasted.rows:
             item = None if row.odd else known.get(folded(row.label))
+            likely = pasting.likely(row, self.items, self.lines)
+            if item is None and likely and is_contribution(likely.line):
+                item = likely  # a member has one row, whatever it is called
             if item is None and (row.label, row.odd) not in rows:
                 new = rows[row.label, row.odd] = f"new-{free}"
-                likely, free = pasting.likely(row, self.items, self.lines), free + 1
+                free += 1
                 typed[f"{new}-name"] = row.label
                 typed[f"{new}-line"] = _choice(likely) if likely else ""
             for at, ore in row.amounts.items():
@@ -187,6 +198,17 @@ class TieForm(Form):
     """What a row of the budget is called by a § or in the books."""
 
     same_as = SelectField("Är samma insats som", default="")
+
+
+class ForecastForm(Form):
+    """What the office expects of a row."""
+
+    ore = Money(
+        "Prognos för hela året", description="Utan minustecken. Lämna tomt, så räknar Klubba."
+    )
+    why = Text(
+        "Vad den bygger på", limit=_MESSAGE, description="Syns för styrelsen och revisorerna."
+    )
 
 
 class ProposeForm(ActForm):

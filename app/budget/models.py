@@ -104,6 +104,29 @@ class BudgetLine(Base):
         return Item(self.line, self.name, self.initiative_id, self.same_as)
 
 
+class OwnForecast(Base):
+    """What the office expects of a row for a whole year; the latest holds."""
+
+    __tablename__ = "own_forecast"
+    __table_args__ = (CheckConstraint("ore >= 0", name="sign"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    year: Mapped[int] = mapped_column(index=True)
+    line: Mapped[str]
+    name: Mapped[str]
+    initiative_id: Mapped[int | None] = mapped_column(
+        ForeignKey("initiative.id", ondelete="SET NULL"), index=True
+    )
+    ore: Mapped[int] = mapped_column(BigInteger)
+    why: Mapped[str]
+    made_on: Mapped[date]
+
+    @property
+    def item(self) -> Item:
+        """Return the row."""
+        return Item(self.line, self.name, self.initiative_id)
+
+
 class ContributionYear(Base):
     """What the members give in one year together, and how it is shared."""
 

@@ -125,6 +125,9 @@ SENTENCES = {
         "Intäkter minus kostnader är {left}, så det skiljer {difference}. Kontrollera beloppen, "
         "och att ett underskott har minustecken."
     ),
+    "books.typed_thousands": (
+        "Menas tusental kronor? Skriv då tkr efter varje belopp, till exempel {typed} tkr."
+    ),
     "books.unconfirmed": "Svara först på vilket år bokföringen gäller.",
     "books.unplaced": "Alla konton med belopp måste ha en rad innan bokföringen kan användas.",
     "books.needs_line": "Konto {key} måste ha en rad, eftersom bokföringen används.",

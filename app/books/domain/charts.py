@@ -83,7 +83,7 @@ _WORDS = {
     "education": r"utbildning|konferens",
     "rent": r"lokal",
     "administration": r"\badm|^kansli\w*$",
-    "staff": r"^(?:personal|löner?)$",
+    "staff": r"^(?:personal|löner?|förbundschef)$",
     "vat": r"moms",
     "suppliers": r"leverantör",
     "prepaid": r"förutbetal\w+ (?:bidrag|intäkt)",

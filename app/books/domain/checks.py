@@ -15,6 +15,7 @@ from app.kernel.money import kronor
 
 FIRST_YEAR = 2004  # of the law that the associations are founded on
 _FINANCIAL = 10  # interest and the like are never more than a tenth of the income
+_IN_THOUSANDS = 50_000_00  # no association has a year that small, and few have one of 50 mkr
 MOST_ACCOUNTS, MOST_OBJECTS = 1000, 500
 
 
@@ -141,6 +142,10 @@ def check_typed(typed: KeyFigures) -> None:
     if typed.equity is not None and typed.assets is not None and typed.equity > typed.assets:
         over = kronor(typed.equity - typed.assets)
         raise DomainError("books.equity_over_assets", field="equity", difference=over)
+    largest = max(one or 0 for one in (typed.income, typed.cost, typed.assets))
+    if 0 < largest < _IN_THOUSANDS:
+        field = "income" if typed.income else "cost" if typed.cost else "assets"
+        raise DomainError("books.typed_thousands", field=field, typed=kronor(largest, unit=False))
     if typed.income and typed.cost and typed.result:
         left = typed.income - typed.cost
         if abs(typed.result - left) > typed.income // _FINANCIAL:

@@ -41,6 +41,8 @@ SENTENCES = {
         "Raden ”{row}” har fler än tre belopp. Ta med rubrikraden med årtalen när du kopierar."
     ),
     "budget.paste_amount": "Raden ”{row}”: {why}",
+    "forecast.low": "Prognosen gäller hela året och kan inte vara lägre än det bokförda, {least}.",
+    "forecast.why": "Skriv vad bedömningen bygger på.",
     "contribution.total": "Skriv ett belopp över noll i hela kronor.",
     "contribution.members": (
         "Förbundet behöver ha staten, en region och en kommun som medlemmar. Lägg till dem under "

@@ -33,7 +33,7 @@ from app.kernel.words import day_words
 
 
 class Column(StrEnum):
-    """A column of the table; an owner's own forecast has none, and counts in Prognos."""
+    """A column of the table; what an owner or the office expects has none, but gives Prognos."""
 
     BUDGET = "budget"
     GRANTED = "beviljat"
@@ -42,6 +42,7 @@ class Column(StrEnum):
     FORECAST = "prognos"
     LEFT = "kvar"
     SAID = "rapporterat"
+    JUDGED = "bedomt"
 
 
 COLUMN_WORDS = {
@@ -52,6 +53,7 @@ COLUMN_WORDS = {
     Column.FORECAST: "Prognos",
     Column.LEFT: "Kvar",
 }
+_TWICE = "Justering: bokfört utan insats, räknat på två rader"
 COSTS, RESULT = "kostnader", "resultat"
 
 
@@ -75,6 +77,11 @@ class Entry:
     line: Line
     label: str
     posts: list[Post] = field(default_factory=list)
+
+    @property
+    def is_real(self) -> bool:
+        """Say whether something is granted or booked on it."""
+        return bool(self.of(Column.GRANTED) or self.of(Column.BOOKED))
 
     def of(self, column: Column) -> list[Post]:
         """Return the posts of one cell."""
@@ -105,6 +112,8 @@ def _entries(posts: Iterable[Post], lines: Mapping[str, Line]) -> list[Entry]:
 def _expected(entry: Entry) -> tuple[int, str]:
     """Return what a row will come to before the books are asked, and why."""
     granted, said = entry.sum(Column.GRANTED), entry.of(Column.SAID)
+    if judged := entry.of(Column.JUDGED):
+        return judged[-1].ore, f"Kansliets bedömning {judged[-1].day}: {judged[-1].text}"
     if granted is not None and said and said[-1].ore < granted:
         return said[-1].ore, f"Huvudmannens besked: {said[-1].text}"
     if granted is not None:
@@ -120,7 +129,7 @@ def _forecast(entry: Entry, *, closed: bool) -> Post:
     ore, why = _expected(entry)
     if closed:
         ore, why = booked or 0, "Det bokförda: hela året är inläst"
-    elif booked is not None and (booked > ore or not ore):
+    elif booked is not None and (booked > ore or not (ore or entry.of(Column.JUDGED))):
         ore, why = booked, "Det som redan är bokfört, eftersom det är mer än väntat"
     return Post(entry.item, Column.FORECAST, why, ore)
 
@@ -137,7 +146,9 @@ def _left(entry: Entry) -> Iterator[Post]:
         yield Post(entry.item, Column.LEFT, f"Minus {words[most]}", -known[most])
 
 
-def _count_once(entries: Sequence[Entry], column: Column, counted: Column, sign: int) -> None:
+def _counted_twice(
+    entries: Sequence[Entry], column: Column, counted: Column, sign: int
+) -> Iterator[Post]:
     """Even out what the books have on no initiative against initiatives that they do not name.
 
     Such initiatives stand in ``column`` with what they have in ``counted``: the same kronor.
@@ -149,8 +160,8 @@ def _count_once(entries: Sequence[Entry], column: Column, counted: Column, sign:
     for rest in (one for one in frame if not one.item.name):
         if (ore := min(unbooked, rest.sum(Column.BOOKED) or 0)) > 0:
             unbooked -= ore
-            text = "Bokfört utan insats, och redan räknat på insatsernas egna rader"
-            rest.posts.append(Post(rest.item, column, text, sign * ore))
+            text = "Bokfört utan insats, och antas gälla de insatser som saknar eget bokfört belopp"
+            yield Post(Item(rest.line.key, _TWICE), column, text, sign * ore)
 
 
 @dataclass(frozen=True, slots=True)
@@ -164,10 +175,16 @@ class Sum:
     columns: Sequence[Column] = tuple(COLUMN_WORDS)
 
     @property
+    def entry(self) -> Entry | None:
+        """Return the one thing that it is, unless it is a sum or a correction."""
+        plain = self.weight is Weight.PLAIN and self.label != _TWICE
+        return self.parts[0][0] if plain else None
+
+    @property
     def planned(self) -> Item | None:
         """Return the budget's row, if this is one initiative that the budget has by name only."""
-        own = self.posts(Column.BUDGET) if self.weight is Weight.PLAIN else ()
-        return next((post.item for _, post, _ in own if post.item.is_planned), None)
+        own = self.entry.of(Column.BUDGET) if self.entry else ()
+        return next((post.item for post in own if post.item.is_planned), None)
 
     def posts(self, column: Column) -> list[tuple[Entry, Post, int]]:
         """Return the posts of one cell, each with the öre that it counts for."""
@@ -201,7 +218,8 @@ class Outlook:
     @property
     def unbudgeted(self) -> list[str]:
         """Return the initiatives that are granted or booked, and that the budget has no row for."""
-        return [one.label for one in self.entries if one.item.name and not one.of(Column.BUDGET)]
+        named = (one for one in self.entries if one.item.name and one.is_real)
+        return [one.label for one in named if not one.of(Column.BUDGET)]
 
     @property
     def doubles(self) -> list[tuple[Entry, str]]:
@@ -209,7 +227,7 @@ class Outlook:
         alone = [
             one
             for one in self.entries
-            if one.item.is_planned and not (one.of(Column.GRANTED) or one.of(Column.BOOKED))
+            if one.item.is_planned and one.of(Column.BUDGET) and not one.is_real
         ]
         others = self.unbudgeted
         return [(one, name) for one in alone for name in others if are_alike(one.label, name)]
@@ -249,6 +267,8 @@ class Outlook:
                 found.append(Sum(COSTS, "Summa kostnader", costs))
         every = [(one, -one.line.section.sign) for one in self.entries]
         whole = (Column.BUDGET, Column.BOOKED, Column.FORECAST)
+        if not any(one.line.section is Section.INCOME for one in self.entries):
+            return found  # grants alone would look like a loss
         return [*found, Sum(RESULT, "Resultat", every, columns=whole)]
 
     @property
@@ -307,9 +327,11 @@ def outlook(
     closed = booked_to == date(year, 12, 31)
     for entry in entries:
         entry.posts += [_forecast(entry, closed=closed), *(_left(entry) if budget else ())]
-    _count_once(entries, Column.FORECAST, Column.FORECAST, -1)
-    if budget:
-        _count_once(entries, Column.LEFT, Column.GRANTED, 1)
+    twice = [
+        *_counted_twice(entries, Column.FORECAST, Column.FORECAST, -1),
+        *(_counted_twice(entries, Column.LEFT, Column.GRANTED, 1) if budget else ()),
+    ]
+    entries += _entries(twice, lines)
     return Outlook(year, entries, booked_to, closed, budget)
 
 
@@ -328,7 +350,7 @@ def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, Line], da
     way = f"{percent(off, abs(outcome))}{HARD_SPACE}% för {'hög' if expected > outcome else 'låg'}"
     verdict = f"Prognosen var {_kronor(off)} eller {way}." if off else "Prognosen stämde."
     return (
-        f"Med det som var känt den {day_words(day)} beräknades {what} det året bli "
+        f"Räknat på det som var känt den {day_words(day)} blir prognosen för {what} det året "
         f"{_kronor(expected)}. {came} blev {_kronor(outcome)}. {verdict}"
     )
 

@@ -168,7 +168,7 @@ def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> 
     near = [
         one for one in items if one.name and one.line in FRAME_LINES and are_alike(name, one.name)
     ]
-    if len(near) == 1:
+    if len(near) == 1 and not _INCOME.search(row.under):
         return near[0]
     if "insats" in row.under:
         return Item(STRUCTURAL if "struktur" in f"{row.under} {name}" else INDIVIDUAL)

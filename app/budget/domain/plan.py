@@ -254,6 +254,13 @@ class Plan:
         return [self.year + at for at in YEARS]
 
     @property
+    def planned_years(self) -> list[int]:
+        """Return those that somebody has filled in: grants and contributions come by themselves."""
+        own = [one for one in self.amounts if group_of(self.lines[one.line]) is Group.OWN]
+        rows = [self.amounts[one] for one in own or self.amounts]
+        return [self.year + at for at in YEARS if not at or any(one[at] for one in rows)]
+
+    @property
     def clause(self) -> str:
         """Return the att-sats that adopts this version and no other."""
         which = f" (version {self.number})" if self.number > 1 else ""
@@ -304,7 +311,7 @@ def rolled(before: Plan, year: int) -> dict[Item, tuple[int, ...]]:
 
     An initiative ends with the plan, and leaves its money to the rest of its line.
     """
-    last = max(at for at in YEARS if at == 0 or any(one[at] for one in before.amounts.values()))
+    last = before.planned_years[-1] - before.year
     found: dict[Item, list[int]] = {}
     for item, years in before.amounts.items():
         for at in YEARS:

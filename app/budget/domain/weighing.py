@@ -15,12 +15,18 @@ from app.kernel.words import listed
 
 
 def shortfalls(plan: Plan, granted: Amounts) -> Iterator[tuple[int, str]]:
-    """Yield the years in which a version has less than is granted, each with a sentence."""
+    """Yield the years in which a version and the grants do not meet, each with a sentence."""
     for at, year in enumerate(plan.years):
         if (taken := sum(one[at] for one in granted.values())) > plan.frame(year):
             frame = f"men budgetens ram är {kronor(plan.frame(year))}"
             yield year, f"{kronor(taken)} är redan beviljat för {year}, {frame}."
-    for item, (ore, *_) in () if plan.adopted else granted.items():
+    if plan.adopted:
+        return
+    awaited = (one for one in plan.amounts if one.is_planned and one.name not in plan.reserved)
+    if names := listed(one.name for one in awaited if not any(map(one.is_same, granted))):
+        how = "Det som ingen ska söka för kryssas i under Ändra beloppen."
+        yield plan.year, f"Pengarna till {names} räknas som fria att söka. {how}"
+    for item, (ore, *_) in granted.items():
         has = sum(years[0] for one, years in plan.amounts.items() if one.is_same(item))
         if has < ore:
             own = f"{kronor(has)} i budgeten" if has else "ingen egen rad i budgeten"

@@ -30,6 +30,7 @@ from app.budget.models import (
     ContributionEntry,
     ContributionYear,
     MemberView,
+    OwnForecast,
 )
 from app.figures.domain.exhibits import Chapter, Table
 from app.kernel import clock, db
@@ -147,14 +148,10 @@ def adopted_words(session: Session, year: int) -> str:
 
 def line_used(session: Session, key: str) -> str:
     """Return which budget has a line of the books, so that it is not removed; or nothing."""
-    year = session.scalar(select(func.max(Budget.year)).join(BudgetLine).filter_by(line=key))
-    sent = (
-        one
-        for one in session.scalars(select(Consultation))
-        for line, *_ in one.amounts
-        if line == key
+    planned = select(Budget.year).join(BudgetLine).where(BudgetLine.line == key)
+    year = min(
+        session.scalars(union(planned, select(OwnForecast.year).filter_by(line=key))), default=0
     )
-    year = year or next((one.year for one in sent), None)
     return f"budgeten för {year}" if year else ""
 
 

@@ -22,6 +22,7 @@ from app.budget.domain.outlook import Column, Outlook, Post
 from app.budget.domain.plan import FRAME_LINES, YEARS, Item, Plan
 from app.budget.domain.sharing import EntryKind
 from app.budget.domain.weighing import Equity
+from app.budget.models import OwnForecast
 from app.economy.domain import KIND_WORDS
 from app.economy.models import LineChange, Payment, PaymentPart, PaymentRequest
 from app.figures.domain import Measure
@@ -44,6 +45,7 @@ class _Initiatives:
 
     by_id: Mapping[int, Item]
     by_application: Mapping[int, Item]
+    paid_unknown: Sequence[Item]  # moved in, and nobody has said what was paid before
 
     def of(self, grant: Any) -> Item:
         """Return the row of a grant; before its agreement is signed it has only a name."""
@@ -60,7 +62,8 @@ def _signed() -> db.Statement:
         select(Initiative.id.label("initiative_id"), Initiative.application_id),
         select(InitiativeExtension.initiative_id, InitiativeExtension.application_id),
     ).subquery()
-    asked = select(Initiative.id, Initiative.name, Initiative.direction, signed.c.application_id)
+    one = Initiative
+    asked = select(one.id, one.name, one.direction, one.payments_missing, signed.c.application_id)
     return asked.join(signed, signed.c.initiative_id == Initiative.id)
 
 
@@ -68,7 +71,8 @@ def _initiatives(session: Session) -> _Initiatives:
     def ask() -> _Initiatives:
         rows = db.rows(session, _signed()).all()
         by_id = {row.id: Item(_line(row.direction), row.name, row.id) for row in rows}
-        return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows})
+        unknown = sorted({by_id[row.id] for row in rows if row.payments_missing})
+        return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows}, unknown)
 
     return db.remembered(session, "rows of initiatives", ask)
 
@@ -164,6 +168,22 @@ def _said(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts
         yield row.ends_on.year, Post(item, Column.SAID, text, row.ore, day)
 
 
+@db.prepared
+def _own_forecasts(*, years: Sequence[int]) -> db.Statement:
+    return select(OwnForecast).where(OwnForecast.year.in_(years)).order_by(OwnForecast.id)
+
+
+def own_forecasts(session: Session, *years: int) -> Sequence[OwnForecast]:
+    """Return what the office has expected of some years, the latest last."""
+    return db.ask(session, _own_forecasts(years=years)).scalars().all()
+
+
+def _judged(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
+    for one in own_forecasts(session, *years):
+        item = known.by_id.get(one.initiative_id or 0, one.item)
+        yield one.year, Post(item, Column.JUDGED, one.why, one.ore, one.made_on)
+
+
 def _budgeted(plan: Plan | None, known: _Initiatives) -> Iterator[Post]:
     if plan is None:
         return
@@ -209,21 +229,28 @@ class Money:
     known: _Initiatives
     lines: Mapping[str, Line]
     own: Mapping[int, Sequence[Post]]  # the posts that are neither the budget's nor the books'
-    booked: Mapping[int, Outcome]
+    booked: Mapping[date, Outcome]  # by the last day, in order
 
     @classmethod
     def of(cls, session: Session, *years: int) -> Self:
         """Ask for some years."""
         known = _initiatives(session)
         own = {year: list(_contributed(session, year)) for year in years}
-        for source in (_granted, _paid, _said):
+        for source in (_granted, _paid, _said, _judged):
             for year, post in source(session, years, known):
                 own[year].append(post)
-        return cls(session, known, books.lines(session), own, books.outcomes(session, years))
+        return cls(session, known, books.lines(session), own, books.periods(session, years))
 
-    def outlook(self, year: int, plan: Plan | None = None) -> Outlook:
-        """Return one of them, by the budget that holds unless another is given."""
-        outcome, plan = self.booked.get(year), plan or queries.plan(self.session, year)
+    def _booked_by(self, day: date) -> Outcome | None:
+        own = [one for end, one in self.booked.items() if end.year == day.year and end <= day]
+        return own[-1] if own else None
+
+    def outlook(
+        self, year: int, plan: Plan | None = None, outcome: Outcome | None = None
+    ) -> Outlook:
+        """Return one of them, by the budget that holds and the latest books, or those given."""
+        outcome = outcome or self._booked_by(date(year, 12, 31))
+        plan = plan or queries.plan(self.session, year)
         posts = [*_budgeted(plan, self.known), *self.own[year], *_booked(outcome, self.known)]
         booked_to = outcome.ends_on if outcome else None
         return rules.outlook(year, posts, self.lines, booked_to, plan.words if plan else "")
@@ -237,12 +264,15 @@ class Money:
         day = date(before, *((today.month, today.day - leap) if year == today.year else _INTERIM))
         then = queries.adopted(self.session, before, by=day)
         budget = _budgeted(queries.as_plan(then, self.lines) if then else None, self.known)
-        return rules.hindsight(self.outlook(before), [*budget, *self.own[before]], self.lines, day)
+        known = [*budget, *self.own[before], *_booked(self._booked_by(day), self.known)]
+        return rules.hindsight(self.outlook(before), known, self.lines, day)
 
 
-def outlook(session: Session, year: int, plan: Plan | None = None) -> Outlook:
+def outlook(
+    session: Session, year: int, plan: Plan | None = None, outcome: Outcome | None = None
+) -> Outlook:
     """Return a year's money: budget, granted, paid, booked, forecast and remainder."""
-    return Money.of(session, year).outlook(year, plan)
+    return Money.of(session, year).outlook(year, plan, outcome)
 
 
 def granted(session: Session, year: int) -> dict[Item, tuple[int, ...]]:

@@ -2,16 +2,15 @@
 
 from dataclasses import replace
 
-from flask import Blueprint, render_template, url_for
+from flask import Blueprint, render_template, request, url_for
 
 from app.budget import queries
-from app.budget.domain.outlook import COLUMN_WORDS, Sum
-from app.budget.forms import TieForm
+from app.budget.domain.outlook import COLUMN_WORDS, Column
+from app.budget.forms import ForecastForm, Sent, TieForm
 from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.queries import outlook
 from app.budget.routes import as_excel, of_year
-from app.budget.services import drafting
-from app.economy import queries as economy
+from app.budget.services import following
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
@@ -45,7 +44,7 @@ def _page(year: int) -> Answer:
         found=found,
         money=found.table(lambda row, column: f"{rows}{row}#{column}"),
         hindsight=money.hindsight(year),
-        unknown=[one for one in economy.payments_missing(session) if one.id in shown],
+        unknown=[one for one in money.known.paid_unknown if one.initiative_id in shown],
         **around,
     )
 
@@ -54,37 +53,65 @@ def _page(year: int) -> Answer:
 @requires(SEE_BUDGET)
 def row(year: int, key: str) -> Answer:
     """Show what each cell of a row is made of."""
-    return _row_page(year, *_row(year, key))
+    return _Row(year, key).page()
 
 
 @pages.post(_ROW)
 @requires(HANDLE_BUDGET)
 def tie(year: int, key: str) -> Answer:
     """Join a row of the budget with the initiative that it is, or part them again."""
-    found, form = _row(year, key)
-    name, same_as = db.required(found.planned).name, form.same_as.data
+    shown = _Row(year, key)
+    form, name = shown.tie_form(request.form), db.required(shown.row.planned).name
     if form.validate_on_submit() and form.does(
-        drafting.tie, actor=acting(), year=year, name=name, same_as=same_as
+        following.tie, actor=acting(), year=year, name=name, same_as=form.same_as.data
     ):
-        done = f"{name} räknas {f'ihop med {same_as}' if same_as else 'för sig'}."
-        return see_done(done, ".year", year=year)
-    return _row_page(year, found, form)
+        how = f"ihop med {form.same_as.data}" if form.same_as.data else "för sig"
+        return see_done(f"{name} räknas {how}.", ".year", year=year)
+    return shown.page(tie=form)
 
 
-def _row(year: int, key: str) -> tuple[Sum, TieForm]:
-    whole = outlook.outlook(db.session(), queries.known_year(year))
-    found = next((one for one in whole.rows if one.key == key and one.parts), None)
-    if found is None:
-        raise NotFound("Raden har inga belopp det året.")
-    tied = found.planned.same_as if found.planned else ""
-    form = TieForm(same_as=tied)
-    form.same_as.choices = {"": "Ingen annan"} | {n: n for n in (tied, *whole.unbudgeted) if n}
-    return found, form
+@pages.post(f"{_ROW}/prognos")
+@requires(HANDLE_BUDGET)
+def expect(year: int, key: str) -> Answer:
+    """Give a row the office's own forecast, or take it away."""
+    shown, form = _Row(year, key), ForecastForm()
+    entry, why = db.required(shown.row.entry), form.why.data or ""
+    if form.validate_on_submit() and form.does(
+        following.expect, actor=acting(), year=year, entry=entry, ore=form.ore.data, why=why
+    ):
+        return see_done(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
+    return shown.page(forecast=form)
 
 
-def _row_page(year: int, found: Sum, form: TieForm) -> Answer:
-    ties = acting().may(HANDLE_BUDGET) and found.planned and len(form.same_as.choices) > 1
-    return form.rendered("budget/row.html", year=year, row=found, columns=COLUMN_WORDS, ties=ties)
+class _Row:
+    """One row of a year, and the two things that the office can say of it."""
+
+    def __init__(self, year: int, key: str) -> None:
+        self.whole = outlook.outlook(db.session(), queries.known_year(year))
+        found = next((one for one in self.whole.rows if one.key == key and one.parts), None)
+        if found is None:
+            raise NotFound("Raden har inga belopp det året.")
+        self.row = found
+
+    def tie_form(self, sent: Sent = None) -> TieForm:
+        tied = self.row.planned.same_as if self.row.planned else ""
+        form, names = TieForm(sent, same_as=tied), filter(None, (tied, *self.whole.unbudgeted))
+        form.same_as.choices = {"": "Ingen annan"} | {one: one for one in names}
+        return form
+
+    def page(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> Answer:
+        entry, handles = self.row.entry, acting().may(HANDLE_BUDGET)
+        judged = entry.of(Column.JUDGED) if entry else ()
+        own = {"ore": judged[-1].ore, "why": judged[-1].text} if judged else {}
+        ties, expects = tie or self.tie_form(), forecast or ForecastForm(None, **own)
+        return (tie or expects).rendered(
+            "budget/row.html",
+            year=self.whole.year,
+            row=self.row,
+            columns=COLUMN_WORDS,
+            ties=handles and self.row.planned and len(ties.same_as.choices) > 1 and ties,
+            expects=handles and entry and not self.whole.closed and expects,
+        )
 
 
 @pages.get("/<int:year>/budgetuppfoljning.xlsx")

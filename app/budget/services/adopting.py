@@ -202,7 +202,12 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
     """
     row, had = queries.latest_until(session, year), deciding.frame_of(session, year)
     plan = queries.plan_of(session, row) if row else None
-    if plan and plan.year <= changed and (plan.year == year or plan.frame(year)):
+    if (
+        plan
+        and plan.year <= changed
+        and year in plan.planned_years
+        and (plan.year == year or plan.for_initiatives(year))
+    ):
         what = "Budget" if plan.year == year else "Plan i budget"
         ore, source = plan.frame(year), f"{what} {plan.year}, {plan.reference}, {plan.decided_on}"
     elif had and had.source.startswith((f"Budget {changed},", f"Plan i budget {changed},")):

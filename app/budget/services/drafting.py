@@ -183,16 +183,3 @@ def discard(session: Session, *, actor: Actor | None, row: Budget, version: int)
         raise DomainError("budget.consulted")
     session.delete(row)
     log(session, actor, year, "discarded", f"tog bort utkastet till version {row.number}")
-
-
-def tie(session: Session, *, actor: Actor | None, year: int, name: str, same_as: str) -> None:
-    """Say what a planned initiative is called elsewhere; no amount changes, so it needs no §."""
-    found = locked(session, year)
-    every = (line for one in queries.versions(session, year) for line in one.lines)
-    rows = [one for one in every if one.item.is_planned and one.name == name]
-    if all(one.same_as == same_as for one in rows):
-        return
-    for one in rows:
-        one.same_as = same_as
-    what = f"samma insats som {same_as}" if same_as else "en insats för sig"
-    log(session, actor, found, "tied", f"angav att budgetens rad {name} är {what}")

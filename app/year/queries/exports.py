@@ -141,13 +141,18 @@ def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.In
         return
     booked = Counter[str]()
     for post in filter(export_facts.is_effort, outcome.costs):
-        if post.object_name and not post.initiative_id:
+        if not post.initiative_id:
             booked[post.object_name] += post.ore
+    loose = booked.pop("", 0)
     for name, ore in sorted(booked.items()):
         facts = {"name": Fact(name, "Bokföringen."), "outcome": Fact(ore, of_books(outcome))}
         if plan and name in plan.by_name():
             facts["budget"] = Fact(plan.by_name()[name], f"Budgeten, {plan.words}.")
         yield exports.Initiative(f"p{crc32(name.encode())}", name, facts)
+    if loose:  # or the parts would not add up to the year's costs
+        others = frozenset(TOOLS["finsam"].blocks[INITIATIVE].fields) - {"outcome"}
+        fact = Fact(loose, "Bokfört utan insats. Fördela det på insatsernas utfall med Ändra.")
+        yield exports.Initiative("rest", "Inte fördelat på någon insats", {"outcome": fact}, others)
 
 
 def _described(session: Session, found: Initiative) -> Facts:

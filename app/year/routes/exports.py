@@ -121,5 +121,6 @@ def excel(year: int, name: str) -> Answer:
     found = queries.export(db.session(), name, known_year(year))
     title = f"{TOOLS[name].title} {year}".replace(":", "")
     table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
-    content = figures.as_workbook(title, [replace(table, remark=TOOLS[name].unverified)])
+    remark = " ".join([*(text for text, _ in found.lacks), TOOLS[name].unverified])
+    content = figures.as_workbook(title, [replace(table, remark=remark)])
     return download(content, filename=f"{title}.xlsx", media_type=XLSX)

@@ -314,7 +314,8 @@ def test_earlier_years_are_typed_until_their_books_come(office):
     stale = office.client.get(address)
     typed["result"] = "205 645"
     assert "2016 1 600 000 1 394 355 205 645 500 50 %" in office.fill(address, **typed).words
-    assert office.send(stale, income="5").status_code == 409
+    assert "till exempel 3 800 tkr" in office.send(stale, income="3800").words
+    assert office.send(stale, income="500 000").status_code == 409
     office.fill(address)
 
     office.use(sie())

@@ -117,7 +117,7 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
 
     told = " ".join(desk.client.get("/ekonomi").words.split())
 
-    assert "den 20 augusti 2017 beräknades kostnaderna det året bli 95 000 kr" in told
+    assert "den 20 augusti 2017 blir prognosen för kostnaderna det året 95 000 kr" in told
     assert "Bokfört blev 52 000 kr. Prognosen var 43 000 kr eller 83 % för hög" in told
     assert desk.plan().by_line() == {
         "state": 100_000 * KR,
@@ -167,13 +167,13 @@ def test_a_planned_row_is_joined_with_the_initiative_that_it_became_without_a_ne
     assert cells(page, "Summa insatser")[4] == "185 000"
     (link,) = page.tree.xpath("//a[.='Lägg ihop raderna']/@href")
 
-    page = desk.fill(link.partition("#")[0], same_as="Vägen vidare")
+    page = desk.send(link.partition("#")[0], {"same_as": "Vägen vidare"})
 
     assert cells(page, "Summa insatser") == ["90 000", "95 000", "50 000", "–", "95 000", "−5 000"]
     row = f"/ekonomi/2017/rader/individual-{found.id}"
-    desk.fill(row)
-    assert "Välj" in desk.fill(row, same_as="Något annat").words
-    assert cells(desk.fill(row, same_as=""), "Summa insatser")[4] == "185 000"
+    desk.send(row, desk.sent)
+    assert desk.send(row, {"same_as": "Något annat"}).request.path == row
+    assert cells(desk.send(row, {"same_as": ""}), "Summa insatser")[4] == "185 000"
 
 
 def test_a_revision_tells_what_it_changes_and_what_is_already_spent(desk, found):
@@ -201,3 +201,20 @@ def test_a_draft_tells_what_becomes_of_the_equity(desk, ends_on, opening):
         f"{opening} när 2017 börjar. Med budgeten och planen blir det −2 000 kr efter 2017" in told
     )
     assert "tar det egna kapitalet slut 2017" in told
+
+
+@pytest.mark.both_databases
+def test_the_office_gives_a_row_a_forecast_of_its_own_and_takes_it_away(desk, found):
+    book(desk, date(2017, 6, 30))
+    address, why = "/ekonomi/2017/rader/rent/prognos", "Två halvår"
+    assert "lägre än det bokförda" in desk.send(address, {"ore": "4 000", "why": why}).words
+    assert "bygger på." in desk.send(address, {"ore": "10 000"}).words
+
+    desk.send(address, {"ore": "10 000", "why": why})
+
+    assert cells(desk.send(address, desk.sent), "Lokalhyra")[3:5] == ["5 000", "10 000"]
+    assert len(outlook.own_forecasts(desk.session, 2017)) == 1
+    assert f"bedömning 2017-08-10: {why}" in desk.client.get("/ekonomi/2017/rader/rent").words
+    desk.send(address, {})
+    assert cells(desk.send(address, {}), "Lokalhyra")[4] == "5 000"
+    assert desk.send("/ekonomi/2017/rader/kostnader/prognos", {}).status_code == 404

@@ -57,6 +57,8 @@ def test_books_that_name_no_initiative_are_not_added_to_the_grants(booked, booke
     ]
 
     assert rows(*every, booked_to=booked_to)["Summa insatser"] == sums
+    for one in rules.outlook(2026, every, LINES, booked_to).entries:
+        assert not one.is_real or one.sum(Column.FORECAST) >= (one.sum(Column.BOOKED) or 0)
 
 
 def test_contributions_in_a_lump_are_not_added_to_each_members():

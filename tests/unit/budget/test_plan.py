@@ -183,3 +183,12 @@ def test_rule_frame_what_nobody_applies_for_is_no_room_for_applications():
     assert not [
         *weighing.shortfalls(replace(draft, state=BudgetState.ADOPTED, reserved=()), granted)
     ]
+
+
+def test_plan_years_that_only_grants_have_filled_are_no_plan():
+    amounts = {Item("rent"): (70_00, 0, 0), Item(INDIVIDUAL, "Lotsen"): (400_00, 100_00, 0)}
+    draft = rules.Plan(1, 2026, 1, BudgetState.DRAFT, "", None, amounts, LINES)
+
+    assert draft.planned_years == [2026]
+    assert rules.rolled(draft, 2027)[Item("rent")] == (70_00, 70_00, 70_00)
+    assert "Lotsen räknas som fria att söka" in next(weighing.shortfalls(draft, {}))[1]
