@@ -24,6 +24,7 @@ from sqlalchemy.sql.elements import ColumnElement
 from app.kernel import clock, db
 from app.kernel.append_only import SEALED, append_only
 from app.kernel.db import Base
+from app.kernel.hiding import LetterText
 from app.kernel.hooks import Hook
 from app.kernel.words import counted, moment_words
 
@@ -209,7 +210,11 @@ def as_stored(asked: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     """Ask for what lies there, so that no value that the program refuses stops the check."""
     if isinstance(asked.type, JSON):
         return in_sql(asked, Text)
-    if dialect == "sqlite" or getattr(asked.type, "enums", None):
+    if (
+        dialect == "sqlite"
+        or getattr(asked.type, "enums", None)
+        or isinstance(asked.type, LetterText)
+    ):
         return type_coerce(asked, Text)
     return asked
 

@@ -9,6 +9,7 @@ from sqlalchemy.exc import DBAPIError
 
 from app.documents.models import FileVersion
 from app.kernel import backup, backup_moving, db
+from app.kernel.outbox import queue_mail
 from app.kernel.schema_state import alembic_config
 from tests.support import postgres
 from tests.support.installations import empty_app, run, store
@@ -39,6 +40,11 @@ def other(database_kind, tmp_path):
 
 
 def test_every_row_comes_over_and_the_new_database_goes_on(numbered, other):
+    with numbered.app_context(), db.new_session() as session:
+        letter = {"heading": "Samråd", "subject_type": "x", "subject_id": 1}
+        queue_mail(session, recipient="siv@example.se", body=f"/samrad/{'k' * 43}", **letter)
+        session.commit()
+
     moved = run(numbered, "db", "copy", f"{address(other)} ")
 
     assert moved.exit_code == 0, moved.output
@@ -47,6 +53,9 @@ def test_every_row_comes_over_and_the_new_database_goes_on(numbered, other):
     engines = [app.extensions["engine"] for app in (numbered, other)]
     assert backup_moving.prints(engines[0]) == backup_moving.prints(engines[1])
     with other.app_context(), db.new_session() as session:
+        assert not [
+            one for one in session.scalars(text("SELECT body FROM outbox_message")) if "kkk" in one
+        ]
         store(session, 11)  # the series of numbers go on where they were
         session.commit()
         assert session.scalar(select(func.count()).select_from(FileVersion)) == 11
