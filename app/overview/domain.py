@@ -107,6 +107,11 @@ def when(task: Task, today: date, meeting: date | None) -> When:
     return When.SOON if task.due <= next_sunday else When.LATER
 
 
+def later_day(task: Task, today: date, meeting: date | None) -> date:
+    """Return what orders "Längre fram": its day. In the other groups one's own come first."""
+    return task.due if task.due and when(task, today, meeting) is When.LATER else date.min
+
+
 def waits_for_others(task: Task, today: date) -> bool:
     """Say whether it is somebody else's alone; once its day has passed, somebody has to remind."""
     return task.others and not task.late(today)

@@ -54,6 +54,7 @@ def index() -> Answer:
     everything = queries.sees_everything(actor)
     first = [task for task in found if task.act][:_FIRST]
     own = [task for task in found if task not in first and not domain.waits_for_others(task, day)]
+    own.sort(key=lambda task: domain.later_day(task, day, coming))
     some, more = domain.taken_in(own)
     numbers = Counter(domain.when(task, day, coming) for task in own)
     groups: dict[When, list[dict[str, Any]]] = {when: [] for when in When}

@@ -7,7 +7,16 @@ from datetime import UTC, date, datetime, timedelta
 import pytest
 
 from app.kernel.hooks import Task, in_order
-from app.overview.domain import Happening, More, When, once, taken_in, waits_for_others, when
+from app.overview.domain import (
+    Happening,
+    More,
+    When,
+    later_day,
+    once,
+    taken_in,
+    waits_for_others,
+    when,
+)
 
 DAY = date(2017, 2, 15)
 
@@ -81,3 +90,9 @@ def test_an_act_that_is_logged_twice_is_told_with_its_name() -> None:
     ]
 
     assert [row.about for row in once(rows, limit=5)] == ["Bron", "Stegen"]
+
+
+def test_what_lies_further_ahead_stands_by_its_day_whoever_it_belongs_to() -> None:
+    found = in_order([task("min", 40, mine=True), task("vår", 30), task("snart", 1)])
+    found.sort(key=lambda one: later_day(one, DAY, None))
+    assert [t.text for t in found] == ["snart", "vår", "min"]
