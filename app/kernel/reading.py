@@ -282,7 +282,7 @@ def organisation_number(text: str) -> str:
 
 _TELEPHONE_WORD = re.compile(r"^(?:tel(?:efon)?|tfn|mobil|mob)\w*[.:\s]*")
 _AREA = re.compile(
-    r"08|07\d|0(?:1[013689]|2[0136]|3[1356]|4[0246]|54|6[03]|90)|0\d{3}"
+    r"08|077\d|07\d|0(?:1[013689]|2[0136]|3[1356]|4[0246]|54|6[03]|90)|0\d{3}"
 )  # the numbering plan's short codes; the others have four digits
 
 

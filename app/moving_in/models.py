@@ -13,7 +13,7 @@ from app.moving_in.domain.moves import MoveState
 
 
 class Move(Base):
-    """One import: some files that are saved together, and taken back together."""
+    """One import: some files that are saved together."""
 
     __tablename__ = "move"
     __table_args__ = (in_enum("state", MoveState),)
@@ -45,3 +45,4 @@ class MovePart(Base):
     content: Mapped[bytes] = mapped_column(LargeBinary, default=b"", deferred=True)
     saved: Mapped[int] = mapped_column(default=0)
     known: Mapped[int] = mapped_column(default=0)  # rows that were there already
+    made: Mapped[dict[str, Any]] = mapped_column(default=dict, deferred=True)  # its share

@@ -63,7 +63,7 @@ def more(move_id: int) -> Answer:
 
 
 def _called(move: Move) -> str:
-    names = [part.name for part in move.parts] or ["Inga filer"]
+    names = [part.name for part in move.parts if not part.refusal] or ["Inga filer"]
     return f"{names[0]} och {len(names) - 1} till" if names[1:] else names[0]
 
 
@@ -289,3 +289,18 @@ def take_back(move_id: int) -> Answer:
         called=_called(found),
         reasons=taking_back.in_the_way(db.session(), found),
     )
+
+
+@pages.route(f"{_MOVE}/filer/<int:part_id>/ta-tillbaka", methods=["GET", "POST"])
+@requires(MOVE_IN)
+def take_back_file(move_id: int, part_id: int) -> Answer:
+    """Ask, and then take back one of an import's files."""
+    found, form = queries.move(db.session(), move_id), Form()
+    name = next((one.name for one in found.parts if one.id == part_id and one.made), None)
+    if name is None or found.state is not MoveState.SAVED:
+        return see_other(".move", move_id=move_id)
+    if form.validate_on_submit() and form.does(
+        taking_back.take_back_file, actor=acting(), move_id=move_id, part_id=part_id
+    ):
+        return see_done(f"{name} är tillbakatagen.", ".move", move_id=move_id)
+    return form.rendered("moving_in/take_back.html", move=found, called=name, reasons=[])

@@ -319,6 +319,7 @@ BY_ARGUMENTS: dict[frozenset[str], Maker] = {
     frozenset({"body_id"}): _every(Body, "body_id"),
     frozenset({"member_id"}): _every(MemberOrganisation, "member_id"),
     frozenset({"move_id"}): lambda _session: [{"move_id": 1}],  # seen in test_moving_in
+    frozenset({"move_id", "part_id"}): lambda _session: [{"move_id": 1, "part_id": 1}],
     frozenset({"seat_id"}): _every(Seat, "seat_id"),
     frozenset({"board_id"}): _every(NoticeBoard, "board_id"),
     frozenset({"case_id"}): _cases,

@@ -4,6 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
+from datetime import time
 from typing import Any
 
 from app.moving_in.domain import day_lists, icalendar_file
@@ -57,6 +58,7 @@ _A_REMARK = re.compile(
     r"\bobs\b|flytta|lunch|middag|därefter|årsredovis|bokslut|budget|prelimin|\bprel\b|ny tid",
     re.IGNORECASE,
 )
+_EARLY = time(6)
 _ALIKE = 3  # meetings with one name make another name odd
 _APART = re.compile(r"\t|, | - |: ")
 
@@ -82,6 +84,7 @@ def _place(words: str) -> str:
     plain = re.sub(
         r"(?i)^(?:hålls(?: mötet)?\s+)?(?:i|på|hos|via|plats:|lokal:) ", "", words.strip(" \t,:-")
     )
+    plain = re.sub(r"(?i)^(?:kaffe|fika|samling)[^,]*, (?:möte\W*)?", "", plain)
     plain = re.sub(r"^\(([^()]*)\)$", r"\1", plain)
     return re.sub(r"[\s,]*\t[\s,]*", ", ", plain)
 
@@ -131,6 +134,10 @@ def _meeting(entry: Entry, usual: Entry, *, unsure: bool = False) -> Row:
     off = entry.cancelled or _OFF.search(f"{entry.what} {entry.place}") is not None
     doubts = {"": "Det står inte att det är styrelsen som sammanträder."} if unsure else {}
     hours = entry if entry.starts_at else usual
+    if entry.doubt:
+        doubts[""] = entry.doubt
+    if isinstance(hours.starts_at, time) and hours.starts_at < _EARLY:
+        doubts["starts_at"] = "Det är mitt i natten. Menas eftermiddagen?"
     if entry.loose and _A_REMARK.search(entry.place):
         doubts["place"] = f"Det står ”{entry.place}”. Stämmer dag, tid och plats?"
         entry = replace(entry, place="" if usual.place else entry.place)

@@ -30,6 +30,8 @@ _COLUMNS = {
         *("sammanträde", "mötestyp", "forum", "instans", "titel"),
     ),
     "place": ("plats", "location", "lokal", "var", "adress", "ort"),
+    "street": ("adress",),
+    "town": ("ort",),
     "month": ("månad",),
     "year": ("år",),
     "remark": ("anmärkning", "kommentar", "anm", "notering", "övrigt"),
@@ -43,9 +45,12 @@ _PLACE_OF_ALL = re.compile(
     re.IGNORECASE,
 )
 _INVITATION = re.compile(r"(?m)^Ämne: (.*)\n(?:När|Tid): (.*?)(?: \(UTC.*)?\n(?:Plats|Var): (.*)")
-_WITH_A_POINT = re.compile(r"(?m)^(\d\d?)\.(\d\d?)\.? ")  # "13.2", which later in a line is a clock
+_WITH_A_POINT = re.compile(r"(?m)(?:^|(?<=dag ))(\d\d?)\.(0?[1-9]|1[0-2])\.? ")  # "13.2"
 _LINE_OR_SENTENCE = re.compile(
     r"\n|(?:(?<=\d\.)|(?<=[a-zåäö]{3}\.)) (?=[A-ZÅÄÖ]\w+ [a-zåäö ]*\d+[/ ])"
+)
+_ANOTHER_S_DAY = re.compile(
+    rf"(?im) ?\(((?:presidi|bered|au\b|handlingar)[^()]*?{times.DAY.pattern})\)$"
 )
 _IN_A_MONTH = re.compile(
     r"(?<![\d.:-])(?:\d{4}-\d\d-)?(?P<day>\d\d?)(?:/\d\d?)?\b(?P<rest>(?:[^,]*\bkl[^,]*)?)"
@@ -113,6 +118,7 @@ def _lines(source: Source) -> list[str]:
     """Return the text with all that is said of a day on one line."""
     text = flow.flowed(flow.unwrapped(source), _is_another).text
     text = _WITH_A_POINT.sub(r"\1/\2 ", _INVITATION.sub(r"\1, \2, \3", text))
+    text = _ANOTHER_S_DAY.sub(r"\n\1", text)
     lines, month = [], ""
     for line in _LINE_OR_SENTENCE.split(text):
         month = line.split()[0] if _A_MONTH_S_HEADING.fullmatch(line) else month
@@ -155,6 +161,8 @@ def _of_months(table: Table, titles: list[str]) -> Iterator[Entry]:
                     if not entry.starts_at:
                         entry.starts_at, entry.ends_at = starts_at, ends_at
                     entry.what, entry.loose = words.strip(_AROUND), True
+                    if re.search(r"[*†)¹²]", line.at(column).text):
+                        entry.doubt = "Dagen har en not. Gäller annan tid eller plats?"
                     entry.read, entry.where = f"{day}: {line.text}", table.where(line)
                     yield entry
         return
@@ -190,6 +198,7 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
         if re.fullmatch(r"(?:\w+ )?\d\d?", cells[own]):
             between = "/" if cells["month"].isdecimal() else " "
             cells[own] = f"{cells[own]}{between}{cells['month']} {cells['year']}".strip()
+        cells = {name: re.sub(r"(?<=\d)T(?=\d\d:)", " ", text) for name, text in cells.items()}
         if in_english:
             cells |= {name: _month_first(cells[name]) for name in ("day", "ends_on")}
         if len(set(line.filled)) == 1 and not times.DAY.search(cells[own]):
@@ -197,16 +206,23 @@ def _of_table(head: Head, titles: list[str]) -> Iterator[Entry]:
         elif re.search(r"\d", cells[own]):
             entry = _of_cells(cells[own], cells, year)
             entry.what = head.text(line, "what") or _crossed(head, line)
-            entry.cancelled = line.struck
+            entry.cancelled, entry.doubt = line.struck, _odd(entry, cells[own], year)
             if not entry.starts_at:  # a meeting's remark is about it; another day's is its name
                 entry.what = entry.what or head.text(line, "remark")
-            entry.place = (
-                " ".join(head.text(line, "place").replace("\n", ", ").split()) or entry.place
-            )
+            place = filter(None, (head.text(line, name) for name in ("place", "street", "town")))
+            entry.place = " ".join("\n".join(place).replace("\n", ", ").split()) or entry.place
             entry.under, entry.read, entry.where = under or sheet, line.text, head.table.where(line)
             yield entry
         if own == "board":
             yield from _beside(head, line, year)
+
+
+def _odd(entry: Entry, written: str, year: int | None) -> str:
+    """Ask about a cell with two days, and about a year that Excel may have put in by itself."""
+    if len(times.DAY.findall(written)) > 1:
+        return "Rutan har flera dagar. Vilken gäller?"
+    earlier = year and isinstance(entry.day, date) and entry.day.year < year
+    return f"Rubriken gäller {year}. Har Excel lagt till fel år?" if earlier else ""
 
 
 def _crossed(head: Head, line: Line) -> str:
@@ -225,7 +241,9 @@ def _of_cells(when: str, cells: dict[str, str], year: int | None) -> Entry:
     entry.place, entry.what = entry.what, ""
     for name in ("starts_at", "ends_at"):  # 15.30 is the number 15,3 to Excel
         cells[name] = re.sub(r"^(\d\d?),3$", r"\1.30", cells[name])
-    if cells["starts_at"]:
+    if re.fullmatch(r"\d{4}-\d\d-\d\d", cells["starts_at"]):  # 9-12 is a day to Excel
+        entry.starts_at = cells["starts_at"]
+    elif cells["starts_at"]:
         starts_at, ends_at, _ = times.hours("kl " + cells["starts_at"].lower().lstrip("kl. "))
         entry.starts_at, entry.ends_at = starts_at, ends_at
     last = times.DAY.search(f"{cells['ends_on']} {cells['ends_at']}")
@@ -279,6 +297,8 @@ def _entry(found: re.Match[str], rest: str, year: int | None) -> Entry:
     words = "\t".join(filter(None, (one.strip(_AROUND) for one in re.split(r"[\t\n]", rest))))
     weekday = "" if found["first"] else (found["weekday"] or "").replace(",", "")
     entry = Entry(times.day(weekday + found["day"], year), words, starts_at, ends_at)
+    if isinstance(entry.day, str) and year and not times.YEAR.search(entry.day[-5:]):
+        entry.day = f"{entry.day} {year}" if weekday else entry.day  # so that its fault is told
     if found["first"] and isinstance(entry.day, date):  # "11–12 juni"
         first = times.day(f"{entry.day:%Y-%m}-{found['first']}")
         entry.day, entry.ends_on = first, entry.day

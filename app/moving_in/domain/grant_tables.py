@@ -50,7 +50,7 @@ COLUMNS = {
     ),
     "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, beslut paragraf, par, punkt"),
     "amount": _words(
-        "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, "
+        "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, årsbudget, "
         "finansiering, kronor, kr, tkr, summa, totalt"
     ),
     "case": _words("diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende-id, ärende"),
@@ -64,7 +64,7 @@ _OTHER_MONEY = re.compile(
 )
 _REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|(?:ej|inte) (?:bevilj|beslut)", re.IGNORECASE)
 _OURS = re.compile(r"bevilj|budget|belopp|medel|beslutat|\bt?kr\b", re.IGNORECASE)
-_SURELY_OURS = re.compile(r"bevilj|beslutat|förbund|finsam", re.IGNORECASE)
+_SURELY_OURS = re.compile(r"bevilj|beslutat|förbund|finsam|revider", re.IGNORECASE)
 _PART_OF_A_YEAR = re.compile(
     r"\b(?:[vh]t|q[1-4]|kv\w*|halvår\w*|tertial|vår\w*|höst\w*)\b", re.IGNORECASE
 )
@@ -192,7 +192,8 @@ class _Sheet:
                 )
             elif not self._is_a_sum(line):
                 facts = self._facts(line)
-                if not facts.name and self.text(line, "year"):  # one more year of the row above
+                another_cost = facts.amounts and re.search(r"[^\W\d]{4}", line.text)
+                if not facts.name and (self.text(line, "year") or another_cost):  # of the row above
                     facts.name, facts.owner = last.name, facts.owner or last.owner
                 if facts.name and (facts.amounts or facts.starts_on):
                     facts.owner = facts.owner or ("" if "owner" in self.head.columns else section)
@@ -200,8 +201,12 @@ class _Sheet:
                     yield facts
 
     def _is_a_sum(self, line: Line) -> bool:
-        """Tell "Totalt" from an initiative called "Total rehab", which has a period."""
+        """Tell "Totalt" from an initiative called "Total rehab", which has a period or an owner."""
+        owner = self.text(line, "owner")
         dated = self.text(line, "starts_on") or self.text(line, "period")
+        dated = dated or (
+            owner and not _SUM.match(owner) and not self.text(line, "name").endswith(owner)
+        )
         said = [self.text(line, "year")] if dated else line.filled[:3]
         return any(_SUM.match(one) for one in said)
 
@@ -226,6 +231,8 @@ class _Sheet:
             facts.starts_on, facts.ends_on = (
                 times.bound(period, last=end) for end in (False, True)
             )
+        if longer := re.search(rf"(?i)förläng.*?{times.DAY.pattern}", period):
+            facts.ends_on = times.day(longer["day"])
         self._decision(facts, line)
         facts.amounts = list(self._amounts(line, facts))
         return facts
@@ -252,6 +259,9 @@ class _Sheet:
         amount = grant_facts.ore(text, unit)
         if isinstance(amount, str) and (several := grant_facts.amounts_in(text, facts.years, unit)):
             yield from several
+        elif re.search(r"(?i)årsbudget|per år", self.text(self.head.line, "amount")):
+            facts.doubt = "Beloppet gäller per år. Ändra det för ett år som inte är helt."
+            yield from ((year, amount) for year in facts.years or [None])
         else:
             sheet = self.head.table.name if key(self.head.table.name).isdecimal() else ""
             yield (

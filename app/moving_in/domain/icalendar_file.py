@@ -30,6 +30,7 @@ class Entry:
     under: str = ""  # the heading above it
     loose: bool = False  # ``what`` is all the words of a line, the place among them
     cancelled: bool = False
+    doubt: str = ""
     read: str = ""
     where: str = ""
 

@@ -54,6 +54,10 @@ _ROLES = (
     (Role.ADMINISTRATOR, r"(?:förbunds)?(?:administratör|sekreterare|assistent)\w*"),
     (Role.MEMBER, r"gruppmedlem\w*"),
 )
+_CHAIR_ELSEWHERE = (
+    rf"(?i)\b(?:f\.? ?d\.?|tidigare|för|(?:kommun|region)\w+s|\w+nämndens) (?:vice )?{_CHAIR}"
+    rf"|(?:vice )?{_CHAIR} i (?:kommun|region|\w*nämnd|\w*fullmäktige)\w*"
+)
 _LETTERS = {"o": Role.REGULAR, "ord": Role.REGULAR, "l": Role.REGULAR, "e": Role.SUBSTITUTE}
 _STATE = {
     "Arbetsförmedlingen": r"(?i:arbetsförmedlingens?)|A[Ff]",
@@ -125,6 +129,7 @@ def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
     for number, word in enumerate(_ORDINALS, start=1):
         yield About.ORDER, rf"(?i)\b{word}(?= ers)", str(number)
     yield About.ORDER, r"(?i)\b(?P<it>\d\d?)(?::?[ae]|\.)? ?(?=ers|suppl)", ""
+    yield About.NOTHING, _CHAIR_ELSEWHERE, ""
     for role, pattern in _ROLES:
         yield About.ROLE, rf"(?i)(?<![\w-])(?:{pattern})(?![^\W\d])", role
     yield About.MEMBER, rf"\b(?:{_PUBLIC})\b", ""

@@ -13,6 +13,7 @@ from typing import Any
 from app.association.domain import ROLE_WORDS, BodyKind, PartyType
 from app.kernel.actor import Role
 from app.kernel.texts import folded, one_line
+from app.kernel.words import listed
 from app.moving_in.domain import mentions as told
 from app.moving_in.domain import people_lists
 from app.moving_in.domain.mentions import About
@@ -71,12 +72,27 @@ def read(source: Source, context: Context) -> Iterator[Row]:
     """Yield a row for each person and each vacant seat."""
     entries, once = people_lists.entries(source, context)
     bare = [(one.above | one.own).keys() == {About.NAME} and not one.where for one in entries]
+    lost = _lost(source, entries)
     for entry, only_a_name in zip(entries, bare, strict=True):
         row = _row(entry, once, context)
+        if lost and not row.left_out and row.group == SEATS.name:
+            row, lost = replace(row, doubts={"": lost, **row.doubts}), ""
         # Two words with capitals may be anything, when the others have more to them.
         if only_a_name and not all(bare):
             row = replace(row, doubts={"": "Det här är kanske inte en person."}, left_out=True)
         yield row
+
+
+def _lost(source: Source, entries: Sequence[Entry]) -> str:
+    """Name the addresses in a file's tables that nobody has got: somebody may have been missed."""
+    got = " ".join(one.own.get(About.EMAIL, "") for one in entries).lower()
+    text = " ".join(line.text for table in source.tables for line in table.lines).lower()
+    found = [
+        one for one in dict.fromkeys(re.findall(r"[\w.'+-]+@[\w.-]*\w", text)) if one not in got
+    ]
+    return (
+        f"Filen har också {listed(found[:5])}, som ingen har fått. Saknas någon?" if found else ""
+    )
 
 
 def _row(entry: Entry, once: Facts, context: Context) -> Row:

@@ -44,6 +44,7 @@ _COLUMNS = {
     ),
     "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile", "mobil*"),
     "telephone": (
+        "direkt",
         "telefon",
         "tel",
         "tfn",
@@ -83,6 +84,7 @@ _COLUMNS = {
         *("företräder", "utsedd av", "vald av", "nominerad av", "organisation", "myndighet"),
         *("kommun", "företag", "company", "organization name", "uppdragsgivare", "arbetsgivare"),
     ),
+    "active": ("aktiv", "aktuell", "sittande"),
     "body": ("organ", "grupp", "nämnd"),
     "from": (
         *("fr.o.m.", "från och med", "från", "start", "startdatum", "tillträde", "vald från"),
@@ -121,7 +123,7 @@ _COLUMNS = {
     ),
     "term": ("mandatperiod", "mandattid", "period", "mandat", "uppdragstid"),
     Role.REGULAR: ("ordinarie", "ledamot", "ordinarie ledamot", "ledamöter", "ordinarie ledamöter"),
-    Role.SUBSTITUTE: ("ersättare", "suppleant", "suppleanter"),
+    Role.SUBSTITUTE: ("ersättare", "personlig ersättare", "suppleant", "suppleanter"),
 }
 _NAMING = ("name", "family", Role.REGULAR, Role.SUBSTITUTE)
 _FORMER = re.compile(
@@ -137,9 +139,10 @@ _ABOUT_THE_LIST = re.compile(
 )
 _SUM = re.compile(r"(?i)(?:summa|totalt?|antal)\b")
 _NOT_OF_THE_SEAT = re.compile(
-    r"(?i)fax|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
+    r"(?i)fax|växel|konto|giro|clearing|\bid\b|org.*nr|ort\b|tidigare|övrig|andra"
 )
 _REACHES = {About.EMAIL, About.TELEPHONE}
+_BROKEN = re.compile(r"@\S*\n(?:[a-z]{1,3}|[a-z-]*\.[a-z]+)$")
 _TICKS = {"x", "ja"}
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
@@ -176,6 +179,7 @@ class _Reader:
         self.once: Facts = {}  # the term, when it is said for all
         self.above: Facts = {}
         self.sides: dict[Role, Entry] = {}  # the last ones, of two columns of names
+        self.latest = 0  # the last year that a sheet is named after
 
     def _heading(self, text: str) -> None:
         found = {one.about: one.value for one in reversed(mentions(text, self.context))}
@@ -200,6 +204,9 @@ class _Reader:
         """
         before = dict(self.above)
         self._heading(table.name)
+        if years := re.fullmatch(r"\D*(20\d\d ?[-–] ?(20\d\d))\D*", table.name):
+            self.above[About.YEARS] = years[1]
+            aside = aside or int(years[2]) < self.latest
         if aside or table.hidden:
             self.above["former"] = table.name
         for part in parted(_upright(table), _COLUMNS):
@@ -234,12 +241,7 @@ class _Reader:
     def _line(self, head: Head, line: Line) -> None:
         first = line.filled[0]
         alone = len(set(line.filled)) == 1
-        if _SUM.match(first):
-            return
-        reaches = {one.about for one in mentions(line.text, self.context)} & _REACHES
-        if self.sides and reaches and not self._names(line.text):  # addresses below the names
-            for role, entry in self.sides.items():
-                entry.learn(mentions(head.text(line, role), self.context))
+        if _SUM.match(first) or self._adds(head, line):
             return
         if alone and not self._names(first):
             self._heading(first)
@@ -254,11 +256,27 @@ class _Reader:
         for entry in self.entries[count:]:
             entry.where = where
             self._number(head, line, entry)
+            if "name" in head.columns and (other := _another_name(head, line)):
+                entry.doubts[""] = f"På samma rad står {other}, som inte har lästs in."
             earlier = self.entries[count - 1].own.get(About.MEMBER) if count else None
             lacks = About.MEMBER not in entry.above | entry.own and "member" in head.columns
             if earlier and lacks and entry.own.get(About.ROLE) not in OUTSIDE:
                 entry.own[About.MEMBER] = earlier
                 entry.doubts[About.MEMBER] = "Rutan är tom. Medlemmen är hämtad från raden ovanför."
+
+    def _adds(self, head: Head, line: Line) -> bool:
+        """Take a row of addresses or numbers as more about those above it, if it is one."""
+        found = mentions("\t".join(line.filled), self.context)
+        reaches = {one.about for one in found} & _REACHES
+        if self.sides and reaches and not self._names(line.text):
+            for role, entry in self.sides.items():
+                entry.learn(mentions(head.text(line, role), self.context))
+            return True
+        if self.entries and reaches and not re.search(r"[^\W\d]", line.text):
+            ends = (one._replace(about=About.TO) for one in found if one.about is About.FROM)
+            self.entries[-1].learn([*found, *ends])
+            return True
+        return False
 
     def _number(self, head: Head, line: Line, entry: Entry) -> None:
         """Take numbers that only substitutes have for their order, and say so."""
@@ -274,7 +292,8 @@ class _Reader:
     def _columns(self, head: Head, line: Line) -> Facts:
         """Return what the row's columns say, but for the name."""
         said = Entry({}, {}, [])
-        for column in ("role", "title", "term"):
+        earlier = re.search(r"20\d\d", head.text(head.line, "title"))  # "Roll 2024", of two
+        for column in ("role", "term") if earlier else ("role", "title", "term"):
             found = mentions(head.text(line, column), self.context)
             said.learn(one for one in found if one.about is not About.NAME)
         if _IN_A_NOTE.match(note := head.text(line, "note")):
@@ -295,6 +314,8 @@ class _Reader:
         said.own |= {about: text for about, text in whole.items() if key(text)}
         if line.struck or (_HAS_LEFT.match(note) and About.TO not in said.own):
             said.own["former"] = "Struken eller dold rad" if line.struck else note
+        if key(head.text(line, "active")) in {"nej", "n", "0", "falskt", "false"}:
+            said.own["former"] = "Inte aktiv"
         found = mentions("\t".join(line.filled), self.context)
         if not head.columns.keys() & {Role.SUBSTITUTE}:
             said.learn(one for one in found if one.about is About.EMAIL)
@@ -420,6 +441,13 @@ class _Reader:
         return made[-1]
 
 
+def _another_name(head: Head, line: Line) -> str:
+    """Return who stands in a second column of names, as when two lists lie side by side."""
+    own = head.columns["name"]
+    same = (n for n, one in enumerate(head.line.cells) if one.text == head.line.at(own).text)
+    return next((line.at(n).text for n in same if n != own), "")
+
+
 def _leads(found: Sequence[Mention], gaps: Sequence[str]) -> bool:
     """Say whether it belongs to the next name: "…, ersättare Björn", not "… som ersättare"."""
     at = next((n for n, one in enumerate(found) if one.about is About.NAME), None)
@@ -472,8 +500,10 @@ def has_columns(source: Source) -> bool:
 
 def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
     """Return everybody who is named, and what is said once for all of them."""
-    reader, source = _Reader(context), flow.flowed(flow.unwrapped(source), _another)
+    reader, source = _Reader(context), flow.flowed(flow.unwrapped(_rejoined(source)), _another)
     tables = [block for block in source.blocks if isinstance(block, Table)]
+    years = (int(year) for one in tables for year in re.findall(r"20\d\d", one.name))
+    reader.latest = max(years, default=0)
     listed = [table for table in source.tables if _head(_upright(table))]
     if listed and not tables:
         reader.table(listed[0], loose=source.form is not Form.TEXT)
@@ -490,6 +520,23 @@ def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
             )
         reader.text(run)
     return _joined(reader.entries), reader.once
+
+
+def _rejoined(source: Source) -> Source:
+    """Give an address back the last letters, which a narrow column has put on the next line."""
+    blocks: list[Paragraph | Table] = []
+    for one in source.blocks:
+        above = blocks[-1] if blocks else None
+        if (
+            isinstance(above, Paragraph)
+            and isinstance(one, Paragraph)
+            and one.page
+            and _BROKEN.search(f"{above.text}\n{one.text}")
+        ):
+            blocks[-1] = replace(one, text=above.text + one.text)
+        else:
+            blocks.append(one)
+    return replace(source, blocks=tuple(blocks))
 
 
 def _another(line: str, following: str) -> bool:

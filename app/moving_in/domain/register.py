@@ -8,10 +8,12 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import date
+from itertools import pairwise
 from typing import Any
 
 from app.association.domain.charter import pattern_as_written
 from app.kernel import reading
+from app.kernel.clock import today
 from app.kernel.texts import one_line
 from app.kernel.words import listed
 from app.moving_in.domain import register_outline, times
@@ -28,7 +30,7 @@ SENTENCES = {
     "moving_in.case_undated": "Fyll i när ärendet öppnades. Det har ingen handling med datum.",
 }
 _NAMES = {
-    "number": "Diarienummer, Diarienr, Dnr, Ärendenummer, Ärendenr, Ärende-id, Diarie",
+    "number": "Vårt dnr, Diarienummer, Diarienr, Dnr, Ärendenummer, Ärendenr, Ärende-id, Diarie",
     "year": "År, Diarieår, Årtal",
     "record_number": "Handling nr, Handlingsnr, Handlingsnummer, Aktbilaga, Doknr, Dokumentnummer",
     "serial": "Löpnr, Löpnummer, Nr, Nummer",
@@ -76,18 +78,21 @@ _COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
 _DIRECTIONS = {"in": "Inkommen", "out": "Utgående", "made": "Upprättad"}
 _SAID = (
     ("made", re.compile(r"upp.*|up|int.*|egen|ö")),
-    ("in", re.compile(r"i|(?:dokument)?in|ink.*|mottag.*")),
+    ("in", re.compile(r"i|(?:dokument)?in|[ia]nk.*|mottag.*")),
     ("out", re.compile(r"u|(?:dokument)?ut|utg.*|exp.*|skicka.*|sän[td].*")),
 )
-_NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen"}
+_NO = {"", "nej", "n", "0", "falskt", "false", "offentlig", "ingen", "hävd", "na"}
 _YES = {"x", "ja", "j", "s", "1", "sant", "true", "sekretess", "sekr", "hemlig"}
 _STILL_OPEN = re.compile(r"(?:ej|inte|under|pågå|öpp|aktiv|vänt|vilande|inkom|ny|bered|handlägg)")
-_CLOSED = re.compile(r"\d|(?:x|ja?|a|aa|sant|true|ok)$|avsl|stäng|klar|färdig|adacta|arkiv|makul")
-_OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.]\d{1,3}")
+_CLOSED = re.compile(
+    r"(?!avslutas)(?:\d|(?:x|ja?|a|aa|sant|true|ok)$|avsl|stäng|klar|färdig|adacta|arkiv|makul)"
+)
+_OF_A_RECORD = re.compile(r"(.*\d+[-/:]\d+)[-:.](?!0\d\d)\d{1,3}")  # "-042" is a class, and stays
 _SUM = re.compile(r"(?:summa|totalt|antal|utskri\w+|sida)\b", re.IGNORECASE)
 _WORDS = re.compile(r" |[^\W\d]{5}")  # more than a signature
 _YEARLESS = re.compile(rf"\d\d?(?:/\d\d?| {times.MONTH.pattern})", re.IGNORECASE)
 _OURSELVES = re.compile(r"(?:samordnings)?förbundet|kansliet|förbundschefen")
+_LEAP = 100
 _PLAIN_PATTERN = "{year}-{serial:02d}"  # of a year and a serial in two columns
 UNKNOWN_PARTY = "Framgår inte"
 UNKNOWN_PROVISION = "Bestämmelsen framgår inte av det tidigare diariet"
@@ -214,10 +219,20 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
         latest = max(one.year for one in filter(None, map(_read, rows)))
         yield Row("numbering", {"pattern": pattern}, told, extra={"year": latest})
     rows.sort(key=lambda row: (_read(row) or (0, 0))[:2])
+    rows[1:] = [_after(before, one) for before, one in pairwise(rows)]
     if unread := listed(list(dict.fromkeys(name for head in found for name in _unread(head)))):
         doubt = {"": f"Det som står under {unread} följer inte med. Spara filen om det behövs."}
         rows[:1] = [replace(one, doubts={**one.doubts, **doubt}) for one in rows[:1]]
     yield from rows
+
+
+def _after(before: Row, row: Row) -> Row:
+    """Ask about a leap in the numbers: the series will go on after it."""
+    last, own = _read(before), _read(row)
+    if not (last and own and own.year == last.year and own.serial - last.serial > _LEAP):
+        return row
+    doubt = f"Numret före är {before['number']}. Stämmer det? Nya ärenden får nummer efter detta."
+    return replace(row, doubts={**row.doubts, "number": doubt})
 
 
 def _unread(head: Head) -> Iterator[str]:
@@ -293,13 +308,13 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
     if others and not shared:
         doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
     closed, closed_on = _closing(said("closed_on") or said("state"), doubts)
-    secrecy = next((t for h, line in lines if key(t := h.text(line, "secrecy")) not in _NO), "")
+    secrecy = next((t for h, line in lines if not _is_public(t := h.text(line, "secrecy"))), "")
     not_public = any(key(head.text(line, "public")) in {"nej", "n", "0"} for head, line in lines)
     secrecy = secrecy or marked or ("ja" if not_public else "")
     if not secrecy and (noted := _speaks_of_secrecy(lines)):
         secrecy = noted if re.search(r"\d ?(?:kap|:\d)", noted) else "ja"
         doubts["confidential"] = "Filen nämner sekretess. Ta bort krysset om det är offentligt."
-    elif key(secrecy) in _YES:
+    elif key(secrecy) in _YES or (secrecy and not re.search(r"\d", secrecy)):
         doubts["provision"] = "Det står inte vilken bestämmelse sekretessen stöder sig på."
     values = {
         "number": number,
@@ -312,6 +327,13 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
         "provision": "" if key(secrecy) in _YES else secrecy,
     }
     return Row("case", values, first.text, head.table.where(first), doubts, tuple(records))
+
+
+def _is_public(mark: str) -> bool:
+    return (
+        key(mark) in _NO
+        or re.fullmatch(r"\d?(?:offentlig|öppen|ejsekretess)\w*", key(mark)) is not None
+    )
 
 
 def _closing(state: str, doubts: dict[str, str]) -> tuple[bool, str]:
@@ -371,6 +393,8 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
         )
     values = {"dated": _day(day), "direction": direction, "counterpart": party}
     values["content"] = content or heading
+    if isinstance(values["dated"], date) and values["dated"] > today():
+        doubts["dated"] = "Dagen har inte varit ännu."
     unread = (one.text for n, one in enumerate(line.cells) if n not in head.columns.values())
     if content == heading and (other := next(filter(_WORDS.search, unread), "")):
         doubts["content"] = f"Ärendemeningen har fått bli innehåll. Eller är det ”{other[:60]}”?"

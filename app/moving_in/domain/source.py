@@ -321,7 +321,8 @@ def _columns(line: Line, synonyms: Synonyms) -> dict[str, int]:
             free = [n for word in sought for n in keys if word and fits(keys[n], word)]
             free = [n for n in free if n not in found.values()]
             if free and name not in found:
-                found[name] = free[0]
+                same = (n for n in free if keys[n] == keys[free[0]])  # "Roll 2024", "Roll 2025"
+                found[name] = max(same, key=lambda n: re.findall(r"\b20\d\d\b", texts[n]))
     return found
 
 

@@ -46,6 +46,7 @@ _HOURS = re.compile(
     re.IGNORECASE,
 )
 _A_HOUSE = re.compile(r"(?:gatan|vägen|gränd|torget|plan|rum|sal) $", re.IGNORECASE)
+_BEFORE_IT = re.compile(r"\b(?:kaffe|fika|samling)(?: från)? $", re.IGNORECASE)
 _NOON = 12
 
 
@@ -106,6 +107,8 @@ def clock(text: str) -> time | str:
 def hours(text: str) -> tuple[time | str, time | str, str]:
     """Return from when and to when a text says, "" for what it does not, and the rest of it."""
     for found in _HOURS.finditer(text):
+        if _BEFORE_IT.search(text[: found.start()]):
+            continue
         if not _A_HOUSE.search(text[: found.start()]) or not found[0][0].isdigit():
             rest = f"{text[: found.start()]}\t{text[found.end() :]}"
             return clock(found[1]), clock(found[2]) if found[2] else "", rest

@@ -6,6 +6,7 @@ import logging
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager, suppress
+from itertools import count
 from pathlib import Path
 from typing import Any
 
@@ -21,10 +22,10 @@ from app.kernel.settings import settings
 from app.kernel.words import counted, listed
 from app.moving_in.domain import moves
 from app.moving_in.domain.moves import MoveState
-from app.moving_in.models import Move
+from app.moving_in.models import Move, MovePart
 from app.moving_in.queries import moves as queries
 from app.moving_in.services.drafting import draft, in_order
-from app.moving_in.services.kind import Saving
+from app.moving_in.services.kind import Kind, Saving
 
 log = logging.getLogger(__name__)
 note = history.Noting("moving_in")
@@ -90,31 +91,15 @@ def save(
     move: Move,
     advanced: Callable[[int], None] = lambda _done: None,
 ) -> None:
-    """Save every row that is not left out or there already; ``tell`` hears how far it has come."""
+    """Save every row that is not left out or there already; ``advanced`` hears of each."""
     queries.move(session, move.id, locked=True)
     refusals: dict[tuple[int, int], Mapping[str, str]] = {}
-    done = 0
+    done, shares = count(1), {}
     with noting(session) as made:
         for part, kind in in_order(move):
-            saving, groups = Saving(session, actor, part.name, part.content), kind.by_name
-            for n, data in enumerate(part.rows):
-                advanced(done := done + 1)
-                row = moves.restored(groups, {**data, "refused": {}})
-                if not moves.to_save(groups, row):
-                    continue
-                try:
-                    if any(moves.faults(groups, row)):
-                        refusals[part.id, n] = {}
-                    elif kind.known(saving, row):
-                        part.known += groups[row.group].counted
-                    else:
-                        kind.save(saving, row)
-                        part.saved += groups[row.group].counted
-                except (
-                    DomainError
-                ) as error:  # the others are tried too, so that all is told at once
-                    name = error.field if error.field in row.values else ""
-                    refusals[part.id, n] = {name or "": " ".join(sentences(error))}
+            with noting(session) as part_made:
+                refusals |= _save_part(session, actor, part, kind, lambda: advanced(next(done)))
+            shares[part] = part_made
         if refusals:
             raise RowsRefusedError(refusals)
         if not any(part.saved or part.known for part in move.parts):
@@ -123,7 +108,32 @@ def save(
         note(session, actor, move, "save", f"flyttade in {brought(move)}", rows=saved)
     move.state, move.made = MoveState.SAVED, made
     for part in move.parts:
-        part.rows, part.content = [], b""
+        part.rows, part.content, part.made = [], b"", shares.get(part, {})
+
+
+def _save_part(
+    session: Session, actor: Actor | None, part: MovePart, kind: Kind, advance: Callable[[], None]
+) -> Refusals:
+    """Save a file's rows; all are tried, so that every refusal is told at once."""
+    saving, groups = Saving(session, actor, part.name, part.content), kind.by_name
+    refusals: dict[tuple[int, int], Mapping[str, str]] = {}
+    for n, data in enumerate(part.rows):
+        advance()
+        row = moves.restored(groups, {**data, "refused": {}})
+        if not moves.to_save(groups, row):
+            continue
+        try:
+            if any(moves.faults(groups, row)):
+                refusals[part.id, n] = {}
+            elif kind.known(saving, row):
+                part.known += groups[row.group].counted
+            else:
+                kind.save(saving, row)
+                part.saved += groups[row.group].counted
+        except DomainError as error:
+            name = error.field if error.field in row.values else ""
+            refusals[part.id, n] = {name or "": " ".join(sentences(error))}
+    return refusals
 
 
 def brought(move: Move) -> str:

@@ -66,13 +66,15 @@ def _built_on(session: Session, move: Move) -> Iterator[str]:
         told = set()
         for name, key, target in queries.referring(session, table, list(there)):
             if other := by_others.get((name, key)):
-                later = other.parts[0].name
+                later = max(
+                    other.parts, key=lambda one: (name, key) in queries.key_sets(one.made)
+                ).name
                 yield f"Inflyttningen av {later} bygger på den här. Ta tillbaka den först."
-            elif (name, key) not in own:
+            elif (name, key) in own:
+                continue
+            elif target not in told:
                 how = _BUILDS.get(name, "används på ett annat ställe")
                 yield f"{_called(there[target])} {how}."
-            else:
-                continue
             told.add(target)
         for entry in queries.logged_since(
             session, table.name, there.keys() - told, min(move.made[queries.LOG])
@@ -113,6 +115,28 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
         name: [*move.made.get(name, ()), *made.get(name, ())] for name in {*move.made, *made}
     }
     move.state, move.changed_at = MoveState.TAKEN_BACK, clock.now()
+
+
+def take_back_file(session: Session, *, actor: Actor | None, move_id: int, part_id: int) -> None:
+    """Take back one file; it becomes an import of its own, and the others stand.
+
+    Raises:
+        DomainError: it is not saved, or something builds on it, another of the files too.
+    """
+    move = queries.move(session, move_id, locked=True)
+    part = db.required(next((one for one in move.parts if one.id == part_id and one.made), None))
+    own = queries.key_sets(part.made)
+    move.made = {
+        name: [key for key in keys if not queries.key_sets({name: [key]}) & own]
+        for name, keys in move.made.items()
+    }
+    alone = Move(state=move.state, user_id=move.user_id, changed_at=move.changed_at, made=part.made)
+    session.add(alone)
+    session.flush()
+    part.move_id = alone.id
+    session.flush()
+    session.expire_all()
+    take_back(session, actor=actor, move_id=alone.id)
 
 
 def _remove(session: Session, actor: Actor | None, table: Table, keys: list[Any]) -> None:

@@ -22,7 +22,7 @@ from app.moving_in.domain import moves
 from app.moving_in.models import Move
 from app.moving_in.services import KINDS, drafting, saving, taking_back
 from tests.factories import people
-from tests.factories.moving import BOARD_LIST, START, bring, press
+from tests.factories.moving import BOARD_LIST, DATA, START, bring, press
 
 HEAD = "Namn\tUppdrag\tMedlem\tE-post\tFr.o.m.\n"
 ASA = "Åsa Ek\tOrdförande\tBjörkå\tasa@bjorka.example\t2025-01-01\n"
@@ -445,3 +445,24 @@ def test_corrections_touch_only_the_rows_that_were_sent(db_session, office):
     assert (case["heading"], people.rows) == ("Planen", before)
     assert [one.left_out for one in case.children] == [False, True]
     assert not list(moves.faults(KINDS["register"].by_name, case))
+
+
+@pytest.mark.both_databases
+def test_one_file_is_taken_back_while_the_others_stand(db_session, office):
+    minutes = DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"
+    later = ("presidiet.csv", "Namn;Uppdrag;Organ\nÅsa Ek;Ordförande;Presidiet\n".encode())
+    done = press(office, bring(office, ("styrelsen.csv", (HEAD + ASA).encode()), later, minutes))
+    board, _, of_minutes = (
+        one.get("href") for one in done.tree.iter("a") if "/filer/" in one.get("href")
+    )
+
+    assert "presidiet.csv bygger på" in office.post(board).words
+    assert "Protokoll 2025-02-14.docx tas bort" in office.get(of_minutes).words
+    assert "är tillbakatagen" in office.post(of_minutes, follow_redirects=True).words
+    assert office.post(of_minutes).location == done.request.path
+    assert (db_session.scalar(select(EarlierMinutes)), len(names(db_session))) == (None, 1)
+
+    db_session.commit()
+    office.post(f"{done.request.path}/ta-tillbaka")
+    assert names(db_session) == []
+    assert "1 ny" in press(office, bring(office, minutes)).words

@@ -11,6 +11,7 @@ from openpyxl.styles import Font
 
 from app.moving_in import documents
 from app.moving_in.domain.rows import Context
+from app.moving_in.domain.source import Form, Paragraph, Source
 from app.moving_in.services import KINDS, drafting
 from tests.unit.moving_in.test_other_shapes import told
 
@@ -186,3 +187,131 @@ def test_a_decision_is_told_from_history_and_may_stand_on_the_headings_line():
         ("Val", ("utse Eva Ek",)),
         ("Rapporter", (), "background"),
     ]
+
+
+@pytest.mark.parametrize(
+    "written", ["§ 25:0{n} {heading}", "§ 1:{n} {heading}", "{heading}\t§ {n}"]
+)
+def test_paragraphs_may_be_numbered_in_a_series_or_after_their_headings(written):
+    lines = [written.format(n=n, heading=one) for n, one in enumerate(("Val", "Lokal"), start=1)]
+
+    assert paragraphs("\nText.\n".join(lines)) == [("Val", ()), ("Lokal", ())]
+
+
+def test_two_meetings_in_one_file_are_pointed_out():
+    one = "Protokoll 2025-0{n}-14\nNärvarande: Eva Ek\n§ {n} Budget\n"
+
+    (row,) = told("minutes", one.format(n=1) + one.format(n=2))
+
+    assert "flera sammanträden" in row.doubts[""]
+
+
+@pytest.mark.parametrize(
+    ("columns", "cells", "role"),
+    [
+        ("Roll", "Ledamot (ordförande i socialnämnden)", "regular"),
+        ("Roll", "Kommunstyrelsens ordförande, ersättare", "substitute"),
+        ("Roll 2024;Roll 2025", "Ordförande;Ledamot", "regular"),
+        ("Roll;Aktiv", "Ordförande;Nej", None),
+    ],
+)
+def test_only_who_chairs_this_board_now_is_its_chair(columns, cells, role):
+    (row,) = told("people", f"Namn;{columns}\nEva Ek;{cells}")
+
+    assert (None if row.left_out else row["role"]) == role
+
+
+@pytest.mark.parametrize(
+    ("columns", "cells", "named"),
+    [("Namn", "Rut Falk", "Rut Falk"), ("Annan", "rut@falk.example", "rut@falk.example")],
+)
+def test_somebody_on_a_row_who_was_not_read_is_named(columns, cells, named):
+    (row,) = told("people", f"Namn;Roll;E-post;{columns}\nEva Ek;Ledamot;eva@ek.example;{cells}")
+
+    assert named in row.doubts[""]
+
+
+def test_a_person_may_take_two_rows():
+    (row,) = told(
+        "people",
+        "Namn;Roll;Kontakt;Period\nEva Ek;Ledamot;eva@ek.example;2023-01-01 –\n"
+        ";;070-174 06 11;2026-12-31",
+    )
+
+    assert (row["telephone"], str(row["valid_to"])) == ("070-174 06 11", "2026-12-31")
+
+
+def test_the_sheet_of_an_earlier_term_is_only_offered():
+    book = workbook(["Namn", "Roll"], ["Eva Ek", "Ordförande"])
+    book.copy_worksheet(book.active).title, book.active.title = "2023-2026", "2019-2022"
+
+    assert [(one["valid_to"].year, one.left_out) for one in of_file("people", book)] == [
+        (2022, True),
+        (2026, False),
+    ]
+
+
+def test_an_address_that_a_narrow_column_has_broken_is_whole():
+    lines = ("Eva Ek", "eva@norrmark.examp", "le")
+    source = Source("x.pdf", Form.PDF, tuple(Paragraph(one, page=1) for one in lines))
+
+    assert [one["email"] for one in KINDS["people"].rows(source, Context())] == [
+        "eva@norrmark.example"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("cells", "asked"),
+    [
+        ("2026-02-13;9-12", []),
+        ("2025-02-13;9-12", [""]),
+        ("2026-02-06 2026-02-13;9-12", [""]),
+        ("2026-02-13;1-3", ["starts_at"]),
+        ("2026-02-13;2025-12-09", ["starts_at", "ends_at"]),
+    ],
+)
+def test_days_and_hours_that_excel_may_have_changed_are_asked_about(cells, asked):
+    (row,) = told("calendar", f"Möten 2026\nDatum;Tid;Lokal;Ort\n{cells};Kansliet;Björkå")
+
+    assert (row["place"], [*row.doubts, *row.faults]) == ("Kansliet, Björkå", asked)
+
+
+def test_coffee_is_not_the_meeting_nor_is_the_presidium_s_day_in_brackets():
+    assert meetings(
+        "Styrelsen 2026\nfredag 13.2 kaffe 08.30, möte 09:00–12:00, Kansliet (presidium 3/2)"
+    ) == [("13/02 09", "Kansliet")]
+
+
+def test_a_day_with_a_note_or_the_wrong_weekday_is_asked_about():
+    (noted,) = told("calendar", "2026\nOrgan;Tid;Jan;Feb;Mar;Apr\nStyrelse;9–12;;13*;;")
+    (wrong,) = told("calendar", "Styrelsemöten 2026\nTorsdag 13 februari kl 9-12, Kansliet")
+
+    assert "en not" in noted.doubts[""]
+    assert "är en fredag" in wrong.faults["held_on"]
+
+
+def test_a_yearly_budget_a_longer_period_and_a_name_like_a_sum_are_read():
+    (row,) = told(
+        "initiatives",
+        "Insats;Ägare;Period;Årsbudget\n"
+        "Total hälsa;Af;2025-01-01 – 2025-12-31, förlängd till 2026-06-30;60 000",
+    )
+
+    assert (kronor(row), "per år" in row.doubts[""]) == ([(2025, 60_000), (2026, 60_000)], True)
+
+
+def test_rows_of_costs_belong_to_the_initiative_above_them():
+    text = "Insats;Ägare;Slag;2026\nBron;Af;Personal;50 000\n;;Lokal;8 000\n;;Totalt;58 000"
+
+    assert [kronor(one) for one in told("initiatives", text)] == [[(2026, 50_000), (2026, 8_000)]]
+
+
+def test_a_leap_in_the_numbers_and_a_day_to_come_are_asked_about():
+    _, first, last = told(
+        "register",
+        "Dnr;Ärende;Datum;I/U;Skyddskod\n2015-3;Plan;2052-03-12;Uppr;0 Offentlig\n"
+        "2015-400;Lokal;2015-03-13;Uppr;Delvis",
+    )
+
+    assert (first["confidential"], list(first.children[0].doubts)) == (False, ["dated"])
+    assert (last["confidential"], sorted(last.doubts)) == (True, ["number", "provision"])

@@ -90,6 +90,7 @@ _NAMED = {
     "beredningsgrupp": "Beredningsgruppen",
     "presidi": "Presidiet",
 }
+_PRESENT = re.compile(r"(?:Närvarande|Beslutande)(?: ledamöter)?(?:[:\t]|$)")
 _SPAN = re.compile(r"§*\s*(\d{1,4})\s*[-–]\s*§?\s*(\d{1,4})")
 _ONE = re.compile(r"§?\s*(\d{1,4})\s*§?[.:]?(?:\s+(.*))?")
 
@@ -129,7 +130,9 @@ def read(source: Source, context: Context) -> Iterator[Row]:
         doubts[""] = f"{why}. Filen sparas som den är, med de uppgifter som du fyller i."
     elif not people:
         doubts[""] = "Ingen närvaro hittades. Protokollet kan sparas ändå."
-    if MASKED in source.text:
+    if any(_PRESENT.match(line) for one in laid.sections for line in front.lines_of(one.blocks)):
+        doubts[""] = "Filen verkar ha flera sammanträden. Dela den, så att varje får sin egen fil."
+    elif MASKED in source.text:
         doubts[""] = "Filen innehåller personnummer. De läses inte av, men står kvar i filen."
     group = "minutes" if found else "scan"
     yield Row(group, values, "\n".join(above)[:_SHOWN], doubts=doubts, children=tuple(children))

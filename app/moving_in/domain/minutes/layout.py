@@ -37,6 +37,10 @@ ABOUT = re.compile(
     r"(?:ärendet|ärende|ärendebeskrivning|bakgrund|sammanfattning(?: av ärendet)?)(?::\s*|$)",
     re.IGNORECASE,
 )
+_IN_A_SERIES = re.compile(r"^§\s*(\d{1,2})[:.](\d{1,3})\b")
+_SIGN_LAST = re.compile(
+    r"^(?!\w*(?i:styrelsen|utskottet)\t)([^§\t]*[a-zåäö]{2}[^§\t]*)\t+§\s*(\d{1,4})$"
+)
 _ANNEX = re.compile(r"bilaga\b", re.IGNORECASE)
 _WRITTEN_BY = re.compile(r"vid protokollet", re.IGNORECASE)
 _MARGIN = re.compile(
@@ -72,7 +76,7 @@ class Laid(NamedTuple):
 
 def laid_out(source: Source) -> Laid:
     """Part minutes into what stands before the §§, the §§, and their headers and footers."""
-    blocks, margins = _without_margins(_without_annexes(list(_unboxed(source.blocks))))
+    blocks, margins = _without_margins(_without_annexes(_plainly(list(_unboxed(source.blocks)))))
     starts = _starts(blocks, _SIGNED) or _starts(blocks, _COUNTED, bold=True)
     if not starts and "protokoll" in source.text[:_FULL_LINE].lower():
         starts = _starts(blocks, _COUNTED)
@@ -143,6 +147,21 @@ def _inside(cell: Cell) -> Sequence[Paragraph]:
 def _opens(cells: Sequence[Cell]) -> bool:
     first = next(cell.text for cell in cells if cell.text).split("\n")[0]
     return bool(signed(first) or decides(first))
+
+
+def _plainly(blocks: list[Block]) -> list[Block]:
+    """Write "§ 3 Rubrik" for "Rubrik § 3", and for "§ 25:03", where 25 is year or meeting."""
+    texts = [one.text for one in blocks if isinstance(one, Paragraph)]
+    halves = [found.groups() for found in map(_IN_A_SERIES.match, texts) if found]
+    series = len({first for first, _ in halves}) == 1 and len({last for _, last in halves}) > 1
+    others = [text for text in texts if not _SIGN_LAST.fullmatch(text)]
+    last = len(texts) - len(others) > sum(map(bool, map(signed, others)))
+
+    def plain(text: str) -> str:
+        text = _SIGN_LAST.sub(r"§ \2\t\1", text) if last else text
+        return _IN_A_SERIES.sub(r"§ \2", text) if series else text
+
+    return [replace(b, text=plain(b.text)) if isinstance(b, Paragraph) else b for b in blocks]
 
 
 def _without_annexes(blocks: list[Block]) -> list[Block]:
