@@ -62,12 +62,12 @@ def statements(
         return _plan(session, year)
     made = of_money(session, kind, year, signed=signed, until=until)
     found = _participation(session, year)
-    parts = annex(found)
+    parts, money = annex(found), _books(session, year, until, whole=kind is Kind.ANNUAL)
     return replace(
         made,
         exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
         fields={**made.fields, **_by_name(*fields.of_reports(found))},
-        lacks=(*made.lacks, *(unsettled(found) if kind is Kind.ANNUAL else ())),
+        lacks=(*made.lacks, *(unsettled(found, money.now.ends_on) if money else ())),
     )
 
 
@@ -295,7 +295,7 @@ def _participation(session: Session, year: int) -> Participation:
             one.reporting,
             one.goals,
             bool(one.latest),
-            one.settled,
+            one.settled_to,
         )
         for one in said.standings
     ]

@@ -1,7 +1,11 @@
 """The årsredovisning for 2024, from its first sentence to the members' answers."""
 
 from datetime import date, timedelta
+from io import BytesIO
+from math import sin
 from typing import Any
+
+from PIL import Image, ImageDraw
 
 from app.annual_report import queries, services
 from app.annual_report.domain import Kind
@@ -12,6 +16,8 @@ from app.devtools.demo import earlier_years
 from app.devtools.demo.plans import at
 from app.devtools.demo.play import ENDS, STARTS, Player
 from app.devtools.seed_minutes_play import one_page_pdf
+from app.documents import services as documents
+from app.documents.domain import LOGOTYPE
 from app.meetings import services as meetings
 
 YEAR = earlier_years.YEARS[-1]
@@ -30,6 +36,7 @@ def account_for_the_year(player: Player) -> None:
         return
     session, office = player.session, player.cast.director
     with at(ADOPTED_ON - timedelta(days=14)):
+        documents.take_stationery(session, actor=office, files={LOGOTYPE: _logotype()})
         found = services.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {"actor": office, "document_id": found.id}
         _write(player, found, which)
@@ -40,6 +47,18 @@ def account_for_the_year(player: Player) -> None:
         scan = _letter("Underskrifter")
         services.sign_on_paper(session, person_ids=board, day=_SIGNED_ON, scan=scan, **which)
     _audit(player, which)
+
+
+def _logotype() -> tuple[str, bytes]:
+    """Draw the association's emblem: a river in a circle."""
+    picture, file = Image.new("RGB", (480, 480), "white"), BytesIO()
+    pen = ImageDraw.Draw(picture)
+    pen.ellipse((0, 0, 479, 479), fill="#17456b")
+    for middle in (170, 240, 310):
+        for x in range(100, 381):
+            pen.circle((x, middle + 20 * sin(x / 30)), 13, fill="white")
+    picture.reduce(2).save(file, "PNG")
+    return "logotyp.png", file.getvalue()
 
 
 def _letter(title: str) -> services.Upload:

@@ -4,6 +4,7 @@ The series are dark, light, white and grey, each with an edge, so a grey copy te
 """
 
 from collections.abc import Mapping, Sequence
+from itertools import cycle
 from typing import Any
 from xml.sax.saxutils import escape, quoteattr
 
@@ -11,7 +12,7 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 
 from app.documents.engine.package import Parts, relations_of
-from app.documents.engine.vocabulary import Run, clean
+from app.documents.engine.vocabulary import KEEP, Run, clean
 
 _DRAWING = "http://schemas.openxmlformats.org/drawingml/2006"
 _NAMES = (
@@ -20,7 +21,7 @@ _NAMES = (
 )
 _STRENGTHS = (1, 0.35, 0, 0.65)  # how much of the colour each series has
 _EMU = 635  # to the twip
-_BAR, _BETWEEN, _AROUND, _KEY, _LETTER, _HIGHEST = 220, 210, 100, 480, 92, 9000  # twips
+_BAR, _BETWEEN, _AROUND, _LETTER, _HIGHEST = 220, 210, 100, 92, 9000  # twips
 _TALL = 3500  # twips
 _ROOM = 0.22  # of the scale, beyond the longest bar
 _LONGEST = 95  # letters of a label; the table has all of it
@@ -34,7 +35,7 @@ def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
     number = len(run.charts)
     said = quoteattr(clean(chart["beskrivning"]))
     parted = '<w:keepNext w:val="0"/>' if is_tall(chart) else ""
-    return (
+    return (_key(chart, run) if chart["nyckel"] else "") + (
         f"<w:p><w:pPr>{run.look.style('Diagram')}{parted}</w:pPr><w:r><w:drawing>"
         f'<wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" {_NAMES}>'
         f'<wp:extent cx="{run.look.width * _EMU}" cy="{_height(chart) * _EMU}"/>'
@@ -42,6 +43,17 @@ def chart_xml(chart: Mapping[str, Any], run: Run) -> str:
         f'<a:graphic><a:graphicData uri="{_DRAWING}/chart"><c:chart r:id="diagram{number}"/>'
         "</a:graphicData></a:graphic></wp:inline></w:drawing></w:r></w:p>"
     )
+
+
+def _key(chart: Mapping[str, Any], run: Run) -> str:
+    """Return the key as a line of text: LibreOffice turns a chart's own the other way round."""
+    colour, runs = run.look.colour("Diagram"), ""
+    for one, strength in zip(chart["serier"], cycle(_STRENGTHS)):
+        square = f'<w:rPr><w:color w:val="{_shade(colour, strength or 1)}"/></w:rPr>'
+        runs += f"<w:r>{square}{KEEP}{'■' if strength else '□'}</w:t></w:r>"
+        runs += f"<w:r>{KEEP}\u00a0{escape(clean(one['rubrik']))}\u2003</w:t></w:r>"
+    style = run.look.style("Tabelltext")
+    return f'<w:p><w:pPr>{style}<w:keepNext/><w:jc w:val="center"/></w:pPr>{runs}</w:p>'
 
 
 def is_tall(chart: Mapping[str, Any]) -> bool:
@@ -66,9 +78,12 @@ def with_charts(parts: Parts, changed: Mapping[str, bytes], charts: Sequence[str
     return Parts(blobs, parts.types)
 
 
+def _shade(colour: str, strength: float) -> str:
+    return bytes(255 - round((255 - one) * strength) for one in bytes.fromhex(colour)).hex().upper()
+
+
 def _fill(colour: str, strength: float = 1) -> str:
-    shares = (255 - round((255 - one) * strength) for one in bytes.fromhex(colour))
-    return f'<a:solidFill><a:srgbClr val="{bytes(shares).hex().upper()}"/></a:solidFill>'
+    return f'<a:solidFill><a:srgbClr val="{_shade(colour, strength)}"/></a:solidFill>'
 
 
 def _points(values: Sequence[object]) -> str:
@@ -129,17 +144,13 @@ def _series(place: int, chart: Mapping[str, Any], colour: str, font: str) -> str
 
 def _height(chart: Mapping[str, Any]) -> int:
     series = len(chart["serier"])
-    return min(_HIGHEST, _above(chart) + len(chart["etiketter"]) * (_BAR * series + _BETWEEN))
-
-
-def _above(chart: Mapping[str, Any]) -> int:
-    return _KEY if chart["nyckel"] else _AROUND
+    return min(_HIGHEST, _AROUND + len(chart["etiketter"]) * (_BAR * series + _BETWEEN))
 
 
 def _plot(chart: Mapping[str, Any], width: int) -> str:
     """Return where the bars are: after their labels, which get at most half of the width."""
     left = min(0.5, (_LETTER * max(map(len, chart["etiketter"])) + 2 * _AROUND) / width)
-    top = _above(chart) / _height(chart)
+    top = _AROUND / _height(chart)
     sides = {"x": left, "y": top, "w": 0.99 - left, "h": 0.99 - top}
     return (
         '<c:layout><c:manualLayout><c:layoutTarget val="inner"/><c:xMode val="edge"/>'
@@ -161,7 +172,6 @@ def _part(chart: Mapping[str, Any], run: Run) -> str:
     colour, places = run.look.colour("Diagram"), range(len(chart["serier"]))
     font = f"{_fill(run.look.colour('Tabelltext'))}<a:latin typeface={quoteattr(run.look.font)}/>"
     letters = _letters(font)
-    key = f'<c:legend><c:legendPos val="t"/><c:overlay val="0"/>{letters}</c:legend>'
     return (
         '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n'
         f'<c:chartSpace {_NAMES}><c:roundedCorners val="0"/><c:chart>'
@@ -177,6 +187,6 @@ def _part(chart: Mapping[str, Any], run: Run) -> str:
         f'<c:valAx><c:axId val="2"/><c:scaling>{_ends(chart)}</c:scaling>'
         '<c:delete val="1"/><c:axPos val="t"/><c:crossAx val="1"/><c:crosses val="autoZero"/>'
         '<c:crossBetween val="between"/></c:valAx><c:spPr><a:noFill/></c:spPr></c:plotArea>'
-        f'{key if chart["nyckel"] else ""}<c:plotVisOnly val="1"/></c:chart>'
+        '<c:plotVisOnly val="1"/></c:chart>'
         "<c:spPr><a:noFill/><a:ln><a:noFill/></a:ln></c:spPr></c:chartSpace>"
     )

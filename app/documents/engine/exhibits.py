@@ -55,27 +55,31 @@ def _begin(code: str, more: str = "") -> str:
 _END, _TAB = '<w:r><w:fldChar w:fldCharType="end"/></w:r>', "<w:r><w:tab/></w:r>"
 
 
-def _for_word(xml: str) -> str:
-    """Return what only Word reads: LibreOffice counts no pages inside a field of contents."""
+def _by_program(word: str = "", others: str = "") -> str:
+    """Return what only Word reads, and what all other programs do."""
     return (
-        f'<mc:AlternateContent xmlns:mc="{_MC}" xmlns:w15="{_W15}">'
-        f'<mc:Choice Requires="w15">{xml}</mc:Choice><mc:Fallback/></mc:AlternateContent>'
+        f'<mc:AlternateContent xmlns:mc="{_MC}" xmlns:w15="{_W15}"><mc:Choice Requires="w15">'
+        f"{word}</mc:Choice><mc:Fallback>{others}</mc:Fallback></mc:AlternateContent>"
     )
 
 
 def contents_xml(entries: Sequence[Data], run: Run) -> str:
-    """Return the table of contents; whoever lays out the pages counts them."""
+    """Return the table of contents; whoever lays out the pages counts them (ADR 46).
+
+    Word gets a field to fill, and until it may, a plain list without dots that lead nowhere.
+    LibreOffice counts no pages inside such a field, and gets a page reference for each line.
+    """
     lines = []
     for place, entry in enumerate(entries, start=1):
         target = _name(entry["bokmarke"])
         number = entry["nummer"] and _begin(f"REF {target} \\n") + _run(entry["nummer"]) + _END
         between = _TAB if entry["nummer"][:1].isdigit() else _run(number and " ")
-        page = _begin(f"PAGEREF {target} \\h") + _run(" ") + _END
-        line = _link(entry["bokmarke"], f"{number}{between}{_run(entry['rubrik'])}{_TAB}{page}")
+        page = _by_program(others=_TAB + _begin(f"PAGEREF {target} \\h") + _run(" ") + _END)
+        line = _link(entry["bokmarke"], f"{number}{between}{_run(entry['rubrik'])}{page}")
         if place == 1:
-            line = _for_word(_begin('TOC \\o "1-2" \\h \\z \\u', ' w:dirty="true"')) + line
+            line = _by_program(_begin('TOC \\o "1-2" \\h \\z \\u', ' w:dirty="true"')) + line
         if place == len(entries):
-            line += _for_word(_END)
+            line += _by_program(_END)
         style = run.look.style(f"toc {entry['niva']}")
         lines.append(f"<w:p><w:pPr>{style}</w:pPr>{line}</w:p>")
     return "".join(lines)

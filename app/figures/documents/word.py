@@ -12,6 +12,7 @@ from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Table,
 Block = dict[str, Any]
 _SIGNS = {"done": "✔\u00a0", "rejected": "✘\u00a0", "warning": "◆\u00a0"}
 _NOTE = re.compile(r"Not\s(\w+)")
+_PER_CENT = re.compile(r"(?<=\d)\s%")
 _FLAGS = {Weight.PLAIN: {}, Weight.HEADING: {"rubrikrad": True}, Weight.SUM: {"summa": True}}
 _LISTED, _DEEPEST = 2, 4  # levels of headings: in the contents, and at all
 
@@ -119,13 +120,18 @@ def _table(table: Table) -> Block:
 
     def cells(row: Row) -> list[str]:
         said = [_SIGNS.get(cell.mark, "") + cell.text for cell in table.cells_of(row)]
-        return [row.label, *[row.note] * noted, *(one.replace(" %", "\u00a0%") for one in said)]
+        return [*map(_unbroken, (row.label, *[row.note] * noted, *said))]
 
     return {
         "kolumner": [columns[0], *[_NOTE_COLUMN] * noted, *columns[1:]],
         "rader": [{"celler": cells(row), **_flags(row)} for row in table.rows],
         "anmarkning_foljer": bool(table.remark.strip()),
     }
+
+
+def _unbroken(text: str) -> str:
+    """Keep a sign with its number."""
+    return _PER_CENT.sub("\u00a0%", text)
 
 
 def _flags(row: Row) -> dict[str, bool]:
@@ -135,6 +141,8 @@ def _flags(row: Row) -> dict[str, bool]:
 def _chart(chart: Chart) -> Block:
     """Return the chart beside a table; none when there is nothing to draw."""
     rows = [(row.label, drawn) for row in chart.table.rows if (drawn := chart.drawn(row))]
+    # What has cost nothing in the years that are drawn needs no bars; a share of nought does.
+    rows = [one for one in rows if any(cell.value or cell.unit is not Unit.ORE for cell in one[1])]
     cells = [cell for _, drawn in rows for cell in drawn]
     if not any(cell.value for cell in cells):
         return {}

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from datetime import date
+from datetime import date, timedelta
+from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
@@ -29,7 +30,7 @@ class Standing:
     initiative: Initiative
     latest: Period | None
     reporting: str
-    settled: bool  # the whole year is reported, and every report accepted
+    settled_to: date  # the last day that nothing is left to report or accept about
     goals: Sequence[Outcome]
     attended: int
     granted: int
@@ -82,9 +83,7 @@ def situation(
             initiative=own.initiative,
             latest=sent[-1] if sent else None,
             reporting=" ".join(_reporting(own, year, today)),
-            settled=bool(sent)
-            and _closes_year(sent[-1])
-            and all(own.sent[one.number].accepted_at for one in sent),
+            settled_to=_settled_to(own, sent),
             goals=[recounted(one, until, choices) for one in said],
             attended=sum(total(one, Measure.ATTENDED) for one in reports),
             granted=followup.granted_by_year(session, own.initiative).get(year, 0),
@@ -141,6 +140,13 @@ def awaited(every: Sequence[Schedule], year: int) -> list[str]:
 
 def _closes_year(period: Period) -> bool:
     return period.final or period.ends_on == date(period.ends_on.year, 12, 31)
+
+
+def _settled_to(own: Schedule, sent: Sequence[Period]) -> date:
+    accepted = [*takewhile(lambda one: own.sent[one.number].accepted_at, sent)]
+    if not accepted:
+        return own.initiative.starts_on - timedelta(days=1)
+    return date.max if accepted[-1].final else accepted[-1].ends_on
 
 
 def _sent_about(own: Schedule, year: int) -> list[Period]:

@@ -73,6 +73,9 @@ def links(booked: Outcome, behind: Mapping[str, str]) -> dict[str, str]:
     start = f"/bokforing/{booked.year}"
     found = {key: f"{start}/rader/{key}" for key in (*booked.lines, *_PRINTED)}
     found.pop(Section.CLOSING, None)
+    # The accounts of equity lack the year's result.
+    found["equity_brought"] = found[Section.EQUITY]
+    found[Section.EQUITY] = f"/aret/{booked.year}/bokslut/eget-kapital"
     for row, key in behind.items():
         found[row] = found.get(key) or f"/aret/{booked.year}/bokslut/{key}"
     found |= {initiative_key(one): f"{start}/insatser/{one}" for one in booked.initiatives}

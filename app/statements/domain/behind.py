@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Callable
 from typing import NamedTuple
 
-from app.books.domain.lines import Section
+from app.books.domain.lines import ASSETS, DEBTS, Section
 from app.books.domain.outcome import Outcome, Post
 from app.budget.domain.plan import is_contribution
 from app.figures.domain.exhibits import Table
@@ -18,7 +18,7 @@ class Amount(NamedTuple):
 
     name: str
     sign: int
-    holds: Callable[[Post], bool]
+    holds: Callable[[Post], int]  # −1 for a post that is taken away
     is_change: bool = False  # of balances, since the year began
 
 
@@ -42,9 +42,15 @@ def _other_income(post: Post) -> bool:
     return post.line.section is Section.INCOME and not _fee(post)
 
 
+def _equity(post: Post) -> int:
+    return (post.line.section in ASSETS) - (post.line.section in DEBTS)
+
+
+# No line of the books has any of these keys.
 AMOUNTS = {
+    "eget-kapital": Amount("Eget kapital: tillgångar minus skulder", 1, _equity),
     "insatser": Amount("Insatser", -1, _initiative),
-    "administration": Amount("Administration och övriga kostnader", -1, _administration),
+    "ovriga-kostnader": Amount("Administration och övriga kostnader", -1, _administration),
     "andra-intakter": Amount("Andra intäkter än medlemmarnas bidrag", 1, _other_income),
     "bidrag": Amount("Medlemmarnas bidrag", 1, _fee),
     "fordringar": Amount("Förändring av fordringar", -1, _of(Section.RECEIVABLES), is_change=True),
@@ -57,7 +63,7 @@ def _by_account(booked: Outcome, amount: Amount, sign: int) -> Counter[str]:
     found: Counter[str] = Counter()
     for post in filter(amount.holds, booked.posts):
         name = ", ".join(filter(None, (f"{post.account} {post.name}".strip(), post.object_name)))
-        found[name] += sign * post.ore
+        found[name] += sign * amount.holds(post) * post.ore
     return found
 
 

@@ -162,12 +162,15 @@ def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[Fault]:
 
 
 def _terms(whole: Spot, parts: Sequence[Spot]) -> str:
+    """Write the terms of a sum; where they stand is said once when they all stand together."""
+    places = {one.where for one in parts}
     words = [
         f"{'plus' if one.sign > 0 else 'minus'} ”{one.label}”"
-        + ("" if one.where == whole.where else f" ({one.where})")
+        + ("" if one.where == whole.where or len(places) == 1 else f" ({one.where})")
         for one in parts
     ]
-    return " ".join(words).removeprefix("plus ")
+    together = f" ({parts[0].where})" if len(places) == 1 and whole.where not in places else ""
+    return " ".join(words).removeprefix("plus ") + together
 
 
 def _totals(table: Table) -> Sequence[tuple[str, ...]]:

@@ -2,10 +2,13 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from datetime import date
 
+from app.books.domain.outcome import is_year_end
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
 from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
 from app.figures.domain.showing import HIDDEN, number, share
+from app.kernel.words import day_words
 from app.reports.domain.results import COLUMNS, Line, Results
 from app.statements.domain import Lack, Part
 from app.statements.domain.sheet import UNKNOWN
@@ -24,7 +27,7 @@ class Reported:
     reporting: str
     goals: Sequence[Outcome]
     has_reported: bool
-    settled: bool = True  # the whole year is reported and accepted
+    settled_to: date = date.max  # the last day that nothing is left to report or accept about
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,12 +146,13 @@ def annex(found: Participation) -> tuple[Part, ...]:
     return (*filter(None, [text]), *counted, *goals)
 
 
-def unsettled(found: Participation) -> Iterator[Lack]:
-    """Yield the initiatives whose figures an årsredovisning cannot yet give as the whole year's."""
+def unsettled(found: Participation, until: date) -> Iterator[Lack]:
+    """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
+    what = f"hela {found.year}" if is_year_end(until) else f"tiden till den {day_words(until)}"
     for one in found.initiatives:
-        if not one.settled:
+        if one.settled_to < until:
             text = (
-                f"{one.name} har inte hela {found.year} rapporterat och godkänt, så deltagare och "
-                f"mål är ofullständiga. {one.reporting}"
+                f"{one.name} har inte {what} rapporterat och godkänt, så deltagare och mål är "
+                f"ofullständiga. {one.reporting}"
             )
             yield Lack(text, f"/insatser/{one.id}", stops=False)

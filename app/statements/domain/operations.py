@@ -20,7 +20,7 @@ DEVIATION = "Avvikelse"
 _UNNAMED = "unnamed"
 _BEHIND = {
     "initiatives": "insatser",
-    "administration": "administration",
+    "administration": "ovriga-kostnader",
     "other_income": "andra-intakter",
     "fees": "bidrag",
 }
@@ -55,7 +55,8 @@ def _key_column(year: KeyFigures) -> Column:
     ore = {key: value for key, value in known.items() if value is not None}
     if ore.keys() >= {"income", "cost", "result"}:
         ore["financial"] = ore["result"] - ore["income"] - ore["cost"]
-    behind = {key: f"/bokforing/{year.year}/rader/{key}" for key in ("income", "cost", "equity")}
+    behind = {key: f"/bokforing/{year.year}/rader/{key}" for key in ("income", "cost")}
+    behind["equity"] = f"/aret/{year.year}/bokslut/eget-kapital"
     return Column(str(year.year), ore, behind if year.booked else {})
 
 

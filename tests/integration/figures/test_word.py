@@ -138,3 +138,10 @@ def test_the_pdf_on_a_letterhead_has_the_right_pages_in_its_contents(session):
     with pikepdf.open(BytesIO(made)) as pdf:
         said = [str(one.get("/Alt")) for one in pdf.objects if isinstance(one, pikepdf.Dictionary)]
     assert "Staten gav mest." in said
+
+
+def test_word_is_shown_no_dots_before_it_has_counted_pages(session):
+    xml = part(as_word(session, PAPER))
+    in_word = re.sub(r"<mc:Fallback>.*?</mc:Fallback>", "", xml)
+    assert ("PAGEREF" in xml, "PAGEREF" in in_word) == (True, False)
+    assert not re.search(r"<w:tab/></w:r>(<[^>]*mc:[^>]*>)*</w:hyperlink>", in_word)

@@ -231,11 +231,12 @@ def test_rule_small_no_goal_gives_away_what_the_table_hides(men, said, shown):
     [
         *(f"operating.{one}" for one in ("initiatives", "administration", "fees", "other_income")),
         *(f"cash_flow.{one}" for one in ("receivables_change", "liabilities_change", "financing")),
-        "costs.total",
+        *("costs.total", "balance_sheet.equity", "note_5.total", "operating.equity"),
     ],
 )
 def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     more = {"other_income": 7, "depreciation": 3, "other_receivables": 40, "long_debt": 9}
+    more |= {"administration": 11}
     now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
     cell = checks.Cells(tables(now, LAST, names=NAMES)).at(row)
     amount = behind.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
@@ -297,8 +298,14 @@ def test_the_chief_amounts_that_have_moved_since_the_freezing_are_told():
 
 
 def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
-    both = [Reported(1, "Bron", "Ingen rapport.", (), False, False), *reported(20, 8).initiatives]
-    (lack,) = unsettled(replace(reported(20, 8), initiatives=both))
+    both = [
+        Reported(1, "Bron", "Ingen rapport.", (), False, date(2024, 6, 30)),
+        *reported(20, 8).initiatives,
+    ]
+    found = replace(reported(20, 8), initiatives=both)
+    assert not [*unsettled(found, date(2024, 6, 30))]
+    assert "tiden till den 31 augusti" in next(unsettled(found, date(2024, 8, 31))).text
+    (lack,) = unsettled(found, date(2024, 12, 31))
     assert (lack.text.startswith("Bron har inte hela 2024"), lack.stops) == (True, False)
 
 
