@@ -25,10 +25,10 @@ def moment_words(at: datetime) -> str:
     return f"{at.astimezone(STOCKHOLM):%Y-%m-%d kl. %H.%M}"
 
 
-def listed(words: Iterable[str]) -> str:
+def listed(words: Iterable[str], last: str = "och") -> str:
     """Return "A", "A och B", "A, B och C"; nothing for no words."""
     found = list(words)
-    return " och ".join(filter(None, [", ".join(found[:-1]), *found[-1:]]))
+    return f" {last} ".join(filter(None, [", ".join(found[:-1]), *found[-1:]]))
 
 
 def counted(number: int, one: str, many: str) -> str:

@@ -142,7 +142,7 @@ class QuestionForm(KeyFigureForm):
 def _plain(line: str) -> str:
     """Return a line without Word's bullet and hard spaces: the same words are the same question."""
     bullet = BULLET.match(line := line.strip())
-    return " ".join(line[bullet.end() if bullet else 0 :].split())
+    return " ".join(line[bullet.end() if bullet else 0 :].split()).replace(" ?", "?")
 
 
 def _usually_positive(answers: Sequence[str]) -> int:

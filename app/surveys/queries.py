@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session, contains_eager, selectinload
 
 from app.applications.domain import Direction
@@ -13,7 +13,7 @@ from app.followup.queries import owned_by
 from app.kernel import clock, db
 from app.surveys.domain import COUNTED, Questionnaire, SurveyState, questions_to
 from app.surveys.domain.counting import Answered, Counted, together
-from app.surveys.models import Survey, SurveyInvitation
+from app.surveys.models import Survey, SurveyInvitation, SurveyQuestion
 
 
 def every(session: Session) -> Sequence[Survey]:
@@ -36,6 +36,12 @@ def lock(session: Session, found: Survey) -> None:
 def named(session: Session, year: int, title: str) -> Survey | None:
     """Return the year's survey with a title."""
     return session.scalar(select(Survey).where(Survey.year == year, Survey.title == title))
+
+
+def last_asked(session: Session, key: str, before: int) -> int | None:
+    """Return the latest year before another that has a question with this key."""
+    asked = select(func.max(Survey.year)).join(Survey.question_rows)
+    return session.scalar(asked.where(SurveyQuestion.key == key, Survey.year < before))
 
 
 def overdue(session: Session) -> Sequence[Survey]:

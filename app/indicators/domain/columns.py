@@ -3,6 +3,7 @@
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
+from itertools import accumulate, chain, repeat
 
 from app.figures.domain import Gender
 from app.indicators.domain.entries import ASKS, Source
@@ -20,7 +21,7 @@ _NAMING = {
     "initiative": r"^insats$",
     "year": r"^år$",
     "text": r"^(?:fråg|mått|kod$|nyckel$|tabell|kön$)",
-    "comment": r"^(?:kommentar|anm|not$|förändring|diff|skillnad)",
+    "comment": r"^(?:kommentar|anm|not$|förändring|diff|skillnad)|negativ|neutral",
 }
 _ROLES = {
     "rate": r"frekvens",
@@ -52,10 +53,22 @@ class Column:
         """Say whether it holds figures, and not what they are about."""
         return self.role not in _NAMING
 
+    def numbers(self, cell: str) -> bool:
+        """Say whether a cell is a question's number, which reports let be the indicator's."""
+        return cell.isdecimal() and self.heading.lower().startswith("fråg")
+
 
 def gender_in(words: str) -> Gender:
     """Return the gender that some words name, or all."""
     return next((key for key, one in _GENDERS.items() if re.search(one, words)), Gender.ALL)
+
+
+def under(above: Sequence[str], row: Sequence[str]) -> list[str]:
+    """Return two rows of headings as one; a merged cell stands over those that follow it."""
+    spread = accumulate(above, lambda before, one: one or before)
+    last = next(filter(None, reversed(above)), "")
+    over = chain(spread, repeat(last))
+    return [f"{one} {own}".strip() for own, one in zip(row, over, strict=False)]
 
 
 def columns_of(row: Sequence[str]) -> list[Column]:

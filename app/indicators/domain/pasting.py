@@ -30,6 +30,7 @@ _ABOUT_RESPONSES = ("svarsfrekvens", "antal svar")
 _NO_HEADINGS = "Klubba känner inte igen någon rubrik över en kolumn med resultat."
 _CORNER = re.compile(r"(?i)(?:fråga|indikator) (\d{1,2})(?!\d)")  # "Fråga 1" above the groups
 _ANSWERS = re.compile(r"\bn ?[=:]? ?(\d+)")  # "n 25" in a title
+_SPACED = re.compile(r"%\)? +\d+ ?%")
 _TOTAL = r"(?i)total|summa"
 _ALIKE = 0.7  # of their words, for two wordings to be the same question
 _LONGEST_NAME = 5  # words; what is longer is a question
@@ -52,6 +53,11 @@ def understand(text: str, source: Source, year: int) -> Understood:
     for number, row in _by_rows(rows):
         reader.read(number, row)
     found = reader.finish()
+    if not found.entries and _SPACED.search(text):
+        raise UnreadableError(
+            "Texten har mellanslag i stället för kolumner, som när den kommer från en PDF. Kopiera "
+            "tabellen från Excel eller Word, eller skriv in talen under gruppens flik."
+        )
     if not (found.entries or found.left):
         whose = "Riket" if source is Source.NATIONAL else "Positiva svar, Antal svar"
         lacks = f"Inga tal för {year} hittades." if reader.columns else _NO_HEADINGS
@@ -162,6 +168,7 @@ class _Reader:
     found: Understood = field(default_factory=Understood)
     columns: Sequence[Column] = ()
     about: _About = field(default_factory=_About)
+    above: Sequence[str] = ()  # the row before, when it is headings
     title: str = ""  # the row before, when it is a question by itself
     answers: str = ""  # how many the table's title says that they are
     of_questions: bool = False  # the table's headings show that it is not about responses
@@ -169,7 +176,11 @@ class _Reader:
 
     def read(self, number: int, row: Sequence[str]) -> None:
         figures = [one for one in row if values.is_figure(one) and not YEAR.fullmatch(one)]
+        if not any(row):
+            return
+        above, self.above = self.above, ()
         if not figures and (headed := columns.columns_of(row)):
+            self.above, headed = row, columns.columns_of(columns.under(above, row)) or headed
             self._begin_table(row[0], headed)
             others = [f"”{one.heading}”" for one in headed if one not in self.columns]
             if others:
@@ -178,8 +189,8 @@ class _Reader:
             self._read_row(number, row)
         elif (years := YEAR.findall(" ".join(row))) and str(self.year) not in years:
             self._remark(f"Rubriken nämner {years[0]}, men talen sparas på {self.year}.")
-        if filled := [one for one in row if one]:
-            self.title = filled[0] if len(filled) == 1 and "?" in filled[0] else ""
+        first, *others = filter(None, row)
+        self.title = first if "?" in first and not others else ""
 
     def _begin_table(self, corner: str, headed: Sequence[Column]) -> None:
         """Take the headings; a printed table has its question above them, and its number first."""
@@ -220,7 +231,12 @@ class _Reader:
             (roles.get(at) or Column(at, "", "text"), one) for at, one in enumerate(row) if one
         ]
         given = {column: one for column, one in cells if column.has_figures and values.plain(one)}
-        names = [(column.role, one) for column, one in cells if not column.has_figures]
+        numbered = any(one.role == "indicator" for one in self.columns)
+        names = [
+            ("indicator" if not numbered and column.numbers(one) else column.role, one)
+            for column, one in cells
+            if not column.has_figures
+        ]
         names = [
             (role, one)
             for role, one in names
@@ -292,6 +308,8 @@ class _Reader:
         if key in ASKS:
             options = {one.role: cell for one, cell in given.items() if one.role in OPTIONS}
             if options and Gender.ALL not in parts:
+                if self.source is Source.NATIONAL and "%" in "".join(options.values()):
+                    raise UnreadableError("Lägg ihop de högsta svarens andelar i en kolumn, Riket.")
                 parts[Gender.ALL] = _added(key, options)
             heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
             counted = bool(re.search(r"^(?!.*(?:andel|%|procent)).*(?:antal|positiv)", heading))

@@ -230,10 +230,13 @@ class Report:
             Row(str(at), _label(one), self._cells(figure, one)) for at, one in enumerate(margins)
         ]
         columns = (str(year), f"Svar {year}", str(last), f"Svar {last}", f"Mot {last}")
-        highest = " eller ".join(f"”{one}”" for one in ask.answers[-ask.positive :])
+        highest = listed((f"”{one}”" for one in ask.answers[-ask.positive :]), "eller")
         remark = f"Andel som har svarat {highest}." if highest else ""
         if ask.indicator and ask not in ASKS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
+        earlier = [one.ask for one in self.before.answered if one.ask.key == ask.key]
+        if earlier and ask not in earlier:
+            remark += f" Frågan ställdes eller räknades på ett annat sätt {last} och jämförs inte."
         if figure.some_left_out:
             remark += f" {_LEFT_OUT}"
         gone = [_label(one) for one in shares if one not in margins]

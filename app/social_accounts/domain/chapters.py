@@ -32,6 +32,8 @@ def summary(goals: Sequence[Outcome]) -> str:
     left = sum(one.verdict is Verdict.OPEN for one in goals)
     if left == len(goals):
         return "Inget mål är bedömt."
+    if len(goals) == 1:
+        return "Målet är uppnått." if reached else "Målet är inte uppnått."
     said = f"{reached} av {len(goals)} mål är {'uppnått' if reached == 1 else 'uppnådda'}."
     rest = counted(left, "Ett mål är inte bedömt.", "mål är inte bedömda.")
     return f"{said} {rest}" if left else said

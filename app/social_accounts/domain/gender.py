@@ -89,7 +89,9 @@ def compared(name: str, source: str, pair: Pair | None, least: int) -> Compared:
     of = "svarande" if apart else "personer"
     read = [goals.of_persons(Result(share(*one, of), *one), least) for one in parts]
     if pair.hidden or (not apart and any(one.hidden for one in read)):
-        return Compared(name, HIDDEN, HIDDEN, rule, even)
+        # Of seven persons only three and four are even: the verdict would tell both groups.
+        telling = not apart and both * (100 - MOST_SHARE) < least * 100
+        return Compared(name, HIDDEN, HIDDEN, rule, None if telling else even)
     return Compared(name, read[0].words, read[1].words, rule, even)
 
 

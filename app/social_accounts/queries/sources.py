@@ -33,6 +33,8 @@ from app.social_accounts.models import EquivalentsFile, GenderMeasure, GoalYear,
 from app.surveys import queries as surveys
 from app.surveys.domain import catalogue
 
+_SPENT = (Section.COST, Section.DEPRECIATION)  # the costs of the driftredovisning
+
 
 def places(session: Session) -> list[str]:
     """Return what the association's kommuner are called."""
@@ -170,7 +172,7 @@ class Sources:
         booked = books.outcome(self.session, self.year)
         if booked is None:
             return {}
-        lines, costs = booked.lines, booked.total(Section.COST)
+        lines, costs = booked.lines, sum(map(booked.total, _SPENT))
 
         def of(part: int, whole: int, what: str) -> Reading:
             part, whole = whole_kronor(part), whole_kronor(whole)
@@ -187,15 +189,16 @@ class Sources:
         }
         plan = budget.plan(self.session, self.year)
         if plan and plan.adopted:
-            used, allowed = whole_kronor(costs), whole_kronor(plan.total(Section.COST))
+            used, allowed = whole_kronor(costs), whole_kronor(sum(map(plan.total, _SPENT)))
             words = f"{number(used)} kr mot budgetens {number(allowed)} kr"
             found["budget"] = Reading(words, int(used <= allowed))
         return {key: replace(one, early=not booked.whole_year) for key, one in found.items()}
 
     def _own(self) -> dict[str, Reading]:
         passed, unjudged = len(self.examples), any(one.even is None for one in self.measures)
+        falling = equivalents.reading(self.equivalents, places(self.session), self.year)
         return {
             "index": replace(gender.index(self.measures), early=self.runs and unjudged),
             "examples": Reading(str(passed), passed, early=self.runs),
-            "equivalents": equivalents.reading(self.equivalents, places(self.session), self.year),
+            "equivalents": replace(falling, early=self.runs),
         }

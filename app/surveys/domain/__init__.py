@@ -36,6 +36,7 @@ SENTENCES = {
         "som inte vet hoppar över frågan. Eller skriv 0 nedan, så blir det inget nyckeltal."
     ),
     "survey.no_sheets": "Skriv hur många blanketter bunten har.",
+    "survey.no_ticks": "Skriv antalet kryss för varje svar. Tomma blanketter räknas inte.",
     "survey.counts": "En fråga har fler svar än det finns blanketter.",
     "survey.single_sheet": (
         "En bunt har minst två blanketter. Ta bort bunten och skriv in blanketten för sig."

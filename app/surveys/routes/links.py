@@ -188,4 +188,6 @@ def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | No
         done = "Blanketten är räknad." if sheets == 1 else "Bunten var redan sparad."
         if made:
             done = f"Bunt {made.number} med {sheets} blanketter är sparad. Märk den med numret."
+            if same := [b.number for b in one.bundles if b is not made and b.counts == counts]:
+                done += f" Bunt {same[0]} har precis samma antal. Är det samma bunt? Ta då bort en."
     return "" if form.summary_errors else done

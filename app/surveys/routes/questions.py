@@ -122,6 +122,8 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
         group=asked,
         question=own.get(name),
         quoted=quoted.get(name),
+        translated=any(before.text in one for one in survey.translations.values()),
+        last_asked=queries.last_asked(db.session(), name, year),
         catalogue=catalogue,
     )
 

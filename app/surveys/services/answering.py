@@ -15,7 +15,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain
 from app.surveys.domain import SurveyState, counting
-from app.surveys.domain.counting import Counts
+from app.surveys.domain.counting import SHEETS, Counts
 from app.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.surveys.services import lock, note
 
@@ -67,6 +67,8 @@ def _check(link: SurveyInvitation, counts: Counts) -> int:
         raise DomainError("survey.counts")
     if not (sheets := counting.sheets_in(counts)):
         raise DomainError("survey.no_sheets")
+    if not any(any(row) for rows in counts.values() for key, row in rows.items() if key != SHEETS):
+        raise DomainError("survey.no_ticks")
     return sheets
 
 
@@ -79,7 +81,8 @@ def add_bundle(
     returned (rule ANON).
 
     Raises:
-        DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``.
+        DomainError: ``survey.not_opened``, ``.published``, ``.counts``, ``.no_sheets``,
+            ``.no_ticks``.
     """
     lock(session, link.survey)
     sheets = _check(link, counts)

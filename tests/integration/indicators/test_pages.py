@@ -172,3 +172,10 @@ def test_more_answers_than_people_asked_are_named(db_session, client, office):
     closed_survey(db_session, office, 2016, Stora=(15, 34, 0, 0), Lilla=(3, 12, 0, 0))
 
     assert "pågående, Stora: 34 har svarat, men bara 30" in client.get(YEAR).words
+
+
+def test_a_reworded_question_says_why_it_is_not_compared(db_session, client, office):
+    closed_survey(db_session, office, 2015, words="Hjälper det?", Stora=(15, 20, 0, 0))
+    closed_survey(db_session, office, 2016, Stora=(15, 20, 0, 0))
+
+    assert "på ett annat sätt 2015" in client.get(f"{YEAR}/del/1").words

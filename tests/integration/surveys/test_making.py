@@ -59,6 +59,8 @@ def test_the_national_survey_starts_with_links_and_next_years_from_it(db_session
     assert (second.questions, second.intro, second.last_day) == (first.questions, "Hej!", None)
     assert (links(second)[0], links(second)[-1]) == (("ongoing", "Nya steg"), ("referrers", ""))
     assert not {one.code for one in first.invitations} & {one.code for one in second.invitations}
+    copied = client.get(f"/enkater/2018/{second.id}/grupp/ongoing/fraga/{FIRST.key}")
+    assert "ställdes också 2017" in copied.words
     taken = send(client, f"{page.request.path}/uppgifter", year="2018", title="Nästa")
     assert "finns redan en enkät" in taken.words
     send(client, f"{page.request.path}/uppgifter")
@@ -142,7 +144,7 @@ def test_links_groups_and_the_draft_itself_can_be_removed(db_session, client, di
 
 def test_what_somebody_else_has_just_removed_is_not_found(db_session, director, link):
     other = surveys.drafted(db_session, director, 2018)
-    counts = {"men": {"sheets": [2]}}
+    counts = {"men": {"sheets": [2], FIRST.key: [0, 0, 0, 0, 1, 1]}}
     bundle = answering.add_bundle(db_session, actor=director, link=link, counts=counts)
     db_session.commit()
 

@@ -105,7 +105,7 @@ def test_rule_anon_a_single_form_is_counted_and_not_kept(db_session, client, dir
     assert link.bundles == []
     assert history.events(db_session, link.survey)[0].details == {}
     assert surveys.closed(db_session, director, link).answers(FIRST) == [0, 0, 1, 0, 0, 0]
-    send(client, f"{page_of(link)}/bunt/ny", {"men-sheets-0": "2"})
+    send(client, f"{page_of(link)}/bunt/ny", single | {"men-sheets-0": "2"})
     assert "minst två" in send(client, f"{page_of(link)}/bunt/1", single).words
 
 
@@ -122,3 +122,15 @@ def test_bundles_are_typed_between_opening_and_publishing(db_session, client, di
     assert send(client, new, TYPED).status_code == 303
     with pytest.raises(DomainError, match=r"survey\.counts"):
         answering.add_bundle(db_session, actor=director, link=link, counts={"men": {"x": [1]}})
+
+
+def test_a_bundle_without_ticks_is_refused_and_one_like_the_last_is_pointed_out(client, link):
+    address, sheets = f"{surveys.page_of(link)}/bunt/ny", {"women-sheets-0": "5"}
+
+    def send(typed):
+        data = client.get(address).form() | typed
+        return client.post(address, data=data, follow_redirects=True).words
+
+    assert "Tomma blanketter räknas inte" in send(sheets)
+    ticked = sheets | {f"women-{surveys.FIRST.key}-5": "5"}
+    assert ["samma antal" in send(ticked) for _ in range(2)] == [False, True]

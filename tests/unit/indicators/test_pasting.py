@@ -27,6 +27,7 @@ def test_ordinary_spellings_of_a_share(cell):
         f'Fråga,Andel\n"{USEFUL} (Deltagare, pågående)","0,87"',
         "Indikator|Grupp|Älvbygden|Hela landet\n1|Pågående|50 %|87 %",
         "Indikator\tDeltagare pågående\tPersonal\tStyrelse\n1\t87 %\t–\n",
+        "Indikator;Grupp;Andel negativa;Andel positiva\n1;Deltagare pågående;5%;87%",
         "Kod;Riket 2023;Riket 2024;Förändring\n1.ongoing;50;87;37",
         "Nr\tFörbundet\tRiket\nDeltagare pågående\n1\t50 %\t87 %\n2\t\t-",
         "År\tGrupp\tIndikator\tAndel\tKommentar\n2024\tpågående\tIndikator 1\t87\tChefen? Bra",
@@ -40,6 +41,25 @@ def test_ordinary_shapes_of_a_table(text):
 def test_columns_in_any_order():
     found = understand("Män,Kvinnor,Riket,Grupp,Indikator\n73,76,75,Pågående,1", NATIONAL, 2024)
     assert found.entries["1.ongoing"] == Entry("1.ongoing", 75, women_part=76, men_part=73)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        (
+            ";;Kvinnor;;Män;;Totalt\nIndikator;Grupp;2023;2024;2023;2024;2023;2024\n"
+            "1;Pågående;70%;76%;71%;73%;72%;75%"
+        ),
+        (
+            "Indikator;Grupp;Förbundet;;;Riket;;\n;;Alla;Kvinnor;Män;Alla;Kvinnor;Män\n"
+            "1;Pågående;80%;93%;82%;75%;76%;73%"
+        ),
+        "Grupp;Fråga;Kön;Andel\nPågående;1;Totalt;75\n;;Kvinnor;76\n;;Män;73",
+    ],
+)
+def test_two_rows_of_headings_and_a_question_by_its_number(text):
+    found = understand(text, NATIONAL, 2024)
+    assert list(found.entries.values()) == [Entry("1.ongoing", 75, women_part=76, men_part=73)]
 
 
 def test_merged_cells_and_a_row_for_each_gender():
@@ -90,6 +110,7 @@ def test_own_counts(text, entry):
         (COUNTS + "80 %;500", OWN, "flera antal"),
         (COUNTS + "20;25,5", OWN, "inget antal"),
         (COUNTS + "20;25;13 av 14;9 av 11", OWN, "ryms inte i alla"),
+        ("Kod;Ja;Nej\n4.ongoing;70%;30%", NATIONAL, "Lägg ihop"),
         ("Kod;Ja;Nej\n1.ongoing;2;3", OWN, "har inte svaret"),
     ],
 )
@@ -104,6 +125,7 @@ def test_a_row_that_cannot_be_kept_is_named_with_its_cause(text, source, cause):
     [
         ("1\tPågående\t87", "med sin rubrikrad"),
         ("Kod\tRiket 2023\n1.ongoing\t87", "”Riket 2023”"),
+        ("Fråga 1 Svar Riket\nDeltagare, pågående 80% (69 %) 75 % (77%)", "från en PDF"),
         ("a\n" * 501, "fler än 500 rader"),
     ],
 )

@@ -200,6 +200,8 @@ def test_rule_even_the_gender_index_of_2020_is_91():
         ("seats", Pair(2, 1), "2 av 3 personer (67 %)", False),
         ("seats", Pair(121, 79), "121 av 200 personer (61 %)", False),
         ("asked:1.ongoing", Pair(13, 12, 16, 12), "13 av 16 svarande (81 %)", True),
+        ("work", Pair(3, 4, hidden=True), "dolt", None),
+        ("work", Pair(1, 6, hidden=True), "dolt", None),
         ("seats", Pair(0, 0), "–", None),
         ("seats", None, "–", None),
         ("difference", Pair(80, 60, 100, 100), "80 av 100 svarande (80 %)", True),
