@@ -13,6 +13,7 @@ from app.figures.domain.exhibits import Paper, Signer
 from app.kernel.words import capfirst
 
 DRAFT = "Utkast"
+_ENDED = "Skriver inte under: uppdraget har upphört"
 
 
 def paper(
@@ -62,6 +63,8 @@ def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> 
         key=lambda one: (one.way is Way.EXCUSED, places.get(one.name, len(places))),
     )
     signers = tuple(Signer(one.name, _function(one), how(one)) for one in answered)
+    known = {one.name for one in signers}
+    signers += tuple(replace(one, signed=_ENDED) for one in frozen.signers if one.name not in known)
     return replace(frozen, state=state, signers=signers, signing=signing if signers else "")
 
 

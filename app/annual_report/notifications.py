@@ -27,7 +27,8 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
     return Letter(
         [(one.name, accounts.person(session, one.person_id).email) for one in board],
         f"Skriv under: {found.title}",
-        f"Styrelsen har fastställt årsredovisningen för {found.year}. Läs den och skriv under:\n\n"
+        f"Styrelsen har fastställt årsredovisningen för {found.year}. "
+        "Läs den och skriv under inom en vecka:\n\n"
         f"{full_address(f'{found.path}/skriv-under')}\n\n"
         "Du behöver ditt lösenord och din kodapp eller passnyckel. Har du ingen inloggning, eller "
         "vill du hellre skriva under på papper, hör du av dig till kansliet.",
@@ -61,8 +62,12 @@ def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
         done = member_id in {None, *(one.member_id for one in found.discharges)}
         return "Revisionsberättelsen följer med." + ("" if done else f" {_answer(session, found)}")
     if member_id is None:
-        link = full_address(f"{found.path}/revisionsberattelse")
-        return f"Revisionsberättelsen lämnar du här, eller till kansliet:\n{link}"
+        return (
+            "Saldon, utbetalningar och protokoll finns här:\n"
+            f"{full_address(f'/aret/{found.year}/revision')}\n\n"
+            "Revisionsberättelsen lämnar du här, eller till kansliet:\n"
+            f"{full_address(f'{found.path}/revisionsberattelse')}"
+        )
     return "Revisionsberättelsen skickas när revisorerna är klara."
 
 

@@ -16,7 +16,7 @@ from app.association.models import MemberOrganisation
 from app.documents.models import FileVersion
 from app.figures.domain import keeping
 from app.figures.domain.exhibits import Paper, Table, tables_in
-from app.kernel import clock, db
+from app.kernel import clock, db, history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
@@ -188,11 +188,11 @@ def standing(session: Session, found: YearDocument) -> Standing:
 
 @db.prepared
 def _under_way() -> Select[YearDocument]:
-    at_rest = (DocumentState.DRAFTING, DocumentState.CLOSED)
     return (
         _current()
         .where(
-            YearDocument.state.not_in(at_rest),
+            YearDocument.frozen_id.is_not(None),
+            YearDocument.state != DocumentState.CLOSED,
             (YearDocument.kind == Kind.ANNUAL) | ~YearDocument.sendings.any(),
         )
         .order_by(YearDocument.id)
@@ -200,7 +200,7 @@ def _under_way() -> Select[YearDocument]:
 
 
 def under_way(session: Session) -> Sequence[YearDocument]:
-    """Return the frozen documents that have not come to their end."""
+    """Return the documents that have been frozen and have not come to their end."""
     return db.ask(session, _under_way()).scalars().all()
 
 
@@ -215,6 +215,14 @@ def adopted(session: Session) -> Sequence[YearDocument]:
     """Return every document that has ever been adopted."""
     asked = select(YearDocument).where(YearDocument.adopted_on.is_not(None))
     return session.scalars(asked.order_by(YearDocument.id)).all()
+
+
+def sent_back(session: Session, found: YearDocument | None) -> str:
+    """Return the board's words, while a document is a draft because of them."""
+    if found is None or found.state is not DocumentState.DRAFTING or found.frozen_id is None:
+        return ""
+    log = (one for one in history.events(session, found) if one.action == "year_document.reopen")
+    return str(next((one.details.get("sent_back", "") for one in log), ""))
 
 
 def published(session: Session) -> Sequence[YearDocument]:

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 from app.accounts.domain import hash_token
 from app.accounts.models import User
 from app.association.domain import BodyKind
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.actor import Actor, office
 from app.kernel.history import AuditEntry
 from app.meetings import queries as meetings
@@ -92,8 +92,13 @@ def asked(session: Session, year: int) -> tuple[Duty, ...]:
     """Return what a year asks for, with the day and the place of what is done."""
     rows = session.scalars(select(DutyDone).where(DutyDone.year == year))
     done = {row.kind: (row.done_on, row.reference) for row in rows}
-    first = session.scalar(select(func.min(AuditEntry.at)))
-    return duties(year, done, clock.day_of(first) if first else date.min)
+    return duties(year, done, began(session))
+
+
+def began(session: Session) -> date:
+    """Return the day when the association began here."""
+    first = db.remembered(session, "began", lambda: session.scalar(select(func.min(AuditEntry.at))))
+    return clock.day_of(first) if first else date.min
 
 
 def duty_row(session: Session, year: int, kind: DutyKind) -> DutyDone | None:

@@ -99,7 +99,7 @@ def of_money(
     found, plan = _books(session, year, until, whole=whole), budget.plan(session, year)
     planned = _expected(plan, year) if plan and plan.adopted else None
     # Without a budget the forecast would only be what is booked so far.
-    forecast = _forecast(session, year) if planned and not whole else None
+    forecast = _forecast(session, year, found) if planned and not whole else None
     names = _names(session)
     exhibits = _exhibits(found, planned, forecast, names) if found else {}
     if found and whole and overview:
@@ -190,8 +190,9 @@ def _expected(plan: Plan, year: int) -> Expected:
     return Expected(f"{word} {year}", ore, f"/budget/{plan.year}/{plan.number}")
 
 
-def _forecast(session: Session, year: int) -> Expected:
-    ore = {one.item: one.sum(Column.FORECAST) or 0 for one in outlook(session, year).entries}
+def _forecast(session: Session, year: int, found: Books | None) -> Expected:
+    foreseen = outlook(session, year, outcome=found.now if found else None)
+    ore = {one.item: one.sum(Column.FORECAST) or 0 for one in foreseen.entries}
     return Expected(f"Prognos {year}", ore, f"/ekonomi/{year}")
 
 

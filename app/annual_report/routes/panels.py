@@ -32,12 +32,15 @@ def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
     if found.state is DocumentState.ADOPTED and actor.may(SIGN_DOCUMENT):
         if any(one.person_id == actor.person_id for one in queries.awaited(session, found)):
-            return Task(f"Skriv under {found.title.lower()}", address(found, "sign"), mine=True)
+            text, due = f"Skriv under {found.title.lower()}", date(found.year + 1, 3, 31)
+            return Task(text, address(found, "sign"), due, mine=True, act="Läs och skriv under")
     elif found.state is DocumentState.SIGNED and auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {found.year}"
         return Task(text, address(found, "audit"), mine=True)
     if not actor.may(WRITE_DOCUMENT):
         return None
+    if found.state is DocumentState.DRAFTING:
+        return Task(f"{found.title}: gör klart och lås igen", found.path)
     step = journey.next_step(queries.standing(session, found))
     if not step.page or step.stage is Stage.AUDIT:
         return None

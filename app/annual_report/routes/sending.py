@@ -58,7 +58,8 @@ def send(year: int, name: str) -> Answer:
         if letters == 0:
             return done("Mottagarna har redan fått samma handlingar i dag.", found)
     file = queries.best_file(db.session(), found)
-    return form.rendered("annual_report/send.html", found=found, file=file)
+    changed = services.changed_since(db.session(), found)
+    return form.rendered("annual_report/send.html", found=found, file=file, changed=changed)
 
 
 @pages.route(f"{ONE}/revisionsberattelse", methods=BOTH)

@@ -66,6 +66,7 @@ def document(year: int, name: str) -> Answer:
             may_write=actor.may(WRITE_DOCUMENT),
             too_early=year > life.last_year_to_begin(kind, clock.today()),
             earlier=queries.before(session, kind, year),
+            sent_back=queries.sent_back(session, found),
         )
     step = journey.next_step(queries.standing(session, found))
     drafting = found.state is DocumentState.DRAFTING
@@ -142,6 +143,7 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
     return {
         "rows": rows,
         "periods": days,
+        "sent_back": queries.sent_back(session, found),
         "until": found.until if found.until in days else max(days, default=None),
         "flaws": flaw_lines(found, flaws),
         "annexes": [outline.ANNEX_WORDS[one] for one in draft.annexes],

@@ -77,11 +77,13 @@ def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
     _reopen(session, actor, found, "låste upp dokumentet")
 
 
-def _reopen(session: Session, actor: Actor | None, found: YearDocument, sentence: str) -> None:
+def _reopen(
+    session: Session, actor: Actor | None, found: YearDocument, sentence: str, sent_back: str = ""
+) -> None:
     if found.budget_id is not None:
         budget.release(session, actor=actor, budget_id=found.budget_id)
     found.budget_id = found.meeting_on = None
-    advance(session, actor, found, DocumentEvent.REOPEN, sentence)
+    advance(session, actor, found, DocumentEvent.REOPEN, sentence, sent_back=sent_back)
 
 
 def meetings_ahead(session: Session) -> list[MeetingAhead]:
@@ -193,7 +195,7 @@ def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> No
         return
     found.meeting_on = None
     if meant is Meaning.RETURNS and had_it:
-        _reopen(session, None, found, f"låste upp dokumentet, som inte fastställdes i {where}")
+        _send_back(session, None, found, came)
     elif meant in {Meaning.RETURNS, Meaning.TABLES}:
         note(session, None, found, "put_off", f"tog emot {where}, som inte fastställer dokumentet")
     else:
@@ -219,8 +221,16 @@ def state_decision(session: Session, *, actor: Actor, document_id: int, adopts: 
         _adopt(session, actor, found, came)
         return
     _forget_paragraph(found)
+    _send_back(session, actor, found, came)
+
+
+def _send_back(
+    session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
+) -> None:
     where = life.decided_in(came.paragraph_label, came.meeting_on)
-    _reopen(session, actor, found, f"låste upp dokumentet, som inte fastställdes i {where}")
+    why = f"Styrelsen beslutade i {where} att {' och att '.join(came.clauses)}".rstrip(".") + "."
+    sentence = f"låste upp dokumentet, som inte fastställdes i {where}"
+    _reopen(session, actor, found, sentence, sent_back=why if came.clauses else "")
 
 
 def _adopt(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
@@ -40,7 +40,12 @@ def locked_in(session: Session, document_id: int, state: DocumentState) -> YearD
 
 
 def advance(
-    session: Session, actor: Actor | None, found: YearDocument, event: DocumentEvent, sentence: str
+    session: Session,
+    actor: Actor | None,
+    found: YearDocument,
+    event: DocumentEvent,
+    sentence: str,
+    **details: Any,
 ) -> None:
     """Take a document one step further."""
     history.advance(
@@ -51,6 +56,7 @@ def advance(
         event=event,
         facts=None,
         sentence=sentence,
+        **details,
     )
 
 

@@ -1,6 +1,6 @@
 """The signatures under an årsredovisning (rule F22), and the final, sealed document."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from datetime import date
 
 from sqlalchemy.orm import Session
@@ -182,12 +182,25 @@ def make_final(session: Session, actor: Actor | None, found: YearDocument) -> No
 
 
 def verify(session: Session) -> list[Verified]:
-    """Look whether every signature is of the file that was adopted, and that it is whole."""
+    """Look whether the signatures are those that were printed, and of the adopted file."""
     every = queries.adopted(session)
     findings = tuple(
-        Finding(f"year_document {one.id}", f"{one.title} har inte den fil som fastställdes.")
+        Finding(f"year_document {one.id}", f"{one.title} {what}.")
         for one in every
-        if fault(sha256 := db.required(one.frozen).sha256)
-        or any(signature.sha256 != sha256 for signature in one.signatures)
+        for what in _faults(one)
     )
-    return [Verified(f"{len(every)} fastställda årsdokument", findings)]
+    return [Verified(f"{len(every)} årsredovisningar och andra fastställda dokument", findings)]
+
+
+def _faults(found: YearDocument) -> Iterator[str]:
+    frozen = db.required(found.frozen)
+    if fault(frozen.sha256) or any(one.sha256 != frozen.sha256 for one in found.signatures):
+        yield "har inte den fil som fastställdes"
+    if found.final is not None:
+        paper = queries.frozen_paper(found)
+        now = documents.final(found, paper, db.required(found.adopted_on), frozen.sha256).signers
+        printed = db.required(found.final.data)["underskrifter"]
+        if [(one.name, one.signed) for one in now] != [
+            (one["namn"], one["undertecknat"]) for one in printed
+        ]:
+            yield "har andra underskrifter än de som står i den färdiga filen"

@@ -79,6 +79,7 @@ class Facts:
     budget_adopted_on: date | None = None
     consulting: bool = False  # the proposal has been sent to the members
     booked_to: date | None = None
+    began_on: date = date.min  # in Klubba
     disagrees: bool = False  # a check stops the tables
 
     @property
@@ -161,7 +162,8 @@ def _interim(facts: Facts) -> Step:
         return Step(Stage.INTERIM, "done", written.adopted_on)
     if not (written or facts.wants_interim):
         return Step(Stage.INTERIM, "skipped", note=NOT_OURS)
-    if facts.is_over or facts.is_booked:
+    earlier = not written and facts.began_on > date(facts.year, 10, 31)
+    if facts.is_over or facts.is_booked or earlier:
         return Step(
             Stage.INTERIM, "skipped", note="Inte fastställd" if written else "Inte i Klubba"
         )

@@ -70,6 +70,7 @@ def of_year(session: Session, year: int) -> Year:
         wants_interim=association.charter(session).interim_report,
         has_budget=bool(budgets),
         budget_adopted_on=min((one.decided_on for one in budgets if one.decided_on), default=None),
+        began_on=planning.began(session),
         consulting=consultation is not None,
         booked_to=session.scalar(select(func.max(Book.ends_on)).where(*in_use)),
     )

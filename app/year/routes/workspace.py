@@ -19,7 +19,7 @@ from app.statements import queries as statements
 from app.statements.domain import Kind, Statements, checks
 from app.year import queries
 from app.year.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, steps
-from app.year.domain.steps import Stage, Want
+from app.year.domain.steps import Facts, Stage, Want
 from app.year.queries import Year
 from app.year.routes import other_years
 from app.year.routes.parts import parts
@@ -48,7 +48,7 @@ def show(year: int) -> Answer:
     facts = replace(found.facts, disagrees=closing is not None and closing.disagrees)
     every = steps.steps(facts)
     now = steps.current(every)
-    wants = [*steps.wants(facts, now.stage), *_of_document(found, now.stage)] if now else []
+    wants = [*_wants(found, facts, now.stage)] if now else []
     early = now is not None and now.opens_on > facts.today
     besides = [*_besides(found, closing, now.stage if now else None)]
     missing = [*(() if early else wants), *besides]
@@ -70,6 +70,14 @@ def show(year: int) -> Answer:
         waived={one: steps.WAIVED_WORDS[one] for one in steps.waived(facts) if handles},
         entries=queries.events(session, year) if acting().may(AUDIT_YEAR) else None,
     )
+
+
+def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
+    if stage is Stage.BUDGET and found.budgets and found.budgets[0].heard:
+        text = "Paragrafen om budgeten är justerad, men säger något annat än förslaget."
+        yield Want(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
+    yield from steps.wants(facts, stage)
+    yield from _of_document(found, stage)
 
 
 def _of_document(found: Year, stage: Stage) -> Iterator[Want]:

@@ -61,10 +61,14 @@ def test_rule_dec_the_attested_minutes_adopt_it(office, db_session, world, direc
     assert not adopting.returns_itself(db_session, found.case_id)
 
 
-def test_a_referral_back_reopens_it(db_session, proposal):
+def test_a_referral_back_reopens_it(office, browser_of, db_session, world, proposal):
     make.decide(db_session, proposal, ["återremittera ärendet för att rätta not 2"])
     assert (proposal.state, proposal.meeting_on) == (DocumentState.DRAFTING, None)
     assert adopting.returns_itself(db_session, proposal.case_id)
+    why = "Styrelsen beslutade i § 7 den 15 februari 2017 att återremittera ärendet för att rätta"
+    assert why in office.get(proposal.path).words
+    assert why in browser_of(world.chair).get(proposal.path).words
+    assert "Årsredovisning 2016: gör klart och lås igen" in office.get("/oversikt").words
 
 
 def test_a_tabled_one_waits_for_the_next_meeting(db_session, world, director, proposal):

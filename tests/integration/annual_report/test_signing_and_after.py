@@ -73,6 +73,9 @@ def test_rule_f22_a_term_that_has_ended_blocks_nothing(db_session, world, clock)
     clock.move(days=1)
     signing.finish_after_ended_terms(db_session)
     assert (found.state, found.signed_on) == (DocumentState.SIGNED, TODAY)
+    gone = found.final.data["underskrifter"][-1]
+    assert gone["namn"] == "Mats Lundvall"
+    assert gone["undertecknat"] == "Skriver inte under: uppdraget har upphört"
 
 
 def test_what_the_office_notes_is_checked_and_can_be_taken_back(
@@ -257,3 +260,5 @@ def test_rule_f22_verifying_finds_a_signature_of_other_bytes(db_session, world):
     found.signatures[0].sha256 = "0" * 64
     (finding,) = signing.verify(db_session)[0].findings
     assert finding.sentence == "Årsredovisning 2016 har inte den fil som fastställdes."
+    found.signatures[0].sha256, found.signatures[0].name = found.frozen.sha256, "Någon Annan"
+    assert "andra underskrifter" in signing.verify(db_session)[0].findings[0].sentence
