@@ -122,7 +122,11 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
     # The very figures of the initiative's own public page: two periods could be subtracted.
     least = association.charter(session).smallest_group
     results = openly(session, reports.schedule(session, found), least=least)
-    reported = _reported(found.id, results) if results else ()
+    reported = (
+        _reported(found.id, results)
+        if results
+        else ["Det finns inga deltagare eller mål att visa ännu."]
+    )
     texts = map(without_numbers, filter(None, [purpose, said]))
     return [Chapter("Om insatsen", (*texts, *reported))]
 

@@ -108,6 +108,7 @@ _DIAGNOSIS = (
 _BY_WORDS = {
     "Ålder": re.compile(rf"\b(?:{_AGE})\b", re.IGNORECASE),
     "Diagnos": re.compile(rf"\b(?:{_DIAGNOSIS})\b", re.IGNORECASE),
+    "Personnummer": re.compile(r"\b(?:19|20)?\d\d[01]\d[0-3]\d\s?\d{4}\b"),
     "Telefon eller e-post": re.compile(r"(?:\+46|\b0)(?:[ –-]?\d){7,10}\b|\b[\w.+-]+@[\w.-]*\w"),
 }
 # A capital letter inside a sentence begins a name: of a place, a workplace or a person.

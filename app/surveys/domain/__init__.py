@@ -23,6 +23,7 @@ SENTENCES = {
     "survey.overdue": "Sista svarsdagen har passerat. Ändra den eller ta bort den.",
     "survey.not_draft": "Enkäten har öppnats, så det här går inte längre att ändra.",
     "survey.not_open": "Enkäten tar inte emot svar.",
+    "survey.closed": "Enkäten är stängd, så länken går inte längre att ta bort.",
     "survey.not_opened": "Öppna enkäten först. Till dess kan frågorna ändras.",
     "survey.published": "Enkäten är publicerad. Ta tillbaka publiceringen om något ska ändras.",
     "survey.group_twice": "Det finns redan en grupp som heter så.",

@@ -179,10 +179,14 @@ def step(year: int, survey_id: int, name: str) -> Answer:
 @pages.route(f"{SURVEY}/ta-bort", methods=BOTH)
 @requires(HANDLE_SURVEYS)
 def remove(year: int, survey_id: int) -> Answer:
-    """Remove a draft."""
+    """Remove a survey that is not published."""
     one = found(year, survey_id)
     if request.method != "POST":
-        return render_template("surveys/step.html", survey=one, event="remove")
+        return render_template(
+            "surveys/step.html",
+            survey=one,
+            event="remove" if one.state is SurveyState.DRAFT else "discard",
+        )
     with db.transaction() as session:
         services.remove(session, actor=acting(), survey=one)
-    return see_done("Utkastet är borttaget.", "surveys.index")
+    return see_done("Enkäten är borttagen.", "surveys.index")

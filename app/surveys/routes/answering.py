@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.kernel import clock, db, ui
 from app.kernel.authz import PUBLIC, nameless, requires
-from app.kernel.errors import DomainError
+from app.kernel.errors import DomainError, NotFound
 from app.kernel.web import Answer, see_other
 from app.surveys import domain, queries
 from app.surveys.domain import Questionnaire, SurveyState, counting, wording
@@ -45,14 +45,14 @@ def _link(session: Session, code: str) -> queries.Link:
 
 
 @lru_cache(maxsize=256)
-def _standing(code: str) -> tuple[int, Questionnaire]:
-    """Return a link's id and questions, which never change once its survey has opened."""
+def _standing(code: str) -> tuple[str, Questionnaire]:
+    """Return a link's own code and its questions, which never change once its survey has opened."""
     # Read beside the request's session: on SQLite that one may keep everybody else from writing.
     with db.new_session(read_only=True) as reading:
         link = _link(reading, code)
         if link.state is SurveyState.DRAFT:
             raise DomainError("survey.not_open")  # and so nothing is remembered
-        return link.id, queries.questionnaire(reading, link.survey_id, link.group)
+        return link.code, queries.questionnaire(reading, link.survey_id, link.group)
 
 
 def _page(name: str, link: queries.Link, **values: Any) -> str:
@@ -63,6 +63,13 @@ def _page(name: str, link: queries.Link, **values: Any) -> str:
     (association,) = ui.association_of_page()
     values |= shown(link, asked)
     return ui.part(f"surveys/{name}.html", association=association, link=link, **values)
+
+
+@pages.errorhandler(NotFound)
+def unknown(_error: NotFound) -> Answer:
+    """Say in simple words that there is no such link."""
+    page = ui.part("surveys/unknown.html", say=wording.Voice(wording.SWEDISH, {}), languages=())
+    return page, HTTPStatus.NOT_FOUND
 
 
 @pages.get("/<code>")
@@ -84,16 +91,14 @@ def send(code: str) -> Answer:
     sent = request.form
     ticket = sent.get("ticket") or secrets.token_hex(16)
     try:
-        link_id, asked = _standing(code)
+        code, asked = _standing(code)
         if not (chosen := counting.chosen_in(sent, asked.questions)):
             page = _page("answer", _link(db.session(), code), ticket=ticket, empty=True)
             return page, HTTPStatus.UNPROCESSABLE_ENTITY
         genders = asked.group.genders
         gender = next((one for one in genders if one == sent.get("kon")), genders[-1])
         with db.transaction() as session:
-            new = answering.answer(
-                session, link_id=link_id, gender=gender, chosen=chosen, ticket=ticket
-            )
+            new = answering.answer(session, code=code, gender=gender, chosen=chosen, ticket=ticket)
     except DomainError:
         return _page("closed", _link(db.session(), code), lost=True), HTTPStatus.CONFLICT
     language = request.args.get("sprak")

@@ -105,7 +105,7 @@ def link(year: int, survey_id: int, link_id: int) -> Answer:
 @pages.post(f"{_LINK}/ta-bort")
 @requires(HANDLE_SURVEYS)
 def remove_link(year: int, survey_id: int, link_id: int) -> Answer:
-    """Remove a link of a draft."""
+    """Remove a link."""
     one = _link(year, survey_id, link_id)
     with db.transaction() as session:
         services.remove_link(session, actor=acting(), link=one)

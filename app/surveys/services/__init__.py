@@ -104,9 +104,10 @@ def describe(
 
 
 def remove(session: Session, *, actor: Actor, survey: Survey) -> None:
-    """Remove a draft; raises ``survey.not_draft``."""
-    lock(session, survey, draft=True)
-    note(session, actor, survey, "removed", f"tog bort utkastet {survey.title}", gone=True)
+    """Remove a survey with all its counts, a trial for instance; raises ``survey.published``."""
+    lock(session, survey)
+    what = "utkastet" if survey.state is SurveyState.DRAFT else "alla svar och enkäten"
+    note(session, actor, survey, "removed", f"tog bort {what} {survey.title}", gone=True)
     session.delete(survey)
 
 
@@ -155,9 +156,11 @@ def _lay_out(link: SurveyInvitation) -> None:
 
 
 def remove_link(session: Session, *, actor: Actor, link: SurveyInvitation) -> None:
-    """Remove a link of a draft; later it may have answers, and a refusal would tell."""
+    """Remove a link with its counts, unseen; after the closing the difference would show them."""
     survey = link.survey
-    lock(session, survey, draft=True)
+    lock(session, survey)
+    if survey.state is SurveyState.CLOSED:
+        raise DomainError("survey.closed")
     if link not in survey.invitations:
         raise NotFound
     note(session, actor, survey, "uninvited", f"tog bort länken {link.label}")

@@ -10,7 +10,7 @@ from sqlalchemy import bindparam, exists, or_, select, update
 from sqlalchemy.orm import Session
 
 from app.figures.domain import Gender
-from app.kernel import clock, editing
+from app.kernel import clock, db, editing
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.surveys import domain
@@ -20,7 +20,7 @@ from app.surveys.models import Survey, SurveyBundle, SurveyInvitation
 from app.surveys.services import lock, note
 
 # Put together once, and run without the session's work on entities: thousands may answer at once.
-_THIS = SurveyInvitation.id == bindparam("link_id")
+_THIS = SurveyInvitation.code == bindparam("link")  # an id may be used again after a removal
 _KEPT = select(SurveyInvitation.counts, SurveyInvitation.marks).where(_THIS).with_for_update()
 _ADDED = update(SurveyInvitation).where(_THIS)
 # Asked when the link is ours: a closing has then either happened, or waits for us.
@@ -34,7 +34,7 @@ _ADDED_IF_OPEN = _ADDED.where(
 
 
 def answer(
-    session: Session, *, link_id: int, gender: Gender, chosen: Mapping[str, int], ticket: str
+    session: Session, *, code: str, gender: Gender, chosen: Mapping[str, int], ticket: str
 ) -> bool:
     """Add one person's answers to the counts; False when this very form has been counted before.
 
@@ -43,7 +43,7 @@ def answer(
     Raises:
         DomainError: ``survey.not_open``.
     """
-    added = _added(session, link_id, counting.one_sheet(gender, chosen), ticket)
+    added = _added(session, code, counting.one_sheet(gender, chosen), ticket)
     if added is None:
         return False
     if not session.connection().execute(_ADDED_IF_OPEN, added | {"today": clock.today()}).rowcount:
@@ -51,10 +51,10 @@ def answer(
     return True
 
 
-def _added(session: Session, link_id: int, counts: Counts, ticket: str) -> dict[str, Any] | None:
+def _added(session: Session, code: str, counts: Counts, ticket: str) -> dict[str, Any] | None:
     """Take a link's lock, and return its row with these counts too; None when it has them."""
-    this = {"link_id": link_id}
-    so_far, earlier = session.connection().execute(_KEPT, this).one()
+    this = {"link": code}
+    so_far, earlier = db.required(session.connection().execute(_KEPT, this).first())
     marks = counting.marked(earlier, ticket)
     return this | {"counts": counting.together(so_far, counts), "marks": marks} if marks else None
 
@@ -87,7 +87,7 @@ def add_bundle(
     lock(session, link.survey)
     sheets = _check(link, counts)
     ticket = ticket or secrets.token_hex()
-    if (added := _added(session, link.id, counts if sheets == 1 else {}, ticket)) is None:
+    if (added := _added(session, link.code, counts if sheets == 1 else {}, ticket)) is None:
         return None
     session.connection().execute(_ADDED, added)
     if sheets == 1:

@@ -163,3 +163,27 @@ def test_a_translation_is_read_from_the_right_with_swedish_where_it_lacks(client
     assert client.post(f"{address}?sprak=ar", data=page.form()).status_code == 409
     client.post(f"{address}?sprak=ar", data=page.form() | {"version": link.survey.version_id})
     assert link.survey.translations == {}
+
+
+@pytest.mark.both_databases
+def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
+    db_session, client, director, link, new_client
+):
+    phone, home = new_client(), surveys.survey_page(link)
+    wrong = services.invite(
+        db_session, actor=director, survey=link.survey, group="ongoing", name="Fel"
+    )
+    answer(phone, wrong)
+    page = phone.get(f"/svara/{wrong.code}")
+
+    client.post(f"{surveys.page_of(wrong)}/ta-bort")
+    right = services.invite(
+        db_session, actor=director, survey=link.survey, group="ongoing", name="Rätt"
+    )
+    assert answer(phone, wrong, page).heading == "Vi hittar inte enkäten"
+    assert surveys.closed(db_session, director, right).sheets() == 0
+    assert "är stängd" in client.post(f"{surveys.page_of(right)}/ta-bort").words
+
+    assert "alla svar" in client.get(f"{home}/ta-bort").words
+    client.post(f"{home}/ta-bort")
+    assert queries.counted_years(db_session) == []

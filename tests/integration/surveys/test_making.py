@@ -89,7 +89,6 @@ def test_an_own_survey_gets_groups_and_questions_and_is_opened(db_session, clien
     assert "Remittenter och Styrelse har inga frågor" in client.get(f"{home}/steg/oppna").words
     assert "Enkäten är öppen" in send(client, f"{home}/steg/oppna").words
     assert "går inte längre" in send(client, new, text="En till?").words
-    assert client.post(f"{home}/ta-bort").status_code == 422
     assert (survey.questions, links(survey)) == ([food, again], [(food.group, "")])
 
 

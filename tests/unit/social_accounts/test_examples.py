@@ -31,6 +31,7 @@ from app.social_accounts.domain.examples import (
         ("Sedan började Mio på kurs.", "Ort eller namn", "Mio"),
         ("Amina, 34, fick praktik.", "Ort eller namn", "Amina"),
         ("Läste SFI och jobbar på ICA.", "Ort eller namn", "ICA"),
+        ("Har 19850101 1234.", "Personnummer", "19850101 1234"),
         ("Nås på 070-174 06 05.", "Telefon eller e-post", "070-174 06 05"),
         ("Skriv till amina@example.se.", "Telefon eller e-post", "amina@example.se"),
         ("Norsjöbon fick praktik.", "Ort eller namn", "Norsjöbon"),
