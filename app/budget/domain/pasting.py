@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import dropwhile
 
 from app.books.domain import charts
 from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Line, Section
@@ -25,8 +25,9 @@ from app.kernel import reading
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
-_YEAR = re.compile(r"[^\d]*(20\d\d)[^\d]*")
-_THOUSANDS = re.compile(r"\b(?:tkr|ksek|tsek|tusental?)\b", re.IGNORECASE)
+_YEAR = re.compile(r"(?i)[^\d]*20(\d\d)[^\d]*|(?:budget|plan|prognos|utfall) ?[-–’']?(\d\d)")
+_UNITS = {"tkr": r"\b(?:tkr|ksek|tsek|tusental?)\b", "mkr": r"\b(?:mn?kr|msek|miljoner)\b"}
+_SMALL = 50_000_00  # a table whose largest amount is less is hardly in kronor
 _SUM = re.compile(
     r"(?:(?:del)?summa|s:a|totalt?|totala|(?:årets |budgeterat )?resultat|\w+gående|eget kapital)\b"
     r"|.*\btotalt$"
@@ -34,6 +35,9 @@ _SUM = re.compile(
 _RESULT = re.compile(r"(?:årets |budgeterat |beräknat )?resultat:?")
 _HEADING = re.compile("intäkt|inkomst|kostnad|utgift|insatser|finansiell")
 _INCOME = re.compile("intäkt|inkomst")
+_COST = re.compile("kostnad|utgift")
+_GROUP = re.compile(f"{_HEADING.pattern}|^adm|^kansli|^medlem|^kommuner|^verksamhet|^projekt$")
+_HALF_OR_FOURTH = re.compile("stat|försäkringskass|region|landsting")  # by law the sum of others
 _NOTHING = re.compile(r"[-–−]?\s*(?:kr)?")
 _LETTER = re.compile(r"[^\W\d]")
 _ALSO_CALLED = {
@@ -49,15 +53,15 @@ def _years(cells: Sequence[str]) -> dict[int, int]:
     if any(not said and re.search(r"\d", cells[at]) for at, said in found.items()):
         return {}
     planned = sorted(found, key=lambda at: bool(re.search("(?i)budget|plan", cells[at])))
-    return {int(said[1]): at for at in planned if (said := found[at])}
+    return {2000 + int(said[1] or said[2]): at for at in planned if (said := found[at])}
 
 
-def _ore(label: str, text: str, *, thousands: bool) -> int:
+def _ore(label: str, text: str, unit: str) -> int:
     """Read a cell as whole kronor."""
     if _NOTHING.fullmatch(text):
         return 0
     try:
-        ore = reading.ore(f"{text} tkr" if thousands and not _LETTER.search(text) else text)
+        ore = reading.ore(f"{text} {unit}" if unit and not _LETTER.search(text) else text)
     except reading.UnreadableError as error:
         raise DomainError("budget.paste_amount", field="pasted", row=label, why=error) from None
     return whole_kronor(ore) * 100
@@ -80,20 +84,11 @@ class PastedRow:
 
 @dataclass(frozen=True, slots=True)
 class Pasted:
-    """A table's rows, and the result that it states itself for the first year."""
+    """A table's rows, the result that it states for the first year, and what to look at."""
 
     rows: Sequence[PastedRow]
     result: int | None
-
-    @property
-    def remarks(self) -> list[str]:
-        """Return what somebody must look at."""
-        return [
-            f"”{one.label}” har ett annat tecken än raderna omkring. En budget har inga "
-            "minusposter: lägg raden bland intäkterna om den minskar kostnaderna, och tvärtom."
-            for one in self.rows
-            if one.odd
-        ]
+    remarks: Sequence[str]
 
 
 def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
@@ -104,58 +99,106 @@ def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
     """
     blocks: list[list[PastedRow]] = [[]]  # between headings and sums
     columns: dict[int, int] = {}
-    thousands, under, result = False, "", None
+    unit, under, result = _unit(rows), "", None
     for cells in rows:
-        begun = any(blocks)
         named = next((at for at, cell in enumerate(cells) if _LETTER.search(cell)), len(cells))
-        filled = [at for at in range(named + 1, len(cells)) if re.search(r"\d", cells[at])]
-        label = "".join(cells[named : named + 1])
-        if not begun and (years := _years(cells)):
+        label, filled = folded("".join(cells[named : named + 1])), _has_amount(cells[named + 1 :])
+        if not any(blocks) and (years := _years(cells)):
             if year not in years:
                 raise DomainError("budget.paste_years", field="pasted", year=year)
-            columns, filled = {at: years[year + at] for at in YEARS if year + at in years}, []
-        if not filled:
-            thousands = thousands or (not begun and bool(_THOUSANDS.search(" ".join(cells))))
-            if _HEADING.search(folded(label)):
-                under = folded(label)
-                blocks.append([])
-        elif not _SUM.match(folded(label)):
-            amounts = _amounts(cells, named, columns, thousands=thousands)
-            blocks[-1].append(PastedRow(label, under, amounts))
-        else:
+            columns, filled = {at: years[year + at] for at in YEARS if year + at in years}, False
+        if filled and not _SUM.match(label):
+            blocks[-1].append(PastedRow(cells[named], under, _amounts(cells, named, columns, unit)))
+        elif filled:
             blocks.append([])
-            if _RESULT.fullmatch(folded(label)):
-                with suppress(DomainError):
-                    result = _amounts(cells, named, columns, thousands=thousands).get(0)
-    return Pasted(_with_odd_marked(blocks), result)
+            under = "kostnader" if _INCOME.search(label) else under or "övrigt"
+            with suppress(DomainError):
+                result = (
+                    _amounts(cells, named, columns, unit)[0] if _RESULT.fullmatch(label) else result
+                )
+        elif _HEADING.search(label):
+            blocks.append([])
+            under = label
+    return _checked(blocks, result, unit)
+
+
+def _has_amount(cells: Iterable[str]) -> bool:
+    return any(re.search(r"\d", cell) for cell in cells)
+
+
+def _unit(rows: Sequence[Sequence[str]]) -> str:
+    """Return the unit that a heading or a note names, above the table or below it."""
+    said = " ".join(" ".join(row) for row in rows if _years(row) or not _has_amount(row[1:]))
+    return next((unit for unit, words in _UNITS.items() if re.search(words, said.casefold())), "")
 
 
 def _amounts(
-    cells: Sequence[str], named: int, columns: Mapping[int, int], *, thousands: bool
+    cells: Sequence[str], named: int, columns: Mapping[int, int], unit: str
 ) -> dict[int, int]:
     label, after = cells[named], range(named + 1, len(cells))
-    if not columns and any(re.search(r"\d", cells[at]) for at in after[len(YEARS) :]):
+    if not columns and _has_amount(cells[named + 1 + len(YEARS) :]):
         raise DomainError("budget.paste_columns", field="pasted", row=label)
     return {
-        at: _ore(label, "".join(cells[column : column + 1]), thousands=thousands)
+        at: _ore(label, "".join(cells[column : column + 1]), unit)
         for at, column in (columns or dict(enumerate(after[: len(YEARS)]))).items()
     }
 
 
-def _with_odd_marked(blocks: Sequence[Sequence[PastedRow]]) -> list[PastedRow]:
-    found = [one for block in blocks for one in block]
-    if not found:
+def _checked(blocks: list[list[PastedRow]], result: int | None, unit: str) -> Pasted:
+    if not any(blocks):
         raise DomainError("budget.paste_nothing", field="pasted")
-    if len(found) > MOST_ROWS:
+    if sum(map(len, blocks)) > MOST_ROWS:
         raise DomainError("budget.many", field="pasted", most=MOST_ROWS)
-    for block in blocks:
-        rows = [one for one in block if any(one.amounts.values())]
-        if rows and not rows[0].under:  # without headings the incomes come first, in their sign
-            rows = rows[len(list(next(groupby(rows, lambda one: one.negative))[1])) :]
-        signs = [one.negative for one in rows]
-        for one in rows:
-            one.odd = (signs.count(one.negative), one.negative == signs[0]) < (len(signs) / 2, True)
-    return found
+    remarks = [one for block in blocks for one in _drop_subtotals(block)]
+    remarks += [one for block in blocks for one in _mark_odd(block)]
+    rows = [one for block in blocks for one in block]
+    if not unit and max(abs(ore) for one in rows for ore in (0, *one.amounts.values())) < _SMALL:
+        remarks.append(
+            "Beloppen är små. Är de i tusental? Klistra då in igen, med tkr på en egen rad."
+        )
+    return Pasted(rows, result, remarks)
+
+
+def _drop_subtotals(block: list[PastedRow]) -> Iterator[str]:
+    """Take away a group's own row, which has the sum of the rows below it; yield what was seen."""
+    for row in reversed([*block]):
+        at, name = next(n for n, one in enumerate(block) if one is row), folded(row.label)
+        parts, is_group = _parts(row, block[at + 1 :]), _GROUP.search(name)
+        if (parts[1:] and is_group) or (parts and name in {"intäkter", "kostnader", "insatser"}):
+            del block[at]
+            for one in parts:
+                one.under = (
+                    name if _HEADING.search(name) and "insats" not in one.under else one.under
+                )
+            yield f"”{row.label}” är summan av raderna under, och är inte medtagen."
+        elif parts[1:] and not _HALF_OR_FOURTH.search(name):
+            yield f"”{row.label}” är lika med raderna under. Töm raden om den är deras summa."
+
+
+def _parts(row: PastedRow, below: Sequence[PastedRow]) -> Sequence[PastedRow]:
+    """Return the first rows below one, if they add up to it in every year."""
+    for parts in (below[:count] for count in range(1, len(below) + 1) if any(row.amounts.values())):
+        if all(
+            sum(one.amounts.get(at, 0) for one in parts) == ore for at, ore in row.amounts.items()
+        ):
+            return parts
+    return ()
+
+
+def _mark_odd(block: Sequence[PastedRow]) -> Iterator[str]:
+    """Mark the rows whose sign differs from most of their neighbours'; yield a remark on each."""
+    rows = [one for one in block if any(one.amounts.values())]
+    if rows and not rows[0].under:  # without headings the incomes come first, in their own sign
+        incomes = rows[0].negative
+        rows = list(dropwhile(lambda one: one.negative == incomes, rows))
+    signs = [one.negative for one in rows]
+    for one in rows:
+        one.odd = (signs.count(one.negative), one.negative == signs[0]) < (len(signs) / 2, True)
+        if one.odd:
+            yield (
+                f"”{one.label}” har ett annat tecken än raderna omkring. En budget har inga "
+                "minusposter: lägg raden bland intäkterna om den minskar kostnaderna, och tvärtom."
+            )
 
 
 def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> Item | None:
@@ -174,7 +217,7 @@ def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> 
         return Item(STRUCTURAL if "struktur" in f"{row.under} {name}" else INDIVIDUAL)
     if "ränt" in name:
         return Item("fin_cost" if "kostnad" in name else "fin_income")
-    sides = {Section.INCOME: _INCOME, Section.COST: re.compile("kostnad|utgift")}
+    sides = {Section.INCOME: _INCOME, Section.COST: _COST}
     under = [one for one, words in sides.items() if words.search(row.under)]
     wanted = under if len(under) == 1 else (Section.COST, Section.INCOME)
     named = (charts.line_by_name(name, section, lines) for section in wanted)

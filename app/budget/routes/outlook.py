@@ -104,6 +104,7 @@ class _Row:
         judged = entry.of(Column.JUDGED) if entry else ()
         own = {"ore": judged[-1].ore, "why": judged[-1].text} if judged else {}
         ties, expects = tie or self.tie_form(), forecast or ForecastForm(None, **own)
+        expects.why.flags.optional = False  # but for when the forecast is taken away
         return (tie or expects).rendered(
             "budget/row.html",
             year=self.whole.year,

@@ -163,7 +163,7 @@ def write(year: int, number: int) -> Answer:
             text = request.form.get("pasted", "").splitlines()
             pasted = pasting.read([list(map(clean, one.split("\t"))) for one in text], year)
             form, remarks = filled(form.with_pasted(request.form, pasted), 0), pasted.remarks
-            told = f"{counted(len(pasted.rows), 'rad', 'rader')} från Excel står nu i tabellen."
+            told = f"{counted(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
     elif posted and act == "save" and form.validate_on_submit():
         typed = form.typed()
         if not form.summary_errors and form.does(

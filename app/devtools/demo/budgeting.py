@@ -23,14 +23,14 @@ from app.kernel.actor import Actor
 
 _WRITTEN = read("budgets")
 _RAISED = 150_000_00
-_LOWERED = {Item(INDIVIDUAL, "Samverkansteamen"): (4_100_000_00,) * 3}  # or equity would not last
+_TEAMS, _FREED = Item(INDIVIDUAL, "Samverkansteamen"), 1_250_000_00
 
 
 def keep_budgets(session: Session, actor: Actor, today: date) -> None:
     """Play the years that are over, this one as far as it has come, and the next as a draft."""
     over = (*earlier_years.YEARS, today.year - 1) if earlier_years.are_over() else ()
     for year in (*over, today.year):
-        desk = _Desk(session, actor, year)
+        desk = _Desk(session, actor, year, today.year)
         decided, granted = date(year - 1, 11, 24), _granted_then(session, year)
         with at(decided + timedelta(days=12)):
             desk.adopt(desk.draft(granted), decided, "§ 48")
@@ -38,12 +38,10 @@ def keep_budgets(session: Session, actor: Actor, today: date) -> None:
         if year in over:
             with at(date(year, 3, 1)):
                 desk.receive()
-    _go_on(_Desk(session, actor, today.year), today)
+    _go_on(_Desk(session, actor, today.year, today.year), today)
     with at(today - timedelta(days=16)):
-        following = _Desk(session, actor, today.year + 1)
-        following.draft(
-            outlook.granted(session, following.year) | _LOWERED, _WRITTEN["later"]["comment"]
-        )
+        following = _Desk(session, actor, today.year + 1, today.year)
+        following.draft(outlook.granted(session, following.year), _WRITTEN["later"]["comment"])
         following.consult()
 
 
@@ -73,6 +71,7 @@ class _Desk:
     session: Session
     actor: Actor
     year: int
+    present: int  # the year in which the demonstration is loaded
 
     @property
     def written(self) -> Any:
@@ -100,10 +99,19 @@ class _Desk:
             for line, name, kronor in self.written["rows"]
         }
         paid = {one.line: one.decided for one in queries.contributions(session, self.year)}
-        amounts = rules.with_contributions({**own, **granted}, paid)
+        amounts = rules.with_contributions(rules.with_granted(self.opened(own), granted), paid)
         written = {"amounts": amounts, "comment": comment, "reserved": _WRITTEN["reserved"]}
         drafting.write(session, row=row, **written, **self.of_budget)
         return row
+
+    def opened(self, own: Amounts) -> Amounts:
+        """From next year, a part of the teams' money can be applied for."""
+        freed = [_FREED * (self.year + at > self.present) for at in YEARS]
+        return dict(own) | {
+            item: tuple(ore + sign * more for ore, more in zip(own[item], freed, strict=True))
+            for item, sign in ((_TEAMS, -1), (Item(INDIVIDUAL), 1))
+            if _TEAMS in own
+        }
 
     def adopt(self, row: Budget, day: date, reference: str) -> None:
         adopting.enter_decision(

@@ -27,6 +27,8 @@ from app.kernel import clock, db
 from app.kernel.money import kronor
 from app.reports import queries as reports
 from app.reports.queries.results import Situation, situation
+from app.statements import queries as statements
+from app.statements.domain.checks import OVERTAKEN
 from app.year.domain import export_facts, exports
 from app.year.domain.export_facts import Fact, Facts, of_books
 from app.year.domain.export_forms import INITIATIVE, TOOLS
@@ -91,6 +93,8 @@ def export(session: Session, name: str, year: int) -> Export:
         lacks += _lacks_of_efforts(outcome, plan)
     else:
         facts = export_facts.scb_facts(outcome, parties) if outcome else {}
+    faults = statements.closing(session, year, overview=False).faults if outcome else ()
+    lacks += [(one.text, "statements.year") for one in faults if one.key == OVERTAKEN]
     rows, wanted = value_rows(session, name, year), layout(session, name)
     kept = {key: exports.Kept(row.own, row.carried) for key, row in rows.items()}
     return Export(wanted, list(exports.parts(tool, wanted, facts, initiatives, kept)), lacks)

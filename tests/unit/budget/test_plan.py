@@ -109,6 +109,8 @@ def pasted(text):
             "Konto\tTkr\tPrognos 2025\tPlan 2027\tBudget 2026\tUtfall 2026\tPlan 2028\n"
             "5010\tHyra\t70\t76\t75\t12\t0"
         ),
+        "Mkr\tBudget -25\tBudget -26\tPlan -27\tPlan 28\nHyra\t1\t0,075\t0,076",
+        "Kostnader\t75\t76\t0\nHyra\t75\t76\t0\nBelopp i tusental kronor",
         "Hyra\t70 000\t76 000\t0\nHyra\t5 000\nKostnader totalt\t75 000",
     ],
 )
@@ -142,15 +144,16 @@ def test_a_row_is_known_by_the_member_alone():
 @pytest.mark.parametrize(
     ("text", "odd"),
     [
-        ("Bidrag\t9\nHyra\t-2\nÅterbetalning\t1\nResor\t-3", {"Återbetalning": "other_income"}),
+        ("Bidrag\t9\nHyra\t-2\nÅterbetalning\t1\nResor\t-4", {"Återbetalning": "other_income"}),
         ("Intäkter\nBidrag\t9\nÅterkrav\t-1\nKostnader\nHyra\t2", {"Återkrav": "other_cost"}),
         ("Kostnader\nRänta\t1\nHyra\t-2\nResor\t-3\nTom\t0", {"Ränta": "fin_income"}),
         ("Bidrag\t9\nMer\t1\nHyra\t-2\nSumma\t8\nResultat\tcirka 8 st", {}),
+        ("Stat\t8\nSumma intäkter\t8\nA\t-5\nB\t-7\nÅter\t1\nKansli\t-4", {"Åter": "other_income"}),
     ],
-    ids=range(4),
+    ids=range(5),
 )
 def test_a_row_with_another_sign_than_its_neighbours_is_named_and_put_on_the_other_side(text, odd):
-    found = read(text)
+    found = read(f"{text}\nBelopp i tkr")
 
     assert {r.label: pasting.likely(r, [], LINES).line for r in found.rows if r.odd} == odd
     assert len(found.remarks) == len(odd)
@@ -192,3 +195,16 @@ def test_plan_years_that_only_grants_have_filled_are_no_plan():
     assert draft.planned_years == [2026]
     assert rules.rolled(draft, 2027)[Item("rent")] == (70_00, 70_00, 70_00)
     assert "Lotsen räknas som fria att söka" in next(weighing.shortfalls(draft, {}))[1]
+
+
+def test_a_groups_own_row_is_not_counted_beside_its_parts():
+    found = read(
+        "Staten\t8\nRegionen\t4\nKommunerna\t4\nInsatser\t15\nArena\t9\nLotsen\t6\n"
+        "Administration\t5\nLöner\t4\nRevision\t1\nHyra\t20\nEl\t10\nVärme\t10"
+    )
+
+    assert [one.label for one in found.rows][2:6] == ["Kommunerna", "Arena", "Lotsen", "Löner"]
+    assert pasting.likely(found.rows[3], [], LINES) == FREE
+    assert [one.split()[0] for one in found.remarks] == [
+        "”Hyra”", "”Administration”", "”Insatser”", "Beloppen",
+    ]  # fmt: skip
