@@ -127,7 +127,11 @@ class ExcuseForm(Form):
 class CorrectionForm(Form):
     """Why an adopted document is made anew."""
 
-    reason = Text("Skäl", "Skriv varför dokumentet rättas.", description="Står under Händelser.")
+    reason = Text(
+        "Skäl",
+        "Skriv varför dokumentet rättas.",
+        description="Styrelsen, revisorerna och de som har fått dokumentet får läsa skälet.",
+    )
 
 
 class SendForm(Form):

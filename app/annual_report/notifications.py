@@ -82,6 +82,17 @@ def _answer(session: Session, found: YearDocument) -> str:
     )
 
 
+def withdrawn(old: YearDocument, why: str) -> Letter:
+    """Return the letter to those who have been sent a document that is to be corrected."""
+    wait = " Vänta med revision och ansvarsfrihet till dess." if old.kind is Kind.ANNUAL else ""
+    return Letter(
+        [(one.name, one.address) for one in old.sendings],
+        f"{old.title} rättas",
+        f"{why}\n\nDen rättade versionen skickas när styrelsen har fastställt den.{wait}",
+        f"ni har fått {life.THE_KIND[old.kind]}",
+    )
+
+
 def awaited(session: Session, _today: date) -> list[Awaited]:
     """Return the signatures and the members' decisions that have not come (rules F22, F25)."""
     found = []

@@ -221,8 +221,20 @@ def sent_back(session: Session, found: YearDocument | None) -> str:
     """Return the board's words, while a document is a draft because of them."""
     if found is None or found.state is not DocumentState.DRAFTING or found.frozen_id is None:
         return ""
-    log = (one for one in history.events(session, found) if one.action == "year_document.reopen")
-    return str(next((one.details.get("sent_back", "") for one in log), ""))
+    return _logged(session, found, "reopen", "sent_back")
+
+
+def withdrawn(session: Session, found: YearDocument | None) -> str:
+    """Return which adopted version a document corrects, and why."""
+    if found is None or not found.replaces:
+        return ""
+    why = _logged(session, found, "begun", "reason").rstrip(".")
+    return f"Den version som fastställdes i {found.replaces} rättas. Skäl: {why}."
+
+
+def _logged(session: Session, found: YearDocument, action: str, detail: str) -> str:
+    log = (one for one in history.events(session, found) if one.action == f"year_document.{action}")
+    return str(next((one.details.get(detail, "") for one in log), ""))
 
 
 def published(session: Session) -> Sequence[YearDocument]:

@@ -145,7 +145,7 @@ def body(session: Session, body_id: int) -> Body:
 
 def board(session: Session) -> Body:
     """Return the association's board; raises NotFound before the set-up."""
-    found = session.scalar(_board())
+    found = db.remembered(session, "board", lambda: session.scalar(_board()))
     if found is None:
         raise NotFound
     return found

@@ -79,9 +79,9 @@ def lines(text: str | None) -> Markup:
 
 def whole_dates(text: object) -> Markup:
     """Keep each "2017-02-24" on one line: a browser breaks lines at hyphens."""
-    kept = _DATE.sub(
-        lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], escape(text)
-    )
+    if "-" not in (safe := escape(text)):
+        return safe
+    kept = _DATE.sub(lambda m: f'<span class="nowrap">{m[1]}</span>' if m[1] else m[0], safe)
     return Markup(kept)  # noqa: S704 -- escaped above
 
 

@@ -128,7 +128,9 @@ def places_of(
     """
     if not cited:
         return {}
-    answers = [*decisions_published(session, cited), *decisions_read(session, actor, cited)]
+    own = [one for one in cited if one.record_id]  # what was decided before Klubba is not published
+    published = decisions_published(session, own) if own else []
+    answers = [*published, *decisions_read(session, actor, cited)]
     return {one: place for answer in answers for one, place in answer.items()}
 
 

@@ -65,22 +65,14 @@ def export_for_update(session: Session, export_id: int) -> PdfExport:
     return found
 
 
-def failed(session: Session) -> Sequence[PdfExport]:
-    """Return those that were given up, with their documents, the oldest first."""
+def troubled(session: Session) -> Sequence[PdfExport]:
+    """Return those that were given up or that the server stands in the way of, oldest first."""
+    held_up = (PdfExport.state == JobState.QUEUED) & PdfExport.trouble.is_not(None)
     return session.scalars(
         select(PdfExport)
-        .where(PdfExport.state == JobState.FAILED)
+        .where((PdfExport.state == JobState.FAILED) | held_up)
         .order_by(PdfExport.id)
         .options(joinedload(PdfExport.source).joinedload(FileVersion.document))
-    ).all()
-
-
-def waiting(session: Session) -> Sequence[PdfExport]:
-    """Return those that something on the server stands in the way of, the oldest first."""
-    return session.scalars(
-        select(PdfExport)
-        .where(PdfExport.state == JobState.QUEUED, PdfExport.trouble.is_not(None))
-        .order_by(PdfExport.id)
     ).all()
 
 

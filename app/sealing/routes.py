@@ -106,19 +106,21 @@ def sealing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what the office has to see to: PDFs that were given up, a certificate that ends."""
     if not actor.may(MAKE_PDF_AGAIN):
         return []
+    troubled = queries.troubled(session)
+    waiting = [one for one in troubled if one.state is machine.JobState.QUEUED]
     given_up = [
         Task(
             text=f"Gör om PDF:en av {export.source.document.title}, som misslyckades",
             href=url_for("sealing.pdf", export_id=export.id),
         )
-        for export in queries.failed(session)
+        for export in troubled
+        if export.state is machine.JobState.FAILED
     ]
-    return [*_waiting(session), *given_up, *_renewal(today)]
+    return [*_waiting(waiting), *given_up, *_renewal(today)]
 
 
-def _waiting(session: Session) -> Iterator[Task]:
+def _waiting(waiting: list[PdfExport]) -> Iterator[Task]:
     """Tell once for each thing that stands in the way, however many PDFs wait for it."""
-    waiting = queries.waiting(session)
     for trouble, number in Counter(one.trouble or "" for one in waiting).items():
         first = next(one.id for one in waiting if one.trouble == trouble)
         text = counted(number, "En PDF väntar på servern", "PDF:er väntar på servern")

@@ -15,6 +15,8 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import Answer
 from app.release import queries as release
 
+_RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått behöver du skicka en ny."
+
 
 def _in(year: int, name: str, state: DocumentState) -> YearDocument:
     return only_in(load(year, name, WRITE_DOCUMENT), state)
@@ -31,7 +33,7 @@ def freeze(year: int, name: str) -> Answer:
         document_id=found.id,
         release_reason=form.release_reason.data or "",
     ):
-        renewed = " Bilagan på dagordningen är utbytt." if found.meeting_on else ""
+        renewed = _RENEWED if found.meeting_on else ""
         return done(f"Dokumentet är låst.{renewed}", found)
     draft = services.draft_of(db.session(), found)
     flaws = draft.flaws

@@ -66,7 +66,7 @@ def document(year: int, name: str) -> Answer:
             may_write=actor.may(WRITE_DOCUMENT),
             too_early=year > life.last_year_to_begin(kind, clock.today()),
             earlier=queries.before(session, kind, year),
-            sent_back=queries.sent_back(session, found),
+            sent_back=queries.sent_back(session, found) or queries.withdrawn(session, found),
         )
     step = journey.next_step(queries.standing(session, found))
     drafting = found.state is DocumentState.DRAFTING
@@ -75,6 +75,7 @@ def document(year: int, name: str) -> Answer:
         found=found,
         tag=state_tag(found),
         step=step,
+        withdrawn=queries.withdrawn(session, found),
         steps=_steps(found, step.stage),
         entries=history.events(session, found),
         **(_drafted if drafting else _frozen)(session, found),

@@ -1,6 +1,9 @@
 """A document before the board: frozen, on an agenda, adopted by an attested § (rule DEC)."""
 
+from __future__ import annotations
+
 from datetime import date
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
@@ -20,11 +23,14 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words
 from app.meetings import queries as meetings
-from app.meetings.services.annexes import add_stored
+from app.meetings.services.annexes import add_stored, edit_annex
 from app.registry import services as registry
 from app.registry.domain import AgendaMatter, DecisionRecorded, MeetingAhead, Paper
 from app.release import services as release
 from app.reminders.services import queue_letter
+
+if TYPE_CHECKING:
+    from app.meetings.models import AgendaItem
 
 
 def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: str = "") -> None:
@@ -62,9 +68,28 @@ def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
     for ahead in meetings_ahead(session):
         at = {"meeting_id": ahead.meeting_id, "case_id": db.required(found.case_id)}
         if item := meetings.item_about(session, **at):
-            papers = [(found.title, db.required(found.frozen_id), "")]
-            add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
+            _exchange(session, actor, found, item, summoned=ahead.summoned)
             _stands_on(found, ahead.held_on)
+
+
+def _exchange(
+    session: Session, actor: Actor, found: YearDocument, item: AgendaItem, *, summoned: bool
+) -> None:
+    """Exchange the annex; after the kallelse its title says so, wherever the board reads it."""
+    frozen = db.required(found.frozen)
+    annex = meetings.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
+    if annex and summoned and annex.file_version_id != frozen.id:
+        title = f"{found.title} (version {frozen.number}, utbytt den {day_words(clock.today())})"
+        edit_annex(
+            session,
+            actor=actor,
+            title=title,
+            meeting=item.meeting,
+            number=annex.number,
+            secrecy=annex.secrecy,
+        )
+    papers = [(found.title, frozen.id, "")]
+    add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 
 
 def reopen(session: Session, *, actor: Actor, document_id: int) -> None:
@@ -103,7 +128,7 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
     meeting = next((one for one in meetings_ahead(session) if one.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
-    matter = _matter(found)
+    matter = _matter(session, found)
     if meetings.item_about(session, meeting_id=meeting_id, case_id=matter.case_id):
         _renew_annex(session, actor, found)
     else:
@@ -123,12 +148,14 @@ def _forget_paragraph(found: YearDocument) -> None:
     found.record_id, found.paragraph_label, found.clauses = None, "", []
 
 
-def _matter(found: YearDocument) -> AgendaMatter:
+def _matter(session: Session, found: YearDocument) -> AgendaMatter:
+    background = life.background(found.kind, found.year)
+    replacing = f"låta den rättade versionen ersätta den som fastställdes i {found.replaces}"
     return AgendaMatter(
         db.required(found.case_id),
         found.title,
-        background=life.background(found.kind, found.year),
-        clauses=life.proposal(found.kind, found.year),
+        background=f"{queries.withdrawn(session, found)} {background}".strip(),
+        clauses=(*life.proposal(found.kind, found.year), *([replacing] if found.replaces else [])),
         papers=(Paper(found.title, db.required(found.frozen_id)),),
     )
 
@@ -140,7 +167,7 @@ def _waits(found: YearDocument) -> bool:
 def waiting(session: Session) -> tuple[AgendaMatter, ...]:
     """Return the proposals that stand on no agenda."""
     proposed = queries.in_state(session, DocumentState.PROPOSED)
-    return tuple(_matter(one) for one in proposed if _waits(one))
+    return tuple(_matter(session, one) for one in proposed if _waits(one))
 
 
 def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:

@@ -99,4 +99,5 @@ def changed_since(session: Session, found: YearDocument) -> Changes | None:
         return None
     frozen = queries.frozen_paper(found)
     then = [*tables_in((*frozen.chapters, *frozen.annexes))]
-    return Changes(keeping.changed(then, now), [*checks.moved(then, now)])
+    captions = keeping.changed(then, now)
+    return Changes(captions, [*checks.moved(then, now)]) if captions else None

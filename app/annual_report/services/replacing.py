@@ -2,7 +2,7 @@
 
 from sqlalchemy.orm import Session
 
-from app.annual_report import queries
+from app.annual_report import notifications, queries
 from app.annual_report.domain import Kind, life
 from app.annual_report.models import YearDocument, YearSection
 from app.annual_report.services.recording import note
@@ -11,6 +11,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.planning.domain import DutyKind
 from app.planning.services import unmark_duty
+from app.reminders.services import queue_letter
 
 
 def begin_correction(
@@ -48,7 +49,8 @@ def begin_correction(
     )
     session.add(made)
     sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
-    note(session, actor, made, "begun", sentence)
+    note(session, actor, made, "begun", sentence, reason=reason.strip())
+    queue_letter(session, notifications.withdrawn(old, queries.withdrawn(session, made)), old)
     if old.kind is Kind.ANNUAL and old.signed_on:
         unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
     return made

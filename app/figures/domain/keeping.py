@@ -56,8 +56,9 @@ def _row(kept: dict[str, Any]) -> Row:
 
 
 def _figures(table: Table) -> str:
-    """Return the numbers of a table; its words and links may change without any harm."""
-    rows = ((row.key, [cell.value for cell in row.cells]) for row in table.rows)
+    """Return the numbers of a table; its words, links and sums may change without any harm."""
+    own = (row for row in table.rows if row.weight is not Weight.SUM)
+    rows = ((row.key, [cell.value for cell in row.cells]) for row in own)
     return json.dumps([table.key, [row for row in rows if any(row[1])]])
 
 

@@ -11,6 +11,7 @@ from app.books.domain.checks import Break
 from app.books.domain.outcome import Outcome, whole_kronor
 from app.budget.domain.plan import LUMP, is_contribution
 from app.budget.domain.sharing import Standing
+from app.figures.domain import keeping
 from app.figures.domain.exhibits import Table, Weight
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE, kronor
@@ -309,11 +310,16 @@ def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
             yield f"{was.label}: {_kr(was.value)} i dokumentet, {_kr(ore)} i dag."
 
 
-def overtaken(frozen: Frozen, tables: Iterable[Table]) -> Iterator[Fault]:
-    """Yield a warning when the books have been changed after a document was frozen."""
-    if amounts := " ".join(moved(frozen.tables, tables)):
-        text = f"Bokföringen stämmer inte längre med {frozen.title.lower()}. {amounts}"
-        yield Fault(OVERTAKEN, "LAST", text, frozen.path)
+def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[Fault]:
+    """Yield a warning when books or budget have been changed after a document was frozen."""
+    both = {one.key for one in frozen.tables} & {one.key for one in tables}
+    then, now = ([one for one in every if one.key in both] for every in (frozen.tables, tables))
+    if captions := keeping.changed(then, now):
+        text = (
+            f"Dagens siffror är inte desamma som i {frozen.title.lower()}. Det gäller "
+            f"{'; '.join(captions)}. {' '.join(moved(then, now))}"
+        )
+        yield Fault(OVERTAKEN, "LAST", text.strip(), frozen.path)
 
 
 def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str]) -> Iterator[Fault]:

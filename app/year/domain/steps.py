@@ -146,7 +146,11 @@ def _planning(facts: Facts) -> Iterator[Step]:
         yield Step(Stage.PLAN, "done")
     else:
         # The members are consulted about the plan, so it is due with the samråd.
-        day = talks.due_on if budget.state == "coming" and not talks.done_on else budget.day
+        day = (
+            talks.due_on
+            if budget.state == "coming" and not (talks.done_on or talks.earlier)
+            else budget.day
+        )
         yield replace(budget, stage=Stage.PLAN, day=day, opens_on=talks.remind_from)
     passed = settled or (facts.today.year >= facts.year and not facts.consulting)
     step = _by_duty(Stage.CONSULTATION, talks, begun=facts.consulting, passed=passed)

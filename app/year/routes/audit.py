@@ -53,6 +53,7 @@ def show(year: int) -> Answer:
         year=year,
         years=other_years("audit.show", year),
         report=report,
+        withdrawn=documents.withdrawn(session, written.get(Kind.ANNUAL)),
         papers=[document_link(frozen[kind]) for kind in Kind if kind in frozen],
         found=statements.closing(session, year, overview=False) if booked else None,
         balances=balances(booked) if booked else None,

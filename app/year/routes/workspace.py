@@ -7,6 +7,7 @@ from flask import Blueprint, flash, render_template
 
 from app.annual_report import queries as documents
 from app.annual_report.domain import journey, life
+from app.books import queries as books
 from app.budget import queries as budget
 from app.budget.queries import known_year
 from app.kernel import clock, db
@@ -76,7 +77,14 @@ def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
     if stage is Stage.BUDGET and found.budgets and found.budgets[0].heard:
         text = "Paragrafen om budgeten är justerad, men säger något annat än förslaget."
         yield Want(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
-    yield from steps.wants(facts, stage)
+    in_books = stage in {Stage.INTERIM, Stage.CLOSING} and not facts.is_booked
+    waiting = books.waiting(db.session(), facts.year) if in_books else None
+    if waiting:
+        text = f"En fil för {facts.year} är inläst, men den används inte ännu."
+        yield Want(text, waiting.place, "Gör klart bokföringen")
+    yield from (
+        one for one in steps.wants(facts, stage) if not (waiting and one.href == "/bokforing")
+    )
     yield from _of_document(found, stage)
 
 
@@ -87,7 +95,8 @@ def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
     if document is None:
         return
     if document.state is life.DocumentState.DRAFTING:
-        yield Want(f"{document.title} är ett utkast.", document.path, "Fortsätt skriva")
+        text = f"{document.title} är ett utkast. {documents.sent_back(db.session(), document)}"
+        yield Want(text.strip(), document.path, "Fortsätt skriva")
         return
     step = journey.next_step(documents.standing(db.session(), document))
     if step.stage and step.page:

@@ -16,6 +16,7 @@ from app.budget.services import drafting
 from app.kernel import clock as kernel_clock
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
+from app.meetings.domain import MeetingState
 from app.planning import queries as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
@@ -168,3 +169,17 @@ def test_a_delarsrapport_is_frozen_adopted_and_sent(
     services.send(db_session, actor=director, document_id=found.id, recipients=to)
     assert "Dokumentet är fastställt och skickat." in office.get(found.path).words
     assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
+
+
+def test_a_file_that_is_exchanged_after_the_kallelse_says_so_in_its_title(
+    db_session, world, director, proposal
+):
+    at = {"actor": director, "document_id": proposal.id}
+    (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
+    meeting.state = MeetingState.SUMMONED
+    services.reopen(db_session, **at)
+    services.freeze(db_session, **at)
+    item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
+    ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
+    title = meeting_queries.annex_of_document(db_session, **ask).title
+    assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.annual_report import notifications, queries, services
 from app.annual_report.domain import DocumentState, Kind
-from app.annual_report.services import auditing, signing
+from app.annual_report.services import adopting, auditing, signing
 from app.archive.services import exporting
 from app.archive.services.papers import bundles
 from app.association.models import Seat
@@ -173,9 +173,11 @@ def test_the_public_reads_it_only_while_it_is_published(office, new_client, db_s
 
 @pytest.mark.both_databases
 def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_way_again(
-    office, db_session, world, refusal
+    office, browser_of, db_session, world, refusal, outbox
 ):
     old = make.signed(db_session, world)
+    to = [services.Recipient("Revisorn", "revisor@example.org")]
+    services.send(db_session, actor=make.office(world), document_id=old.id, recipients=to)
     make.book(db_session, world, costs=925_000)
     for path in ("/aret/2016", "/aret/2016/revision", REPORT, f"{REPORT}/text"):
         told = office.get(path).words.replace("\u00a0", " ")
@@ -185,6 +187,10 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     for _ in range(2):
         office.post(f"{REPORT}/ratta", data=form)
     assert "Det här är en rättad version" in office.get(REPORT).words
+    why = "i § 7 den 15 februari 2017 rättas. Skäl: En faktura saknades."
+    assert (outbox()[-1].recipient, why in outbox()[-1].body) == ("revisor@example.org", True)
+    for path in (REPORT, "/aret/2016/revision"):
+        assert why in browser_of(world.auditor).get(path).words
     db_session.expire_all()
     new = queries.find(db_session, Kind.ANNUAL, 2016)
     assert planning.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
@@ -193,6 +199,8 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     assert refusal(services.discard, new) == "has_case"
 
     services.freeze(db_session, actor=make.office(world), document_id=new.id)
+    (matter,) = adopting.waiting(db_session)
+    assert (why in matter.background, "ersätta" in matter.clauses[-1]) == (True, True)
     make.decide(db_session, old, paragraph_label="§ 8")
     make.decide(db_session, new, paragraph_label="§ 9")
     services.state_decision(db_session, actor=make.office(world), document_id=new.id, adopts=True)

@@ -198,7 +198,7 @@ def test_without_libreoffice_all_wait_as_one_task_and_are_made_once_it_is_there(
 
     db_session.expire_all()
     assert {export.state for export in exports} == {JobState.DONE}
-    assert queries.waiting(db_session) == []
+    assert queries.troubled(db_session) == []
 
 
 def test_a_full_disk_is_waited_for_and_others_are_made_meanwhile(

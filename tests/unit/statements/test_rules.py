@@ -15,7 +15,16 @@ from app.figures.domain import Count, Gender, Measure, with_usual
 from app.figures.domain.goals import Outcome as Goal
 from app.figures.domain.goals import Verdict
 from app.reports.domain.results import results
-from app.statements.domain import Kind, Statements, accounts, behind, checks, fields, operations
+from app.statements.domain import (
+    Frozen,
+    Kind,
+    Statements,
+    accounts,
+    behind,
+    checks,
+    fields,
+    operations,
+)
 from app.statements.domain.initiatives import Earlier, Participation, Reported, annex, unsettled
 from app.statements.domain.operations import Expected
 from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
@@ -351,3 +360,10 @@ def test_rule_last_tells_first_that_the_result_is_another():
         "”Årets resultat”",
         "”Summa eget kapital”",
     ]
+
+
+def test_costs_that_are_moved_between_lines_overtake_a_frozen_document_and_a_lost_sum_does_not():
+    frozen = Frozen("Årsredovisning 2023", "/", tuple(tables(LAST)))
+    assert not [*checks.overtaken(frozen, [*map(accounts.without_second_sum, tables(LAST))])]
+    (fault,) = checks.overtaken(frozen, tables(booked(2023, state=900, audit=800, cash=500)))
+    assert fault.text.endswith("Det gäller Not 2. Verksamhetens kostnader.")
