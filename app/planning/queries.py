@@ -65,6 +65,13 @@ def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
     return session.scalars(select(PlannedMeeting.held_on).where(made).order_by("held_on")).all()
 
 
+def first_waiting(session: Session, today: date) -> date | None:
+    """Return the next day in a plan that nobody has adopted: it is no meeting until then."""
+    waiting = select(func.min(PlannedMeeting.held_on)).join(MeetingPlan)
+    proposed = MeetingPlan.adopted_at.is_(None) & PlannedMeeting.meeting_id.is_(None)
+    return session.scalar(waiting.where(proposed, PlannedMeeting.held_on >= today))
+
+
 def last_planned(session: Session) -> int | None:
     """Return the year of the plan that got a day last, or None."""
     years = select(MeetingPlan.year).join(MeetingPlan.days)

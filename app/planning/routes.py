@@ -273,7 +273,7 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Point out to the office what the year asks for, from its day until it is done (F18, F20)."""
     if not office(actor, None):
         return []
-    return [
+    return _waiting_plan(session, today) + [
         Task(
             one.heading,
             url_for("planning.duty", year=today.year, kind=one.kind),
@@ -284,6 +284,15 @@ def duty_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     ]
 
 
+def _waiting_plan(session: Session, today: date) -> list[Task]:
+    day = queries.first_waiting(session, today)
+    if day is None or day - today > _WAITS:
+        return []
+    text = f"Fastställ årsplanen för {day.year}, så att dagarna blir sammanträden"
+    return [Task(text, url_for("planning.year", year=day.year), day - _BEFORE_THE_SUMMONS)]
+
+
+_WAITS, _BEFORE_THE_SUMMONS = timedelta(days=60), timedelta(days=21)
 _PAST = timedelta(days=92)
 _NO_USER = 0
 
