@@ -5,6 +5,7 @@ from flask import Flask
 from app.earlier import domain, queries, routes
 from app.kernel import errors
 from app.meetings.services import held_earlier
+from app.meetings.services.copying import earlier_headings
 from app.registry.services import case_panels, decisions_read, meeting_cases
 
 
@@ -13,6 +14,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     held_earlier.subscribe(routes.listed)
+    earlier_headings.subscribe(queries.last_headings)
     case_panels.subscribe(routes.case_panel)
     decisions_read.subscribe(routes.decision_places)
     meeting_cases.subscribe(queries.own_cases)

@@ -94,6 +94,20 @@ def marked() -> Select[int]:
     return select(EarlierMinutes.id).join(EarlierMinutes.case).where(either).correlate(None)
 
 
+def last_headings(session: Session, body_id: int, day: date) -> tuple[date, dict[int, str]] | None:
+    """Return the day of a body's last minutes before a day, and its open headings by §."""
+    found = session.scalar(
+        select(EarlierMinutes)
+        .where(EarlierMinutes.body_id == body_id, EarlierMinutes.held_on < day)
+        .where(EarlierMinutes.id.not_in(marked()))
+        .order_by(EarlierMinutes.held_on.desc(), EarlierMinutes.id.desc())
+        .limit(1)
+    )
+    if found is None:
+        return None
+    return found.held_on, {one.number: one.heading for one in found.paragraphs if not one.withheld}
+
+
 def listed(session: Session) -> list[MinutesRow]:
     """Return every meeting, the latest first."""
     return db.read(session, MinutesRow, _listed())

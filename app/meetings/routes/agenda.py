@@ -435,23 +435,34 @@ def copy_agenda(day: date) -> Answer:
     others = queries.meetings_to_copy_from(session, meeting)
     held = (one for one in others if one.state is not MeetingState.CANCELLED)
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
-    rows = copying.missing(session, meeting, source) if source else []
+    if source is None:
+        return _from_earlier_minutes(meeting)
+    rows = copying.missing(session, meeting, source)
     form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
-    if (
-        source
-        and form.validate_on_submit()
-        and form.does(
-            copying.copy_agenda,
-            actor=acting(),
-            meeting=meeting,
-            source=source,
-            item_ids=form.items.data or (),
-            with_texts=bool(form.with_texts.data),
-        )
+    if form.validate_on_submit() and form.does(
+        copying.copy_agenda,
+        actor=acting(),
+        meeting=meeting,
+        source=source,
+        item_ids=form.items.data or (),
+        with_texts=bool(form.with_texts.data),
     ):
         return web.see_done("Ärendena är inlagda. Läs igenom dem.", "meetings.agenda", day=day)
-    return form.rendered("meetings/copy_agenda.html", meeting=meeting, source=source)
+    return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=source.held_on)
+
+
+def _from_earlier_minutes(meeting: Meeting) -> Answer:
+    """Offer the headings of the last minutes that were moved in."""
+    held_on, headings = copying.missing_from_earlier(db.session(), meeting)
+    form = forms.CopyAgendaForm(data={"items": list(headings)})
+    form.items.choices = {str(number): heading for number, heading in headings.items()}
+    if form.validate_on_submit() and form.does(
+        copying.copy_earlier, actor=acting(), meeting=meeting, numbers=form.items.data or ()
+    ):
+        said = "Ärendena är inlagda. Läs igenom dem."
+        return web.see_done(said, "meetings.agenda", day=meeting.day)
+    return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True)
 
 
 def author_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
