@@ -1,6 +1,7 @@
 """Every question about people and logins, with a deterministic order."""
 
 import re
+import unicodedata
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
@@ -139,11 +140,17 @@ def same_person(session: Session, name: str, email: str) -> PersonRow | None:
     for one in people(session):
         theirs = set(re.findall(r"\w+", one.name.casefold()))
         addresses = {one.email.lower(), one.login_email or ""} - {""}
-        if address in addresses and (words <= theirs or theirs <= words):
+        mine, hers = _undotted(words), _undotted(theirs)
+        if address in addresses and (mine <= hers or hers <= mine):
             return one
         if words == theirs and not (address and addresses):
             return one
     return None
+
+
+def _undotted(words: set[str]) -> set[str]:
+    """Return names as a system without å, ä, ö and é writes them."""
+    return {re.sub("[\u0300-\u036f]", "", unicodedata.normalize("NFD", one)) for one in words}
 
 
 def person_entity(session: Session, person_id: int) -> Person:

@@ -4,7 +4,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import time
+from datetime import date, time
 from typing import Any
 
 from app.moving_in.domain import day_lists, icalendar_file
@@ -59,6 +59,8 @@ _A_REMARK = re.compile(
     re.IGNORECASE,
 )
 _EARLY = time(6)
+_ABOUT_IT = re.compile(r"(?<=[a-zåäö]{3})\. [A-ZÅÄÖ][^\t]*$|^(?:Våren|Hösten)\b\s*")
+_PASSED = "Dagen har varit. Ta inte med ett sammanträde som har hållits: flytta in protokollet."
 _ALIKE = 3  # meetings with one name make another name odd
 _APART = re.compile(r"\t|, | - |: ")
 
@@ -73,6 +75,7 @@ def _names_the_board(text: str) -> bool:
 
 def _split(entry: Entry) -> None:
     """Part a line's words into what it is and where, if any of them says what it is."""
+    entry.what = _ABOUT_IT.sub("", entry.what)
     parts = _APART.split(entry.what)
     named = next((one for one in parts if _THE_BOARD.search(one)), parts[0])
     if _THE_BOARD.search(named) or _SOMETHING_ELSE.search(named):
@@ -85,11 +88,11 @@ def _place(words: str) -> str:
         r"(?i)^(?:hålls(?: mötet)?\s+)?(?:i|på|hos|via|plats:|lokal:) ", "", words.strip(" \t,:-")
     )
     plain = re.sub(r"(?i)^(?:kaffe|fika|samling)[^,]*, (?:möte\W*)?", "", plain)
-    plain = re.sub(r"^\(([^()]*)\)$", r"\1", plain)
+    plain = re.sub(r"^\(?[\s,]*([^()]*)\)$", r"\1", plain)
     return re.sub(r"[\s,]*\t[\s,]*", ", ", plain)
 
 
-def read(source: Source, _context: Context) -> list[Row]:
+def read(source: Source, context: Context) -> list[Row]:
     """Return the meetings, and apart from them every other day."""
     if icalendar_file.is_one(source.raw):
         entries, usual = icalendar_file.read(source.name, source.raw), Entry("")
@@ -110,6 +113,8 @@ def read(source: Source, _context: Context) -> list[Row]:
         if names[entry.what] == 1 and max(names.values()) >= _ALIKE:
             odd = f"Det heter ”{entry.what}”, inte som de andra. Är det ert sammanträde?"
             row = replace(row, doubts={"": odd, **row.doubts})
+        if row.group == MEETING.name and isinstance(entry.day, date) and entry.day < context.today:
+            row = replace(row, doubts={"": _PASSED, **row.doubts})
         rows.setdefault((row.group, *row.values.values()), row)
     return list(rows.values())
 

@@ -36,6 +36,18 @@ _PARAGRAPH = re.compile(
     re.IGNORECASE,
 )
 _DELEGATED = re.compile(r"deleg|\bdel\b\.|ordförande|\bordf\b|förbundschef", re.IGNORECASE)
+_IN_A_LIST = {
+    "och",
+    "samt",
+    "för",
+    "år",
+    "under",
+    "varav",
+    "totalt",
+    "beviljat",
+    "belopp",
+    "budget",
+}
 _DECIDED = re.compile(r"beslut|styrelse|bevilja|delega", re.IGNORECASE)
 
 
@@ -84,6 +96,12 @@ def ore(text: str, unit: str = "") -> int | str:
 def has_money(text: str) -> bool:
     """Say whether an amount stands in a text."""
     return _MONEY.search(text) is not None
+
+
+def says_more_between(text: str) -> bool:
+    """Say whether a text's amounts are parted by more than the words of a list of years."""
+    between = " ".join(_MONEY.split(text)[1:-1])
+    return bool(set(re.findall(r"[^\W\d]+", between.lower())) - _IN_A_LIST)
 
 
 def first_fact(text: str) -> int:

@@ -59,14 +59,17 @@ COLUMNS = {
 }
 _SUM = re.compile(r"(?i)(?:(?:del|total)?summa|totalt?|s:a|sammanlagt|kvar|ram|återstår)\b")
 _OTHER_MONEY = re.compile(
-    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag|\besf\b",
+    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag|parterna|\besf\b",
     re.IGNORECASE,
 )
 _REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|(?:ej|inte) (?:bevilj|beslut)", re.IGNORECASE)
-_OURS = re.compile(r"bevilj|budget|belopp|medel|beslutat|\bt?kr\b", re.IGNORECASE)
+_OURS = re.compile(r"bevilj|budget|belopp|medel|beslutat|förbund|\bt?kr\b", re.IGNORECASE)
 _SURELY_OURS = re.compile(r"bevilj|beslutat|förbund|finsam|revider", re.IGNORECASE)
 _PART_OF_A_YEAR = re.compile(
     r"\b(?:[vh]t|q[1-4]|kv\w*|halvår\w*|tertial|vår\w*|höst\w*)\b", re.IGNORECASE
+)
+_NO_GRANT = re.compile(
+    r"varav\b|(?:an)?sökt$|utbetalt$|återfört$|förbrukat$|utfall$", re.IGNORECASE
 )
 _PLANNED = re.compile(r"\b(?:plan|prel)", re.IGNORECASE)
 _NTH_YEAR = re.compile(r"\bår (\d)\b", re.IGNORECASE)
@@ -190,7 +193,7 @@ class _Sheet:
                 section = (
                     "" if re.search(r"\d|insatser|kr\b", line.text.lower()) else line.filled[0]
                 )
-            elif not self._is_a_sum(line):
+            elif not (self._is_a_sum(line) or any(map(_NO_GRANT.match, line.filled))):
                 facts = self._facts(line)
                 another_cost = facts.amounts and re.search(r"[^\W\d]{4}", line.text)
                 if not facts.name and (self.text(line, "year") or another_cost):  # of the row above
@@ -235,7 +238,16 @@ class _Sheet:
             facts.ends_on = times.day(longer["day"])
         self._decision(facts, line)
         facts.amounts = list(self._amounts(line, facts))
+        facts.doubt = self._unlike_its_sum(line, facts) or facts.doubt
         return facts
+
+    def _unlike_its_sum(self, line: Line, facts: Facts) -> str:
+        name, text = self.text(self.head.line, "amount"), self.text(line, "amount")
+        if not (self.years and text and re.search(r"(?i)summa|total", name)):
+            return ""
+        whole = grant_facts.ore(text, grant_facts.unit_in(name, *self.titles))
+        same = whole == sum(ore for _, ore in facts.amounts if isinstance(ore, int))
+        return "" if same else f"Åren blir inte {text} tillsammans, som det står under ”{name}”."
 
     def _decision(self, facts: Facts, line: Line) -> None:
         number = self.text(line, "paragraph")

@@ -36,7 +36,7 @@ _OWNED = re.compile(
 )
 _OTHERS_MONEY = re.compile(r"(?i)(?:\w*(?:med|egen)finans|utbetal|förbruk|sökt|utfall)[\w ]*:")
 _NOT_COUNTED = re.compile(
-    r"(?:per |/ ?|i |varje )(?:mån|kvartal|termin|halvår|deltag|plats)\w*|respektive"
+    r"(?:per |/ ?|i |varje )(?:mån|kvartal|termin|halvår|deltag|plats)\w*|respektive|lika mycket"
     r"|\b(?:en|ett|halv|två|tre|fyra|fem) (?:halv )?(?:miljon|hundratusen)\w*",
     re.IGNORECASE,
 )
@@ -124,6 +124,8 @@ def _facts(lines: list[str]) -> Facts:
     facts.amounts = grant_facts.amounts_in(grant_facts.take_day(facts, text), facts.years)
     if found := _NOT_COUNTED.search(" ".join(text.split())):
         facts.doubt = f"Det står ”{found[0]}”. Räkna själv ut vad som gäller för varje år."
+    elif grant_facts.says_more_between(text):
+        facts.doubt = "Texten nämner flera belopp. Ta bara med dem som förbundet har beviljat."
     return facts
 
 

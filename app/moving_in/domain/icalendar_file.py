@@ -48,6 +48,10 @@ def read(name: str, text: str) -> list[Entry]:
         events: list[Any] = [
             event for one in calendars for event in one.walk("VEVENT") if "DTSTART" in event
         ]
+        newest = {_which(one): _sequence(one) for one in sorted(events, key=_sequence)}
+        events = [
+            one for one in events if "UID" not in one or _sequence(one) == newest[_which(one)]
+        ]
         moved = {
             (one.get("UID"), _swedish(one["RECURRENCE-ID"].dt).date())
             for one in events
@@ -64,6 +68,15 @@ def read(name: str, text: str) -> list[Entry]:
     if not calendars:
         raise DomainError("moving_in.damaged_calendar", name=name)
     return found
+
+
+def _which(event: Any) -> tuple[str, object]:
+    """Return what an event has in common with its earlier versions."""
+    return str(event.get("UID")), event["RECURRENCE-ID"].dt if "RECURRENCE-ID" in event else None
+
+
+def _sequence(event: Any) -> int:
+    return int(event.get("SEQUENCE", 0))
 
 
 def _moment(value: date) -> datetime:

@@ -114,6 +114,7 @@ _COLUMNS = {
             "mandatslut",
             "end",
             "avgår",
+            "frånträde",
             "till datum",
             "uppdraget slutar",
             "slutar",
@@ -143,6 +144,7 @@ _NOT_OF_THE_SEAT = re.compile(
 )
 _REACHES = {About.EMAIL, About.TELEPHONE}
 _BROKEN = re.compile(r"@\S*\n(?:[a-z]{1,3}|[a-z-]*\.[a-z]+)$")
+_NO_SEATS = re.compile(r"(?i)kontaktpersoner|adjungerade|tjänste(?:män|personer)")
 _TICKS = {"x", "ja"}
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
@@ -187,7 +189,7 @@ class _Reader:
             self.once |= {about: found[about] for about in _TERM & found.keys()}
         if len(text) > _LONGEST_HEADING:
             return
-        if About.BODY in found or self.above.get(About.ROLE) in OUTSIDE:
+        if About.BODY in found or self.above.get(About.ROLE) in OUTSIDE or _NO_SEATS.match(text):
             self.above = {}
         self.above |= {about: found[about] for about in _SHARED & found.keys()}
         if len({one.value for one in mentions(text, self.context) if one.about is About.ROLE}) > 1:
@@ -414,7 +416,7 @@ class _Reader:
         marked = paragraph.bold or paragraph.heading or text.rstrip().endswith(":")
         plural = re.search(r"(?i)ledamöter|suppleanter|revisorer", text) or _FORMER.search(text)
         again = abouts & _SHARED & (last.own.keys() | self.above.keys())
-        return bool(marked or plural or again or About.BODY in abouts)
+        return bool(marked or plural or _NO_SEATS.match(text) or again or About.BODY in abouts)
 
     def _people(self, text: str, found: list[Mention], where: str) -> Entry | None:
         """Part a line among those who are named in it; return the last of them."""
@@ -519,7 +521,16 @@ def entries(source: Source, context: Context) -> tuple[list[Entry], Facts]:
                 block, aside=source.form is Form.WORKBOOK and bool(listed) and block not in listed
             )
         reader.text(run)
-    return _joined(reader.entries), reader.once
+    return _joined(_in_the_board(reader.entries)), reader.once
+
+
+def _in_the_board(entries: list[Entry]) -> list[Entry]:
+    """Take "Presidium" for a part of the board where substitutes stand below it too."""
+    under = [one for one in entries if "presidi" in one.above.get(About.BODY, "").lower()]
+    if any((one.above | one.own).get(About.ROLE) == Role.SUBSTITUTE for one in under):
+        for one in under:
+            del one.above[About.BODY]
+    return entries
 
 
 def _rejoined(source: Source) -> Source:

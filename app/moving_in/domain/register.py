@@ -355,7 +355,8 @@ def _speaks_of_secrecy(lines: Sequence[tuple[Head, Line]]) -> str:
         for column, cell in enumerate(line.cells)
         if column != head.columns.get("secrecy")
     )
-    return next(filter(SECRECY.search, cells), "")
+    sheets = (head.table.name for head, _ in lines)
+    return next(filter(SECRECY.search, (*cells, *sheets)), "")
 
 
 def _has_parties(head: Head) -> bool:

@@ -72,6 +72,7 @@ class Context:
     board: str = "Styrelsen"
     bodies: tuple[str, ...] = ()
     members: tuple[str, ...] = ()
+    today: date = date.min
 
 
 @dataclass(frozen=True, slots=True)

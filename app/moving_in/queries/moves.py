@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, selectinload
 
 from app.association import queries as association
 from app.association.models import Association
-from app.kernel import append_only, db
+from app.kernel import append_only, clock, db
 from app.kernel.history import AuditEntry
 from app.moving_in.domain.moves import MoveState
 from app.moving_in.domain.rows import Context
@@ -30,6 +30,7 @@ def context(session: Session) -> Context:
         board=association.board(session).name,
         bodies=tuple(body.name for body in association.bodies(session)),
         members=tuple(member.name for member in association.members(session)),
+        today=clock.today(),
     )
 
 

@@ -25,6 +25,7 @@ def test_the_days_come_once_and_go_again_until_the_plan_is_adopted(db_session, o
     assert (count(db_session, PlannedMeeting), count(db_session, MeetingPlan)) == (0, 0)
 
     done = press(office, bring(office, FOLDER / "Sammanträdesplan 2026.docx"))
+    assert "Fastställ årsplanen för" not in office.get("/oversikt").words
     (way,) = (one for one in done.tree.iter("a") if "fastställ årsplanen" in (one.text or ""))
     plan = office.get(way.get("href"), follow_redirects=True)
     assert "Tallviks kommunhus" in plan.words
@@ -45,3 +46,28 @@ def test_another_day_may_be_a_meeting_after_all(db_session, office):
 
     days = db_session.scalars(select(PlannedMeeting).order_by(PlannedMeeting.held_on))
     assert [(one.ends_at.hour, one.place) for one in days] == [(12, "Kansliet"), (15, "Herrgården")]
+
+
+def test_a_plan_that_waits_is_a_task_when_its_first_day_draws_near(office):
+    press(office, bring(office, text="Styrelsemöte 2025-12-12 kl 9–12, Kansliet", kind="calendar"))
+
+    assert "Fastställ årsplanen för 2025" in office.get("/oversikt").words
+
+
+def test_the_first_agenda_begins_with_the_headings_of_the_minutes_that_were_moved_in(office):
+    press(office, bring(office, FOLDER / "Kalender.ics"))
+    office.post(f"{office.get('/sammantraden/plan/senaste').location}/faststall")
+    path = "/sammantraden/2026-02-13/dagordning/som-forra"
+    assert "Inget att börja med" in office.get(path).words
+    press(office, bring(office, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
+
+    agenda = office.post(path, data={"items": ["4", "6"]}, follow_redirects=True).words
+
+    assert "Årsredovisning 2024" in agenda
+    assert "Information från kansliet" in agenda
+    offered = [
+        one.get("value")
+        for one in office.get(path).tree.iter("input")
+        if one.get("name") == "items"
+    ]
+    assert offered == ["5"]

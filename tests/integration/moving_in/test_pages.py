@@ -466,3 +466,9 @@ def test_one_file_is_taken_back_while_the_others_stand(db_session, office):
     office.post(f"{done.request.path}/ta-tillbaka")
     assert names(db_session) == []
     assert "1 ny" in press(office, bring(office, minutes)).words
+
+
+def test_a_name_without_its_dots_is_the_one_who_has_the_same_address(office):
+    press(office, bring(office, text=HEAD + ASA))
+
+    assert "Åsa Ek är redan" in bring(office, text=HEAD + ASA.replace("Å", "A")).words

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from io import BytesIO
 
 import docx
@@ -315,3 +316,79 @@ def test_a_leap_in_the_numbers_and_a_day_to_come_are_asked_about():
 
     assert (first["confidential"], list(first.children[0].doubts)) == (False, ["dated"])
     assert (last["confidential"], sorted(last.doubts)) == (True, ["number", "provision"])
+
+
+def test_the_presidium_is_a_part_of_the_board_and_contacts_have_no_seats():
+    rows = told(
+        "people",
+        "Presidium\nOrdförande: Eva Ek\nErsättare:\nBo Alm, bo@alm.example\n"
+        "Kontaktpersoner\nSiv Lind, siv@lind.example",
+    )
+
+    assert [(one["body"], one["role"]) for one in rows] == [
+        ("Styrelsen", "chair"),
+        ("Styrelsen", "substitute"),
+        ("", None),
+    ]
+
+
+def test_what_a_meeting_is_about_does_not_make_it_another_s_and_a_passed_day_is_marked():
+    text = "Styrelsen 2026\nVåren: 24 april kl. 9–12, Kansliet. Revisorerna deltar"
+
+    (passed,) = KINDS["calendar"].rows(documents.pasted(text), Context(today=date(2026, 5, 1)))
+
+    assert meetings(text) == [("24/04 09", "Kansliet")]
+    assert "Dagen har varit" in passed.doubts[""]
+
+
+def test_only_the_association_s_own_grant_is_counted_and_held_against_the_sum():
+    (shared,) = told("initiatives", "Insats;Ägare;2025;\n;;Parterna;Förbundet\nBron;Af;9000;8000")
+    (summed,) = told(
+        "initiatives", "Insats;Ägare;2025;Totalt\nBron;Af;60 000;600 000\nvarav lokal;Af;9 000;"
+    )
+    (written,) = told(
+        "initiatives", "Bron (Af) får 70 000 kr 2025, en ökning med 9 000 kr från 2024."
+    )
+
+    assert kronor(shared) == [(2025, 8000)]
+    assert "blir inte 600 000" in summed.doubts[""]
+    assert "flera belopp" in written.doubts[""]
+
+
+def test_rule_o3_a_sheet_called_sekretess_marks_its_cases():
+    book = workbook(["Dnr", "Ärende", "Datum"], ["2015-1", "Klagomål", "2015-01-02"])
+    book.active.title = "Sekretess"
+
+    assert of_file("register", book)[-1]["confidential"]
+
+
+def test_names_may_be_turned_and_absence_said_in_many_ways():
+    text = (
+        "Protokoll, presidiet 2025-02-14\nLedamöter (närvarande i fet stil)\n"
+        "Ek, Eva (S), ordförande\nAlm, Bo, förhindrad\nHaddad Lind, Siv\n§ 1 Öppnande"
+    )
+
+    (row,) = KINDS["minutes"].rows(documents.pasted(text), Context(bodies=("Styrelsen",)))
+
+    assert [(one["name"], one["absent"]) for one in row.of("attendee")] == [
+        ("Eva Ek", False),
+        ("Bo Alm", True),
+        ("Siv Haddad Lind", False),
+    ]
+    assert set(row.doubts) == {"", "body"}
+
+
+def test_what_others_decide_or_might_be_decided_is_no_decision_of_the_meeting():
+    assert paragraphs(
+        "§ 1 Bidrag\nKommunstyrelsen beslutar att höja sitt bidrag.\n"
+        "§ 2 Lokal\nOm styrelsen beslutar att flytta krävs upphandling.\n"
+        "§ 3 Ansökan\nBeslut\nAnsökan bifalls.\nBeslutet kan överklagas."
+    ) == [("Bidrag", ()), ("Lokal", (), "clauses"), ("Ansökan", ("Ansökan bifalls.",))]
+
+
+def test_a_meeting_that_a_calendar_has_moved_comes_on_its_new_day_only():
+    event = "BEGIN:VEVENT\nUID:1\nSEQUENCE:{0}\nDTSTART:2026021{0}T090000\nEND:VEVENT\n"
+
+    assert meetings(f"BEGIN:VCALENDAR\n{event.format(2)}{event.format(0)}END:VCALENDAR") == [
+        ("12/02 09", "")
+    ]

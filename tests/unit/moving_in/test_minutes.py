@@ -190,7 +190,7 @@ def test_who_took_part(present):
 def test_the_body_is_the_one_that_is_named(title, body):
     found = row(title, "§ 1 Plan")
 
-    assert (found["body"], "body" in found.doubts) == (body, False)
+    assert (found["body"], "body" in found.doubts) == (body, body not in BODIES.bodies)
 
 
 def test_rule_o3_a_secret_paragraph_is_marked_and_only_its_numbers_are_kept():

@@ -91,6 +91,10 @@ _NAMED = {
     "presidi": "Presidiet",
 }
 _PRESENT = re.compile(r"(?:Närvarande|Beslutande)(?: ledamöter)?(?:[:\t]|$)")
+_BY_LOOKS = re.compile(r"(?i)fet ?stil|kursiv|understruk|överstruk")
+_A_DECISION = re.compile(
+    r"(?i)\b(?:styrelsen|utskottet) (?:beslutar|beslutade|beslöt) att|utsågs|valdes"
+)
 _SPAN = re.compile(r"§*\s*(\d{1,4})\s*[-–]\s*§?\s*(\d{1,4})")
 _ONE = re.compile(r"§?\s*(\d{1,4})\s*§?[.:]?(?:\s+(.*))?")
 
@@ -130,6 +134,8 @@ def read(source: Source, context: Context) -> Iterator[Row]:
         doubts[""] = f"{why}. Filen sparas som den är, med de uppgifter som du fyller i."
     elif not people:
         doubts[""] = "Ingen närvaro hittades. Protokollet kan sparas ändå."
+    elif _BY_LOOKS.search(around) or all(one.capacity is not Capacity.CHAIR for one in people):
+        doubts[""] = "Närvaron gick inte att läsa säkert. Jämför den med filen."
     if any(_PRESENT.match(line) for one in laid.sections for line in front.lines_of(one.blocks)):
         doubts[""] = "Filen verkar ha flera sammanträden. Dela den, så att varje får sin egen fil."
     elif MASKED in source.text:
@@ -159,6 +165,8 @@ def _meeting(
     body = _body([*said.get("body", ()), *title, filename], context)
     if not body:
         doubts["body"] = "Det står inte vilket organ som sammanträdde."
+    elif context.bodies and body not in context.bodies:
+        doubts["body"] = f"{body} finns inte här. Välj ett annat organ, eller lägg till det först."
     timed = [*when, *said.get("", ())]
     timed = timed if front.hours(timed)[0] else front.astray(chain(*said.values()))
     opened, closed = front.hours(timed)
@@ -205,6 +213,8 @@ def _paragraph_rows(
             doubts["number"] = f"Paragrafen före har nummer {found[place - 1].number}."
         if one.withheld:
             doubts["withheld"] = "Paragrafen nämner sekretess. Ta bort krysset om den är offentlig."
+        if not one.clauses and _A_DECISION.search(one.background):
+            doubts["clauses"] = "Texten kan innehålla ett beslut. Skriv det här i så fall."
         inside = [b for b in section.blocks if isinstance(b, Paragraph) and layout.signed(b.text)]
         if inside:
             doubts["background"] = f"”{inside[0].text[:40]}” kan vara en egen paragraf."

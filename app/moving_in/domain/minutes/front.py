@@ -47,7 +47,7 @@ _LABELS = {
 }
 _LABEL = re.compile(
     "(?:" + "|".join(f"(?P<{name}>{words})" for name, words in _LABELS.items()) + ")"
-    r"(?:\s*:\s*|\t+|$|\s*[_.…]{3,}\s*| (?=\d)|(?<!dag) (?=(?-i:[A-ZÅÄÖ])))",
+    r"(?:\s*:\s*|\t+|(?: \([^)]*\):?)?$|\s*[_.…]{3,}\s*| (?=\d)|(?<!dag) (?=(?-i:[A-ZÅÄÖ])))",
     re.IGNORECASE,
 )
 SIGNATURES = re.compile(
@@ -89,7 +89,8 @@ _NO_NAME = re.compile(
 )
 _REPLACES = re.compile(rf"(?:\b[Ff]ör|[Ee]rsätter|[Ee]rs\.) ({_NAME})")
 _UNENDED = re.compile(
-    rf"\([^()]*\)|\b(?:(?:för|ersätter)(?: {_WORD})?|von|af|van)\n|\n(?=(?:von|af|de|van) )"
+    rf"\([^()]*\)|\b(?:(?:för|ersätter)(?: {_WORD}(?!\n{_NAME}))?|von|af|van)\n"
+    r"|\n(?=(?:von|af|de|van) )"
 )  # in a PDF
 _A_PARTY = re.compile(rf"(?:, | )(?=(?:{A_PARTY.pattern})(?!\w))")
 # Two columns that have been copied out of a PDF stand on one line.
@@ -100,11 +101,13 @@ _IN_POLITICS = re.compile(r" ?\((?:[A-ZÅÄÖ]{1,3}|[a-z]{1,2}|-)\)")
 _TICKED = re.compile(r"[xX✓✔☒☑]|(?i:ja|närv\w*|digitalt|tjg)\b")
 _SERVING = re.compile(r"(?i)(?:tjänstgörande|tjg\.?) ers|ersatt av|ersätts av")
 _SERVES_FOR = re.compile(r"(?i)(?:tjänstgör\w*|ersättare|i stället) för|ersätter")
+_ABSENT = r"frånv|förhind|(?:ej|inte) närv|\bsjuk\b"
+_TURNED = re.compile(rf"^((?:von |af )?{_WORD}(?: {_WORD})?), ({_WORD})(?=,| \(| i stället|$)")
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
     (Capacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
     (Capacity.CHAIR, r"\bordf"),
-    (Capacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant|tjänstgör för"),
+    (Capacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant|(?:tjänstgör|i stället) för"),
     (Capacity.OFFICIAL, r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator"),
 )
 _LISTS = {
@@ -316,7 +319,10 @@ def _is_official(one: Attendee | None) -> bool:
 def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     """Return each name with what stands after it, up to the next name."""
     found: list[tuple[str, list[str]]] = []
-    for cell in _UNENDED.sub(lambda one: one[0].replace("\n", " "), "\n".join(cells)).split("\n"):
+    lines = _UNENDED.sub(lambda one: one[0].replace("\n", " "), "\n".join(cells)).split("\n")
+    if any(_TURNED.match(one) and not re.match(_NAME, one) for one in lines):  # "Ek, Eva"
+        lines = [_TURNED.sub(r"\2 \1", one) for one in lines]
+    for cell in lines:
         text = re.sub(r"^§ ?\d+ ", "", BULLET.sub("", cell, 1) if BULLET.match(cell) else cell)
         text = _A_PARTY.sub(", ", _NEXT_NAME.sub(r"\1, ", _IN_POLITICS.sub("", text)))
         if "☐" in text:  # a box that is not ticked
@@ -347,7 +353,7 @@ def _attendee(name: str, notes: Sequence[str], listed_as: Capacity, *, present: 
     return Attendee(
         name,
         capacity,
-        present=present and not re.search(r"frånv|förhinder", text, re.IGNORECASE),
+        present=present and not re.search(_ABSENT, text, re.IGNORECASE),
         title=next(titles, "") if capacity is Capacity.OFFICIAL else "",
         replaces=replaced[1] if replaced else "",
         attests="juster" in text.lower(),

@@ -41,6 +41,9 @@ _IN_A_SERIES = re.compile(r"^§\s*(\d{1,2})[:.](\d{1,3})\b")
 _SIGN_LAST = re.compile(
     r"^(?!\w*(?i:styrelsen|utskottet)\t)([^§\t]*[a-zåäö]{2}[^§\t]*)\t+§\s*(\d{1,4})$"
 )
+_NOT_OURS = re.compile(  # decisions of others, and those that nobody has taken yet
+    r"(?i)^(?:om|när|innan|ifall) |fullmäktige|(?:kommun|region)(?:styrelse|en\b)|nämnd|regeringen"
+)
 _ANNEX = re.compile(r"bilaga\b", re.IGNORECASE)
 _WRITTEN_BY = re.compile(r"vid protokollet", re.IGNORECASE)
 _MARGIN = re.compile(
@@ -98,7 +101,7 @@ def laid_out(source: Source) -> Laid:
 def decides(text: str) -> re.Match[str] | None:
     """Return the words that open a decision: "Beslut", "Styrelsen beslutar"."""
     found = DECIDES.match(text)
-    return found if found and found[0] else None
+    return found if found and found[0] and not _NOT_OURS.search(found[0]) else None
 
 
 def signed(text: str) -> re.Match[str] | None:
@@ -203,7 +206,7 @@ def _begins_anew(text: str) -> bool:
     marked = (
         BULLET.match(text)
         or COUNTED.match(text)
-        or re.match(r"att(?:\t|  )|Exp\b|\w+( till)?: ", text)
+        or re.match(r"att(?:\t|  )|Exp\b|\w+(?:(?: skickas)? till)?: ", text)
     )
     return bool(
         marked or signed(text) or decides(text) or (text[0].isupper() and ABOUT.match(text))

@@ -47,6 +47,7 @@ _IN_SO_MANY_WORDS = re.compile(  # a decision that nothing announces
     r"|\w+ (?:godkänns|fastställs|godkändes|fastställdes)\b"
 )
 _NEXT_SENTENCE = re.compile(rf"\. (?={_DECIDING.pattern}|Paragrafen )")
+_OF_APPEAL = re.compile(r"Beslutet (?:kan|får) (?:inte )?överklagas")
 _RECEIVERS = re.compile(r"\s*[,;]\s*| (?:och|samt) (?=[A-ZÅÄÖ])(?!\w+ kommuner)")
 
 
@@ -180,7 +181,7 @@ class _Reader:
                 ("att\t", "att ", "ATT ", "ATT\t")
             ):
                 return False
-        elif self._marked and not att and bare == one_line(text):
+        elif _OF_APPEAL.match(text) or (self._marked and not att and bare == one_line(text)):
             return False
         self._marked = bool(att) or bare != one_line(text)
         clause = bare[att.end() :] if att else bare
