@@ -47,12 +47,14 @@ def covering(
             f"Här kommer {life.THE_KIND[found.kind]} för {found.year} från {association}. "
             f"Styrelsen fastställde den i {life.decided_in(found.paragraph_label, adopted_on)}."
         ),
+        found.replaces and f"Den är rättad och ersätter den som fastställdes i {found.replaces}.",
         _asked(session, found, member_id),
         message,
         f"Med vänlig hälsning\n{association}\n",
     ]
     both = " och revisionsberättelse" if found.audit_id else ""
-    return f"{found.title}{both}, {association}", "\n\n".join(filter(None, parts))
+    title = f"Rättad {found.title.lower()}" if found.replaces else found.title
+    return f"{title}{both}, {association}", "\n\n".join(filter(None, parts))
 
 
 def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:

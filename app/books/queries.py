@@ -3,7 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache
 from itertools import product
@@ -71,6 +71,7 @@ class _Placed:
 
     book: Book
     places: Mapping[str, Place]
+    outcomes: dict[bool, Outcome | None] = field(default_factory=dict)  # as read, by ``before``
 
 
 class _PlaceRow(NamedTuple):
@@ -115,6 +116,12 @@ def of_book(book: Book, known: dict[str, Line], *, before: bool = False) -> Outc
 
 
 def _outcome(placed: _Placed, known: dict[str, Line], *, before: bool = False) -> Outcome | None:
+    if before not in placed.outcomes:
+        placed.outcomes[before] = _read(placed, known, before=before)
+    return placed.outcomes[before]
+
+
+def _read(placed: _Placed, known: dict[str, Line], *, before: bool) -> Outcome | None:
     book = placed.book
     balances = book.ledger.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:

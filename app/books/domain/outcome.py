@@ -153,12 +153,11 @@ class Placing:
             for key, amounts in balances.parts.items()
             if dimension_of(key) == self.dimension
         }
-        return tuple(
-            post
-            for account, ore in sorted(balances.amounts.items())
-            for post in self._parted(account, ore, objects)
-            if post.ore
-        )
+        parted = {account for amounts in objects.values() for account in amounts}
+        found: list[Post] = []
+        for account, ore in sorted(balances.amounts.items()):
+            found += self._parted(account, ore, objects if account in parted else {})
+        return tuple(post for post in found if post.ore)
 
     def _parted(
         self, account: str, ore: int, objects: Mapping[str, Mapping[str, int]]

@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import date
 from enum import StrEnum
+from typing import NamedTuple
 
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
 
@@ -72,10 +73,35 @@ class Table:
         rows = [self.cells_of(row) for row in self.rows]
         return tuple(_are_numbers([row[at] for row in rows]) for at in range(len(self.columns) - 1))
 
+    @property
+    def shown(self) -> list[tuple[Row, list["Shown"]]]:
+        """Return each row with its cells as a page lays them out."""
+        columns = [*zip(self.columns[1:], self.numeric, strict=True)]
+        return [
+            (
+                row,
+                [
+                    Shown(*at, one.text, one.href, one.mark)
+                    for at, one in zip(columns, self.cells_of(row), strict=True)
+                ],
+            )
+            for row in self.rows
+        ]
+
     def cells_of(self, row: Row) -> tuple[Cell, ...]:
         """Return a cell for each column after the labels; those that the row lacks are empty."""
         wanted = len(self.columns) - 1
         return (row.cells + (_EMPTY,) * wanted)[:wanted]
+
+
+class Shown(NamedTuple):
+    """A cell with what its column says of it."""
+
+    column: str
+    numeric: bool
+    text: str
+    href: str
+    mark: str
 
 
 def _are_numbers(cells: Sequence[Cell]) -> bool:

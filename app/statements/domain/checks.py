@@ -89,9 +89,6 @@ class Spot(NamedTuple):
     href: str
     sign: int = 1
 
-    def __neg__(self) -> Spot:
-        return self._replace(sign=-self.sign)
-
     @property
     def key(self) -> str:
         """Return what names it from one day to the next."""
@@ -114,16 +111,16 @@ class Cells:
 
     def at(self, name: str, place: int = 0) -> Spot | None:
         """Return a cell; None when its row or its column is not printed."""
-        if name.removeprefix("-") not in self._rows:
+        sign = -1 if name[0] == "-" else 1
+        if (found := self._rows.get(name.removeprefix("-"))) is None:
             return None
-        table, row = self._rows[name.removeprefix("-")]
+        table, row = found
         if place == LAST_YEAR:
             place = 1 if table.key == "overview" else len(row.cells) - 1
         if not 0 <= place < len(row.cells):
             return None
         cell = row.cells[place]
-        spot = Spot(table, row.key, row.label, place, cell.value, cell.href)
-        return -spot if name.startswith("-") else spot
+        return Spot(table, row.key, row.label, place, cell.value, cell.href, sign)
 
     def value(self, name: str, place: int = 0) -> int | None:
         """Return the number in a cell, if there is one."""

@@ -148,11 +148,11 @@ def annex(found: Participation) -> tuple[Part, ...]:
 
 def unsettled(found: Participation, until: date) -> Iterator[Lack]:
     """Yield the initiatives whose accepted reports do not reach the end of a document's period."""
-    what = f"hela {found.year}" if is_year_end(until) else f"tiden till den {day_words(until)}"
+    what = f"hela {found.year}" if is_year_end(until) else f"hela tiden till den {day_words(until)}"
     for one in found.initiatives:
         if one.settled_to < until:
             text = (
-                f"{one.name} har inte {what} rapporterat och godkänt, så deltagare och mål är "
+                f"{one.name} saknar godkänd rapport för {what}, så deltagare och mål är "
                 f"ofullständiga. {one.reporting}"
             )
             yield Lack(text, f"/insatser/{one.id}", stops=False)

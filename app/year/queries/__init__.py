@@ -117,11 +117,17 @@ def _events(*, year: int, before: int, after: int, first: date, last: date) -> d
 
 def payments(session: Session, year: int) -> Sequence[Payment]:
     """Return what was paid during a year, and what was paid at another time of its grants."""
+    asked = _payments(year=year, first=date(year, 1, 1), last=date(year, 12, 31))
+    return db.ask(session, asked).scalars().all()
+
+
+@db.prepared
+def _payments(*, year: int, first: date, last: date) -> db.Statement:
     of_grants = Payment.paid_on.is_not(None) & Payment.parts.any(PaymentPart.year == year)
     request = joinedload(Payment.request)
-    asked = (
+    return (
         select(Payment)
-        .where(_during(Payment.paid_on, year) | of_grants)
+        .where(Payment.paid_on.between(first, last) | of_grants)
         .order_by(Payment.paid_on, Payment.id)
         .options(
             joinedload(Payment.initiative),
@@ -130,7 +136,6 @@ def payments(session: Session, year: int) -> Sequence[Payment]:
             selectinload(Payment.parts).joinedload(PaymentPart.application),
         )
     )
-    return session.scalars(asked).all()
 
 
 def held(session: Session, year: int, *, also: date | None) -> Sequence[Meeting]:

@@ -108,7 +108,7 @@ def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
 def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> Iterator[Want]:
     """Yield what should be seen to, though the present step does not wait for it."""
     facts = found.facts
-    for since in closing.faults if closing else ():
+    for since in closing.faults if closing and stage else ():
         if since.key == checks.OVERTAKEN:
             yield Want(since.text, since.href, kind="warning")
     if closing and stage and not facts.reached(closing.kind, life.DocumentState.PROPOSED):

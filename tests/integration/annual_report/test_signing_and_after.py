@@ -208,6 +208,8 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     assert new.final.data["lage"].endswith(
         "Ersätter den version som fastställdes i § 7 den 15 februari 2017"
     )
+    services.send(db_session, actor=make.office(world), document_id=new.id, recipients=to)
+    assert outbox()[-1].heading.startswith("Rättad årsredovisning 2016")
     assert "i dokumentet" not in office.get("/aret/2016").words
     assert (old.paragraph_label, old.state) == ("§ 7", DocumentState.SIGNED)
     assert [one.papers[0].notes[1:] for one in bundles(db_session, 2017)] == [

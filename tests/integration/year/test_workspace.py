@@ -127,9 +127,9 @@ def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
     annual = statements.statements(db_session, Kind.ANNUAL, 2016)
     assert tuple(annual.exhibits) == EXHIBITS[Kind.ANNUAL]
     assert (annual.faults, plain(annual.fields["resultat"].value)) == ((), "1 000 kr")
-    assert [one.text.partition(" rapporterat")[0] for one in annual.lacks] == [
-        "Bron 2016 har inte hela 2016",
-        "Fyren 2016 har inte hela 2016",
+    assert [one.text.partition(", så")[0] for one in annual.lacks] == [
+        "Bron 2016 saknar godkänd rapport för hela 2016",
+        "Fyren 2016 saknar godkänd rapport för hela 2016",
     ]
 
     plan = statements.statements(db_session, Kind.PLAN, 2016)

@@ -315,7 +315,10 @@ def test_an_initiative_that_has_not_reported_the_whole_year_is_pointed_out():
     assert not [*unsettled(found, date(2024, 6, 30))]
     assert "tiden till den 31 augusti" in next(unsettled(found, date(2024, 8, 31))).text
     (lack,) = unsettled(found, date(2024, 12, 31))
-    assert (lack.text.startswith("Bron har inte hela 2024"), lack.stops) == (True, False)
+    assert (lack.text.startswith("Bron saknar godkänd rapport för hela 2024"), lack.stops) == (
+        True,
+        False,
+    )
 
 
 def test_a_table_says_when_its_kronor_are_rounded_apart():
