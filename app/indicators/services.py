@@ -124,7 +124,8 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
         shown = bool({OVERVIEW, DETAILS} & set(keys))
         state, event = _STEPS[shown]
         for survey in survey_queries.every(session):
-            if (survey.year, survey.state) == (year, state):
+            # Last year's stand beside the year's own, and so are locked with them.
+            if survey.state is state and survey.year in {year, year - shown}:
                 surveys.advance(session, actor=actor, survey=survey, event=event)
     if set(keys) != set(row.public):
         row.public = [key for key in offered if key in keys]

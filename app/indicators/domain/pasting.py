@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from app.figures.domain import Gender
-from app.indicators.domain import columns, values
+from app.indicators.domain import Ask, columns, values
 from app.indicators.domain.columns import OPTIONS, YEAR, Column
 from app.indicators.domain.entries import ASKS, LABELS, REGISTER, RESPONSES, Entry, Source
 from app.indicators.domain.values import Written
@@ -31,6 +31,7 @@ _NO_HEADINGS = "Klubba känner inte igen någon rubrik över en kolumn med resul
 _CORNER = re.compile(r"(?i)(?:fråga|indikator) (\d{1,2})(?!\d)")  # "Fråga 1" above the groups
 _ANSWERS = re.compile(r"\bn ?[=:]? ?(\d+)")  # "n 25" in a title
 _SPACED = re.compile(r"%\)? +\d+ ?%")
+_RIKET = re.compile(r"(?i)riket|riks+nitt(?:et)?|hela (?:landet|riket)|nationellt|sverige")
 _TOTAL = r"(?i)total|summa"
 _ALIKE = 0.7  # of their words, for two wordings to be the same question
 _LONGEST_NAME = 5  # words; what is longer is a question
@@ -50,6 +51,7 @@ def understand(text: str, source: Source, year: int) -> Understood:
     """Read a pasted table; raises UnreadableError when it is none."""
     rows = _rows(text)
     reader = _Reader(source, year, values.are_fractions(cell for row in rows for cell in row))
+    reader.whose_at = _riket_at(rows)
     for number, row in _by_rows(rows):
         reader.read(number, row)
     found = reader.finish()
@@ -92,6 +94,17 @@ def _by_rows(rows: Sequence[list[str]]) -> Iterator[tuple[int, list[str]]]:
             yield from ((number, [*row[: min(groups)], *one]) for one in figures)
         else:
             yield number, row
+
+
+def _riket_at(rows: Sequence[Sequence[str]]) -> int | None:
+    """Return the column that names riket, in a table where it is a row beside others."""
+    with_figures = (row for row in rows if any(map(_is_result, row)))
+    named = (at for row in with_figures for at, one in enumerate(row) if _RIKET.fullmatch(one))
+    return next(named, None)
+
+
+def _is_result(cell: str) -> bool:
+    return values.is_figure(cell) and not YEAR.fullmatch(cell)
 
 
 def _likeness(one: str, other: str) -> float:
@@ -168,6 +181,9 @@ class _Reader:
     found: Understood = field(default_factory=Understood)
     columns: Sequence[Column] = ()
     about: _About = field(default_factory=_About)
+    whose_at: int | None = None  # the column that says whose each row is
+    whose: str = ""  # what it said last
+    guessed: bool = False  # the indicator is a bare number under "Fråga"
     above: Sequence[str] = ()  # the row before, when it is headings
     title: str = ""  # the row before, when it is a question by itself
     answers: str = ""  # how many the table's title says that they are
@@ -175,7 +191,7 @@ class _Reader:
     written: dict[str, tuple[str, Written]] = field(default_factory=dict)  # with where it stood
 
     def read(self, number: int, row: Sequence[str]) -> None:
-        figures = [one for one in row if values.is_figure(one) and not YEAR.fullmatch(one)]
+        figures = any(map(_is_result, row))
         if not any(row):
             return
         above, self.above = self.above, ()
@@ -227,6 +243,10 @@ class _Reader:
 
     def _read_row(self, number: int, row: Sequence[str]) -> None:
         roles = {one.at: one for one in self.columns}
+        if (at := self.whose_at) is not None and at < len(row) and row[at]:
+            self.whose = row[at]
+            if _RIKET.fullmatch(row[at]) or (at in roles and roles[at].has_figures):
+                row = [*row[:at], "", *row[at + 1 :]]
         cells = [
             (roles.get(at) or Column(at, "", "text"), one) for at, one in enumerate(row) if one
         ]
@@ -248,11 +268,15 @@ class _Reader:
             keeps = said.question if said.question in LABELS else own.question or said.question
             said = replace(said.then(own), question=keeps)
         self.about = self.about.then(said)
+        if said.indicator:
+            self.guessed = not numbered and any(column.numbers(one) for column, one in cells)
         called = textwrap.shorten(", ".join(name for _, name in names), 50, placeholder=" …")
         where = f"Rad {number} ({called or 'utan namn'})"
-        if given:
+        if self.whose and bool(_RIKET.fullmatch(self.whose)) != (self.source is Source.NATIONAL):
+            self._remark(f"Rader som gäller ”{self.whose[:40]}” tas inte med.")
+        elif given:
             with self._leaving(where):
-                self._take(where, names, given, known=said != _About())
+                self._take(where, names, given, known=said != _About() or bool(self.whose))
 
     def _take(
         self, where: str, names: Sequence[tuple[str, str]], given: _Cells, *, known: bool
@@ -269,6 +293,8 @@ class _Reader:
         ask, wording = ASKS.get(written.key), self.about.question
         if not (ask or wording) and self.of_questions:
             raise UnreadableError("Indikatorn eller frågan saknas.")
+        if ask and self.guessed and not wording:
+            _check_number(ask)
         if ask and wording and wording not in LABELS and _likeness(ask.text, wording) < _ALIKE:
             written.remarks.append(f"Frågan har andra ord och läses som ”{ask.text}”")
         if gender is not Gender.ALL:  # a row for each gender, and not a column
@@ -307,11 +333,11 @@ class _Reader:
         )
         if key in ASKS:
             options = {one.role: cell for one, cell in given.items() if one.role in OPTIONS}
-            if options and Gender.ALL not in parts:
+            heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
+            if options and (Gender.ALL not in parts or re.match(f"{_TOTAL}|alla", heading)):
                 if self.source is Source.NATIONAL and "%" in "".join(options.values()):
                     raise UnreadableError("Lägg ihop de högsta svarens andelar i en kolumn, Riket.")
                 parts[Gender.ALL] = _added(key, options)
-            heading = next((one.heading.lower() for one in given if one.role == "part"), "antal")
             counted = bool(re.search(r"^(?!.*(?:andel|%|procent)).*(?:antal|positiv)", heading))
             wholes = {Gender.ALL: self.answers} | wholes
             return Written(key, parts, wholes, counted, self.fractions)
@@ -323,6 +349,16 @@ class _Reader:
         beside = asked or (wholes if Gender.ALL in parts else {})
         answers = {Gender.ALL: ""} | wholes | parts
         return Written(key, answers, {Gender.ALL: beside.get(Gender.ALL, "")})
+
+
+def _check_number(ask: Ask) -> None:
+    """Refuse a number that is one question as an indicator's, and another on the group's form."""
+    on_form = [one for one in ASKS.values() if one.group == ask.group]
+    if dict[int | None, Ask](enumerate(on_form, 1)).get(ask.indicator, ask) is not ask:
+        raise UnreadableError(
+            f"Fråga {ask.indicator} på blanketten är inte indikator {ask.indicator}. Skriv frågans "
+            "ord, eller kalla kolumnen Indikator."
+        )
 
 
 def _added(key: str, options: dict[str, str]) -> str:

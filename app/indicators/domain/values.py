@@ -57,7 +57,7 @@ class Written:
         if not given:
             return None
         if Gender.ALL not in given:
-            raise UnreadableError("Talet för alla saknas.")
+            raise UnreadableError("Talet för alla saknas. Lägg till det: alla anger inte sitt kön.")
         doubt = self._doubt(source, given)
         try:
             pairs = {gender: read(gender, text) for gender, text in given.items()}

@@ -65,12 +65,12 @@ def _results(session: Session, year: int, *, exact: bool = False, public: bool =
 def report(session: Session, year: int, *, exact: bool = False, public: bool = False) -> Report:
     """Return a year beside the one before, without small groups (rule SMALL).
 
-    ``exact`` is for the office's screen only. ``public`` leaves out the year's surveys that have
-    closed since the office chose what to show.
+    ``exact`` is for the office's screen only. ``public`` leaves out the surveys of both years that
+    are not published: they can still change, and the difference would show.
     """
     comments = {key: one.text for key, one in comment_rows(session, year).items() if one.text}
     now = _results(session, year, exact=exact, public=public)
-    return Report(now, _results(session, year - 1, exact=exact), comments)
+    return Report(now, _results(session, year - 1, exact=exact, public=public), comments)
 
 
 def key_figures(session: Session, year: int) -> list[KeyFigure]:

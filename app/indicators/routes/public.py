@@ -98,7 +98,9 @@ def publish(year: int) -> Answer:
     waiting = [
         one.title
         for one in surveys.every(session)
-        if (one.year, one.state) == (year, SurveyState.CLOSED) and {OVERVIEW, DETAILS} & {*chosen}
+        if one.year in {year, year - 1}
+        and one.state is SurveyState.CLOSED
+        and {OVERVIEW, DETAILS} & {*chosen}
     ]
     return form.rendered(
         "indicators/publish.html",

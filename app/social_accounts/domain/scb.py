@@ -102,6 +102,22 @@ def _is_text(cell: str) -> bool:
     return bool(cell) and not _VALUE.fullmatch(cell)
 
 
+def _unstepped(rows: _Rows) -> _Rows:
+    """Move names that have a row each, in steps, down to the numbers; rows keep their places."""
+    found = [list(row) for row in rows]
+    steps: dict[int, list[str]] = {}  # by the column of the row's only cell
+    for row in found:
+        filled = [at for at, cell in enumerate(row) if cell]
+        steps = {at: one for at, one in steps.items() if at < min(filled, default=0)}
+        if len(filled) == 1 and _is_text(row[filled[0]]):
+            steps[filled[0]] = row
+            continue
+        for at, above in steps.items() if any(map(_VALUE.fullmatch, row)) else ():
+            row[at], above[at] = above[at], ""
+        steps = {}
+    return found
+
+
 def _first_row(rows: _Rows) -> int | None:
     """Return the first row that has names and numbers, and headings somewhere above it."""
     headed = False
@@ -154,6 +170,7 @@ def _layout(above: _Rows, body: _Rows, places: Collection[str]) -> _Layout:
 
 def _cells(rows: _Rows, places: Collection[str]) -> Iterator[tuple[int, _Labels, str]]:
     """Yield every cell of the table's body with its row's number and all that names it."""
+    rows = _unstepped(rows)
     start = _first_row(rows)
     if start is None:
         return

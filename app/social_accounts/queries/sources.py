@@ -45,10 +45,12 @@ def places(session: Session) -> list[str]:
 
 def figures_of(files: Collection[EquivalentsFile]) -> Figures:
     """Return what some files say together; of two that have the same month, the later holds."""
+    latest = {(row[0], *row[2:4]): file for file in files for row in file.rows}
     return {
         (region, Gender(whom), year, month): (count, inhabitants)
         for file in files
         for region, whom, year, month, count, inhabitants in file.rows
+        if latest[region, year, month] is file  # whole: not its total beside the other's genders
     }
 
 

@@ -119,14 +119,15 @@ def file(year: int, file_id: int) -> Answer:
     """Show a file as it was understood."""
     session = db.session()
     row = queries.equivalents_file(session, file_id)
-    found, before = sources.figures_of([row]), sources.figures_of(sources.saved_files(session))
+    saved = sources.saved_files(session)
+    found, before, after = map(sources.figures_of, ([row], saved, [*saved, row]))
     return render_template(
         "social_accounts/file.html",
         year=year,
         file=row,
         contents=equivalents.contents(found),
         shown=equivalents.exhibits(found, sources.places(session), equivalents.years_in(found)[-1]),
-        replaces=sum(before.get(key, numbers) != numbers for key, numbers in found.items()),
+        replaces=sum(after.get(key) != numbers for key, numbers in before.items()),
     )
 
 

@@ -11,12 +11,16 @@ from app.devtools.demo.reporting import invented
 from app.indicators import queries, services
 from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW
 from app.indicators.domain.entries import Entry, Source
+from app.kernel import history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
 from app.reports import queries as reports
 from app.reports import services as reporting
+from app.surveys import queries as survey_queries
+from app.surveys import services as surveys
+from app.surveys.domain import SurveyEvent
 from tests.factories.indicators import closed_survey
 from tests.factories.people import actor_for, create_world
 from tests.factories.reports import create_initiative, send_report
@@ -179,3 +183,25 @@ def test_a_reworded_question_says_why_it_is_not_compared(db_session, client, off
     closed_survey(db_session, office, 2016, Stora=(15, 20, 0, 0))
 
     assert "på ett annat sätt 2015" in client.get(f"{YEAR}/del/1").words
+
+
+def test_a_comment_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
+    for version in (0, 2):
+        services.comment(db_session, actor=office, year=2016, key="1", text="Bra.", version=version)
+
+    assert len(history.events(db_session, queries.year_row(db_session, 2016))) == 1
+
+
+def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
+    db_session, new_client, office
+):
+    closed_survey(db_session, office, 2016, Stora=(6, 11, 0, 0))
+    closed_survey(db_session, office, 2017, Stora=(15, 20, 0, 0))
+    services.choose_public(db_session, actor=office, year=2017, keys=[DETAILS])
+    everybody, page = new_client(), f"/resultat/2017/{DETAILS}"
+    assert "6 av 11" in everybody.get(page).words
+
+    last_years = survey_queries.every(db_session)[-1]
+    surveys.advance(db_session, actor=office, survey=last_years, event=SurveyEvent.WITHDRAW)
+
+    assert "6 av 11" not in everybody.get(page).words

@@ -26,6 +26,7 @@ from app.reports import services as reporting
 from app.social_accounts import queries
 from app.social_accounts.domain import Document
 from app.social_accounts.models import EquivalentsFile, GoodExample
+from app.social_accounts.services import equivalents
 from tests.factories.indicators import closed_survey
 from tests.factories.reports import create_initiative
 
@@ -375,3 +376,10 @@ def test_scbs_file_counts_once_it_is_saved_and_can_be_taken_back(client, send, d
     client.post(f"{second.request.path}/ta-bort")
     assert "Boden 13,3 %" in client.get(page).words
     assert len(db_session.scalars(select(EquivalentsFile)).all()) == 1
+
+
+def test_a_file_that_was_left_unsaved_goes_when_the_next_is_read(db_session, director):
+    for name in ("första.csv", "andra.csv"):
+        equivalents.read(db_session, actor=director, name=name, content=SCB.encode())
+
+    assert [one.name for one in queries.unsaved_files(db_session)] == ["andra.csv"]

@@ -1,5 +1,6 @@
 """No small group can be read, or worked out from what is shown (rule SMALL)."""
 
+from dataclasses import replace
 from itertools import product
 
 from hypothesis import given
@@ -85,6 +86,7 @@ def test_rule_small_a_second_survey_cannot_be_read_as_the_difference_from_the_fi
         before.initiatives,
     )
     assert "räknas inte in" in Report(few, few).chapter("1").parts[1].remark
+    assert "räknas inte in" in Report(few, few).overview()[0].parts[0]
     assert many.answered[0].share == Share(60, 60)
     assert many.answered[0].initiatives == {"A": None, "B": None}
 
@@ -95,3 +97,21 @@ def test_rule_small_the_register_study_counts_persons():
         for part in (3, 5, 38)
     ]
     assert shares == [None, Share(5, 41), None]
+
+
+def test_rule_small_too_few_answers_are_told_in_words_in_the_place_of_charts():
+    own = replace(catalogue.QUESTIONS[0], key="own.1", indicator=None)
+    reworded = replace(catalogue.QUESTIONS[1], text="Bestämmer du?")
+    few = survey(1, A=(4, 4, 4))
+    unused = Answered("ongoing", None, "B", None, {})
+    counts = {"women": few.links[0].counts["women"] | {own.key: [4, 0, 0, 0, 0, 0]}}
+    links = (replace(few.links[0], counts=counts), unused)
+    found = results(2024, surveys=[replace(few, questions=(own, reworded), links=links)], least=10)
+    report = Report(found, results(2023, least=10))
+
+    summary, _, charts = report.overview()
+
+    assert "2 frågor har för få svar" in summary.parts[0]
+    assert charts.parts == ("Deltagare, pågående: för få svar för att resultatet ska visas.",)
+    assert report.chapter("egna").parts[1].endswith("För få svar för att resultatet ska visas.")
+    assert "inte den nationella" in report.chapter("2").parts[1].remark

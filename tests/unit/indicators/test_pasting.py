@@ -28,6 +28,9 @@ def test_ordinary_spellings_of_a_share(cell):
         "Indikator|Grupp|Älvbygden|Hela landet\n1|Pågående|50 %|87 %",
         "Indikator\tDeltagare pågående\tPersonal\tStyrelse\n1\t87 %\t–\n",
         "Indikator;Grupp;Andel negativa;Andel positiva\n1;Deltagare pågående;5%;87%",
+        "Område;Grupp;Indikator;Andel\nÄlvbygden;Pågående;1;60 %\nRiket;Pågående;1;87 %",
+        "Förbund;Kod;Andel\nÄlvbygden;1.ongoing;60 %\nRiket;;87 %\nÄlvbygden;2.ongoing;61 %",
+        f"Kod;Fråga;Riket\n1.ongoing;{USEFUL};87\nTotalt;;87\n2.ongoing",
         "Kod;Riket 2023;Riket 2024;Förändring\n1.ongoing;50;87;37",
         "Nr\tFörbundet\tRiket\nDeltagare pågående\n1\t50 %\t87 %\n2\t\t-",
         "År\tGrupp\tIndikator\tAndel\tKommentar\n2024\tpågående\tIndikator 1\t87\tChefen? Bra",
@@ -79,11 +82,14 @@ def test_merged_cells_and_a_row_for_each_gender():
         (COUNTS + "20.0;25.0", Entry("1.ongoing", 20, 25)),
         (COUNTS + "0,8;25", Entry("1.ongoing", 20, 25)),
         ("Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8", Entry("1.ongoing", 20, 25)),
+        ("Kod;Alltid;Ofta;Vet ej;Totalt\n1.ongoing;18;7;2;27", Entry("1.ongoing", 18, 25)),
+        ("Grupp;Svar;Svarsfrekvens\nPersonal;22;71 %\nSumma;22", Entry("svar.staff", 22)),
         ("Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %", Entry("svar.staff", 22, 31)),
     ],
 )
 def test_own_counts(text, entry):
-    assert list(understand(text, OWN, 2024).entries.values()) == [entry]
+    found = understand(text, OWN, 2024)
+    assert (list(found.entries.values()), found.left) == ([entry], [])
 
 
 @pytest.mark.parametrize(
@@ -110,6 +116,12 @@ def test_own_counts(text, entry):
         (COUNTS + "80 %;500", OWN, "flera antal"),
         (COUNTS + "20;25,5", OWN, "inget antal"),
         (COUNTS + "20;25;13 av 14;9 av 11", OWN, "ryms inte i alla"),
+        ("Grupp;Fråga;Positiva;Svar\nPågående;7;20;25", OWN, "på blanketten är inte indikator 7"),
+        (
+            "Kod;Riket\n1.ongoing;50\nhär står en lång mening utan någon fråga;50",
+            NATIONAL,
+            "finns inte bland",
+        ),
         ("Kod;Ja;Nej\n4.ongoing;70%;30%", NATIONAL, "Lägg ihop"),
         ("Kod;Ja;Nej\n1.ongoing;2;3", OWN, "har inte svaret"),
     ],

@@ -163,3 +163,8 @@ def test_women_and_men_are_printed_from_their_counts():
     found = report([entry], [Entry("1.ongoing", 75, women_part=76, men_part=73)], least=10)
     assert printed(found, "1")["Kvinnor"] == ["93 %", "13 av 14", "–", "–", "–", "76 %", "↑ Högre"]
     assert found.now.answered[0].genders[Gender.MEN] == Share(7, 12)
+
+
+def test_rikets_total_outside_both_women_and_men_is_named():
+    found = report([], [Entry("1.ongoing", 70, None, 76, None, 73)])
+    assert [text[:12] for _, text in doubts(found.now)] == ["Riket: Alla "]

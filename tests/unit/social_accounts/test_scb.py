@@ -10,6 +10,8 @@ import xlsxwriter
 from app.figures.domain import Gender
 from app.kernel.errors import DomainError
 from app.social_accounts.domain import equivalents
+from app.social_accounts.models import EquivalentsFile
+from app.social_accounts.queries.sources import figures_of
 from app.social_accounts.services.equivalents import MOST_BYTES, understood
 
 OURS = ["Bodens", "Piteå"]
@@ -186,3 +188,26 @@ def test_half_a_year_is_compared_with_the_same_months_and_kommuner_are_weighed()
     assert "i Boden och Piteå (10,3\xa0%) januari 2020" in (
         equivalents.reading(figures, [*OURS, "Luleå"], 2020).words
     )
+
+
+def test_names_in_steps_with_a_row_each():
+    text = (
+        f"{TITLE}\n\n;;;;2020M01\n2582 Boden\n;män\n;;20-64 år\n;;;{SUM};900\n;;;Folkmängd;8000\n"
+    )
+    text += f";kvinnor\n;;20-64 år\n;;;{SUM};1100\n;;;Folkmängd;7400\n\nKälla: SCB\n"
+
+    found = understood(text.encode(), OURS).figures
+
+    assert found == {key: one for key, one in FIGURES.items() if key[::3] == ("Boden", 1)}
+
+
+def test_a_later_file_replaces_a_month_whole():
+    by_gender = EquivalentsFile(rows=[[*key, *numbers] for key, numbers in FIGURES.items()])
+    totals = EquivalentsFile(rows=[["Boden", "all", 2020, 1, 1900, 15400]])
+
+    found = figures_of([by_gender, totals])
+
+    assert [key[1:] for key in found if key[0] == "Boden"] == [
+        (Gender.MEN, 2020, 2),
+        (Gender.ALL, 2020, 1),
+    ]
