@@ -10,8 +10,8 @@ from sqlalchemy.orm import Session
 
 from app.applications.queries import deciding
 from app.association import queries as association
-from app.figures.domain.exhibits import Cell, Chapter, Paper, Row, Table
-from app.figures.domain.goals import VERDICT_WORDS, Verdict
+from app.figures.domain.exhibits import Cell, Chapter, Paper, Row, Table, count_cell
+from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
 from app.figures.domain.showing import number
 from app.followup import queries as followup
 from app.indicators import queries
@@ -29,7 +29,6 @@ from app.reports.queries.results import SoFar, openly
 if TYPE_CHECKING:
     from app.followup.models import Initiative
 
-_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected"}
 _TO_FILL = {
     Source.NATIONAL: ("Riket", "Riket kvinnor", "Riket män"),
     Source.OWN: (
@@ -137,7 +136,7 @@ def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:
     if found.attended:
         yield f"Utbildningar och andra aktiviteter har haft {number(found.attended)} deltagare."
     counted = tuple(
-        Row(key, COLUMNS[key], (Cell(number(value), value),))
+        Row(key, COLUMNS[key], (count_cell(value),))
         for key, value in found.results.whole.items()
         if value != 0
     )
@@ -151,7 +150,7 @@ def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:
             without_numbers(one.text),
             (
                 Cell(without_numbers(one.target)),
-                Cell(VERDICT_WORDS[one.verdict], mark=_MARKS.get(one.verdict, "")),
+                Cell(VERDICT_WORDS[one.verdict], mark=VERDICT_MARKS[one.verdict]),
             ),
         )
         for at, one in enumerate(found.goals)

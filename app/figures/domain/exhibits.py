@@ -7,6 +7,8 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple
 
+from app.figures.domain.showing import number
+
 _FIGURE = re.compile(r"[-–−+±\d\s,.]*(?:%|t?kr|av\s\d+)?|dolt")
 
 
@@ -31,6 +33,11 @@ class Cell:
 
 
 _EMPTY = Cell("")
+
+
+def count_cell(value: int | None) -> Cell:
+    """Return the cell of a number of something; None is a group that is hidden."""
+    return Cell(number(value), value)
 
 
 class Weight(StrEnum):

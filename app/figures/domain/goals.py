@@ -22,6 +22,7 @@ VERDICT_WORDS = {
     Verdict.MISSED: "Inte uppnått",
     Verdict.OPEN: "För tidigt att säga",
 }
+VERDICT_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected", Verdict.OPEN: "coming"}
 COMPUTED = {
     "work": "Arbete eller studier, andel av de avslutade",
     "lasting": "Varaktig insats, arbete eller studier, andel av de avslutade",

@@ -31,6 +31,14 @@ def change(now: int, before: int) -> str:
     return f"{sign}{percent(abs(now - before), before)}{HARD_SPACE}%"
 
 
+def why_hidden(least: int) -> str:
+    """Return what stands under a table of persons where something is hidden."""
+    return (
+        f"Där det står ”{HIDDEN}” är gruppen mindre än {least} personer, eller så skulle talet "
+        "röja en sådan grupp."
+    )
+
+
 def without_small(
     cells: Mapping[K, int],
     sums: Sequence[tuple[K, Sequence[K]]],

@@ -1,7 +1,7 @@
 """What the headings of a pasted table say that its columns hold. Pure."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, chain, repeat
 
@@ -65,7 +65,7 @@ def gender_in(words: str) -> Gender:
 
 def under(above: Sequence[str], row: Sequence[str]) -> list[str]:
     """Return two rows of headings as one; a merged cell stands over those that follow it."""
-    spread = accumulate(above, lambda before, one: one or before)
+    spread: Iterable[str] = accumulate(above, lambda before, one: one or before)
     last = next(filter(None, reversed(above)), "")
     over = chain(spread, repeat(last))
     return [f"{one} {own}".strip() for own, one in zip(row, over, strict=False)]

@@ -6,7 +6,17 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from app.figures.domain import GENDERS, Gender
-from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight, tables_in
+from app.figures.domain.exhibits import (
+    Cell,
+    Chapter,
+    Chart,
+    Row,
+    Table,
+    Unit,
+    Weight,
+    count_cell,
+    tables_in,
+)
 from app.figures.domain.showing import HIDDEN, number, percent
 from app.indicators.domain import Ask, KeyFigure, Share
 from app.indicators.domain.entries import ASKS, per_cent
@@ -47,10 +57,6 @@ def heading(key: str) -> str:
 
 def _share(value: int | None) -> Cell:
     return _NONE if value is None else Cell(per_cent(value), value, Unit.PER_CENT)
-
-
-def _count(value: int | None) -> Cell:
-    return Cell(number(value), value)
 
 
 def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
@@ -188,7 +194,9 @@ class Report:
         now, then = (
             sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
         )
-        rows.append(Row("all", "Alla", (_count(now), _count(then) if then else _NONE), Weight.SUM))
+        rows.append(
+            Row("all", "Alla", (count_cell(now), count_cell(then) if then else _NONE), Weight.SUM)
+        )
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
         return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)
@@ -291,8 +299,8 @@ def _trends(
 def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:
     def answers(one: Turnout | None, of: Margin) -> Cell:
         if one and of is Gender.ALL:
-            return _count(one.answers)
-        return _count(one.parts[of]) if one and of in one.parts else _NONE
+            return count_cell(one.answers)
+        return count_cell(one.parts[of]) if one and of in one.parts else _NONE
 
     now, asked, whole = answers(turnout, margin), turnout.asked.get(margin), margin is Gender.ALL
     # With more answers than people asked, a link was passed on: there is no rate.
@@ -301,7 +309,7 @@ def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tup
         now,
         answers(earlier, margin),
         *(answers(turnout, one) if whole else Cell("") for one in (Gender.WOMEN, Gender.MEN)),
-        _NONE if asked is None else _count(asked),
+        _NONE if asked is None else count_cell(asked),
         _share(rate),
         _share(turnout.national) if whole else Cell(""),
     )

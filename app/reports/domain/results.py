@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from app.figures import domain
 from app.figures.domain import Choice, Count, Gender, Listing, Measure
-from app.figures.domain.showing import change, number, percent, share, without_small
+from app.figures.domain.showing import change, number, percent, share, why_hidden, without_small
 
 COLUMNS = {
     "participants": "Deltagare",
@@ -59,10 +59,7 @@ class Results:
         values = [line[name] for line in self.lines.values() for name in COLUMNS]
         if None not in [*values, *(one.value for one in (*self.reasons, *self.referrers))]:
             return ""
-        return (
-            f"Där det står ”dolt” är gruppen mindre än {self.least} personer, eller så skulle "
-            "talet röja en sådan grupp."
-        )
+        return why_hidden(self.least)
 
     def summary(self, before: int | None = None) -> str:
         """Return the table in words, from the same numbers; ``before`` is last year's total."""

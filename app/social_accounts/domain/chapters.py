@@ -4,14 +4,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight
-from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict
+from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, Verdict
 from app.kernel.words import counted
 from app.social_accounts.domain import gender
 from app.social_accounts.domain.examples import PARTS
 from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import ASKED, NOTHING, Area, goals_in
 
-_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected"}
 _EQUIVALENTS = (
     "En helårsekvivalent motsvarar en person som försörjs ett helt år av sjukpenning, sjuk- eller "
     "aktivitetsersättning, ersättning vid arbetslöshet, etableringsersättning eller ekonomiskt "
@@ -22,7 +21,7 @@ _EQUIVALENTS = (
 def light(goal: Outcome) -> Cell:
     """Return green or red, always as a word with a shape."""
     if goal.verdict in {Verdict.REACHED, Verdict.MISSED}:
-        return Cell(VERDICT_WORDS[goal.verdict], mark=_MARKS[goal.verdict])
+        return Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
     return Cell("Inte bedömt", mark="coming")
 
 

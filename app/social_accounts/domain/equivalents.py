@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.figures.domain import Gender
-from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit, Weight
+from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit, Weight, count_cell
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import day_words, listed
@@ -114,7 +114,7 @@ def _share(found: Mean | None) -> Cell:
 
 
 def _counts(found: Mean | None) -> list[Cell]:
-    return [Cell(number(one), one) for one in found.monthly] if found else [Cell("–")] * 2
+    return [count_cell(one) for one in found.monthly] if found else [Cell("–")] * 2
 
 
 def _change(now: Mean | None, before: Mean | None) -> Cell:

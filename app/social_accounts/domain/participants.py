@@ -5,9 +5,9 @@ from dataclasses import dataclass
 
 from app.figures import domain
 from app.figures.domain import COMMON_WORDS, GENDERS, Choice, Common, Count, Gender, Measure
-from app.figures.domain.exhibits import Cell, Row, Table, Weight
+from app.figures.domain.exhibits import Row, Table, Weight, count_cell
 from app.figures.domain.goals import Result
-from app.figures.domain.showing import number, share, without_small
+from app.figures.domain.showing import number, share, why_hidden, without_small
 from app.reports.domain.results import Results, results
 from app.social_accounts.domain import goals
 from app.social_accounts.domain.gender import Pair
@@ -90,15 +90,15 @@ class Participants:
         # The mere row of a reason would tell why a few ended.
         reasons = any(self.shown[one, Gender.ALL] for one in Common)
         whole = [
-            Row(key, label, tuple(_cell(self.shown[key, one]) for one in genders))
+            Row(key, label, tuple(count_cell(self.shown[key, one]) for one in genders))
             for key, label in _ROWS.items()
             if key not in COMMON_WORDS or (reasons and self.exact[key, Gender.ALL])
         ]
         each = [
-            Row(str(key), names[key], tuple(_cell(line[one]) for one in _BY_INITIATIVE))
+            Row(str(key), names[key], tuple(count_cell(line[one]) for one in _BY_INITIATIVE))
             for key, line in self.results.lines.items()
         ]
-        sums = tuple(_cell(self.results.whole[one]) for one in _BY_INITIATIVE)
+        sums = tuple(count_cell(self.results.whole[one]) for one in _BY_INITIATIVE)
         each.append(Row("all", "Totalt", sums, Weight.SUM))
         return (
             self._table("participants", "Alla insatser", ("Grupp", *genders.values()), whole),
@@ -106,16 +106,9 @@ class Participants:
         )
 
     def _table(self, key: str, caption: str, columns: tuple[str, ...], rows: list[Row]) -> Table:
-        note = (
-            f"Där det står ”dolt” är gruppen mindre än {self.results.least} personer, eller så "
-            "skulle talet röja en sådan grupp."
-        )
+        note = why_hidden(self.results.least)
         hidden = any(cell.value is None for row in rows for cell in row.cells)
         return Table(key, caption, columns, tuple(rows), note if hidden else "")
-
-
-def _cell(value: int | None) -> Cell:
-    return Cell(number(value), value)
 
 
 def _column(

@@ -6,14 +6,13 @@ from datetime import date
 
 from app.books.domain.outcome import is_year_end
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
-from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
+from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, summary
 from app.figures.domain.showing import HIDDEN, number, share
 from app.kernel.words import day_words
 from app.reports.domain.results import COLUMNS, Line, Results
 from app.statements.domain import Lack, Part
 from app.statements.domain.sheet import UNKNOWN
 
-_MARKS = {Verdict.REACHED: "done", Verdict.MISSED: "rejected", Verdict.OPEN: "coming"}
 _RARE = {"others", "volume"}
 _NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
 
@@ -117,7 +116,7 @@ def _goals(one: Reported, results: Results) -> Table:
             (
                 Cell(": ".join(filter(None, (goal.indicator, goal.target)))),
                 Cell(_result(goal, results.least, telling=telling)),
-                Cell(VERDICT_WORDS[goal.verdict], mark=_MARKS[goal.verdict])
+                Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
                 if goal.verdict
                 else Cell(""),
             ),
