@@ -119,7 +119,7 @@ class PlaceRow:
 class PlacingForm(ActForm):
     """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
 
-    everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer")
+    everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer", default=True)
     rows: list[PlaceRow]
     planned: Mapping[str, str]
 

@@ -34,9 +34,11 @@ _HEADINGS = [
         ("balance", r"saldo|^balanc?[es]\b"),
         ("amount", r"belopp|utfall|^summa|^total|^resultat$"),
         ("sides", r"^(?:deb[ei]t|[kc]redit)\b"),
-        ("account", r"^(?:konto|kto|account)(?: ?(?:nr|nummer|kod|no))?\b(?! ?(?:namn|name))"),
-        ("name", r"benämn|namn|name|text|beskrivn"),
-        ("object", r"^(?:projekt|proj|insats|kostnadsställe|kst|objekt|verksamhet)"),
+        ("account", r"^(?:konto|kto|account)(?: ?(?:nr|nummer|kod|no))?\b(?! ?(?:namn|name|t$))"),
+        ("name", r"benämn|namn|name|text|beskrivn|^konto t$"),
+        ("object", r"^(?:proj|insats)"),
+        ("object later", r"^(?:kostnadsställe|kst|objekt|verksamhet)"),
+        ("other part", r"^(?:ansvar|aktivitet|motpart)"),
         ("year", r"^(?:år |per )?20\d\d(?: \d\d \d\d)?$"),
     )
 ]
@@ -54,6 +56,8 @@ _GROUPS = re.compile(
 _DAY = re.compile(r"\b(?:20\d\d-\d\d-\d\d|20\d{6}|\d\d?[/.]\d\d?[/. ]20\d\d)\b")
 _MONTH = re.compile(r"\b(20\d\d)-?(0[1-9]|1[0-2])\b")
 _YEAR = re.compile(r"\b20\d\d\b")
+_SHORT_DAYS = re.compile(r"\b(?!20)(\d{6}) ?- ?(\d{6})\b")
+_SHORT_MONTHS = re.compile(r"(?i)period\W*(\d\d(?:0[1-9]|1[0-2])) ?- ?(\d\d(?:0[1-9]|1[0-2]))\b")
 _PRINTED = re.compile(r"(?i)(?:utskri|skapad|uttag|framtag|export)[^|]*(?:\| [\d-]{8}[^|]*)?")
 _NUMBER = re.compile(r"\b\d{6}-\d{4}\b")
 _THOUSANDS = re.compile(r"\b(?:tkr|ksek|tsek|tusental)\b", re.IGNORECASE)
@@ -71,6 +75,7 @@ class _Columns:
     account: int
     name: int | None
     objects: int | None
+    apart: Sequence[int]  # what else parts an account into rows
     opening: dict[int, int]
     closing: dict[int, int]
     last: dict[int, int]
@@ -100,10 +105,12 @@ def _columns(headings: Sequence[str]) -> _Columns | None:
     moved = kinds.get("sides") or (kinds.get("change", []) if opening else [])
     if not (closing or moved):
         return None
+    objects = [*kinds.get("object", []), *kinds.get("object later", [])]
     return _Columns(
         kinds["account"][0],
         next(iter(kinds.get("name", [])), None),
-        next(iter(kinds.get("object", [])), None),
+        next(iter(objects), None),
+        [*objects, *kinds.get("other part", [])],
         opening,
         signed(closing) or opening | signed(moved),
         signed(last),
@@ -145,6 +152,7 @@ class _Entry:
     account: str
     name: str
     object: str
+    apart: str
     opening: int
     closing: int
     last: int
@@ -175,7 +183,8 @@ def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
         return total
 
     amounts = map(amount, (columns.opening, columns.closing, columns.last))
-    return _Entry(number, account, name, _at(row, columns.objects), *amounts)
+    apart = "|".join(_at(row, place) for place in columns.apart)
+    return _Entry(number, account, name, _at(row, columns.objects), apart, *amounts)
 
 
 def _sheet(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
@@ -198,13 +207,19 @@ def _sheet(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
     return (above, entries) if columns else None
 
 
+def _report(rows: Rows) -> tuple[list[str], list[_Entry]] | None:
+    """Return the same of a printed report, which has no heading over its account numbers."""
+    named = [["Konto", *row[1:]] if any(row) and not row[0] else row for row in rows]
+    return found if (found := _sheet(named)) and found[1] else None
+
+
 def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
     """Return what the sheets say; a later one counts when it has other accounts than the first.
 
     Raises:
         DomainError: no headings, an account twice, or a cell that is no amount.
     """
-    found = [(name, sheet) for name, rows in sheets if (sheet := _sheet(rows))]
+    found = [(name, sheet) for name, rows in sheets if (sheet := _sheet(rows) or _report(rows))]
     if not found:
         raise DomainError("books.no_heading")
     ledger, entries = Ledger("Saldolista"), list[_Entry]()
@@ -230,6 +245,7 @@ def _read_title(ledger: Ledger, above: list[str]) -> None:
     ledger.organisation_number = next(iter(_NUMBER.findall(text)), "")
     ledger.made_on = next(_days(" ".join(_PRINTED.findall(text))), None)
     text = _PRINTED.sub("", _NUMBER.sub("", text))
+    text = _SHORT_MONTHS.sub(_as_days, _SHORT_DAYS.sub(r"20\1 - 20\2", text))
     days = list(_days(text)) or [
         date(int(year), int(month), 1) + relativedelta(day=31)
         for year, month in _MONTH.findall(text)
@@ -240,6 +256,11 @@ def _read_title(ledger: Ledger, above: list[str]) -> None:
         year = max(ends).year
         ledger.covers_to_on = min(day for day in ends if day.year == year)
         ledger.years[0] = Balances(date(year, 1, 1), date(year, 12, 31))
+
+
+def _as_days(months: re.Match[str]) -> str:
+    first, last = (date(2000 + int(one[:2]), int(one[2:]), 1) for one in months.groups())
+    return f"{first} - {last + relativedelta(day=31)}"
 
 
 def _days(text: str) -> Iterator[date]:
@@ -253,12 +274,12 @@ def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
     seen: dict[tuple[str, str], int] = {}
     parted: Counter[str] = Counter()
     for one in entries:
-        parted[one.account] += one.closing if one.object else 0
+        parted[one.account] += one.closing if one.apart.strip("|") else 0
     for one in entries:
-        if (first := seen.setdefault((one.account, one.object), one.row)) != one.row:
+        if (first := seen.setdefault((one.account, one.apart), one.row)) != one.row:
             raise DomainError("books.twice", account=one.account, first=first, row=one.row)
         ledger.names.setdefault(one.account, one.name)
-        if not one.object and one.closing and one.closing == parted[one.account]:
+        if not one.apart.strip("|") and one.closing and one.closing == parted[one.account]:
             continue  # the sum of its objects, which have rows of their own
         own.opening[one.account] = own.opening.get(one.account, 0) + one.opening
         for year, ore in ((own, one.closing), (last, one.last)):
@@ -267,8 +288,8 @@ def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
             if one.object and ore and not is_balance(one.account):
                 name = one.object.lstrip("0123456789")
                 code, name = one.object.removesuffix(name), name.lstrip(" -")
-                year.parts.setdefault(key := object_key(_OBJECTS, code or name), {})
-                year.parts[key][one.account] = ore
+                part = year.parts.setdefault(key := object_key(_OBJECTS, code or name), {})
+                part[one.account] = part.get(one.account, 0) + ore
                 ledger.names[key] = name
     own.opening = {account: ore for account, ore in own.opening.items() if ore}
     if not all(map(is_balance, own.opening)):

@@ -134,11 +134,13 @@ def _forecast(entry: Entry, *, closed: bool) -> Post:
     return Post(entry.item, Column.FORECAST, why, ore)
 
 
-def _left(entry: Entry) -> Iterator[Post]:
+def _left(entry: Entry, *, receipts: bool) -> Iterator[Post]:
     """Yield the budget, less what is spoken for: granted, paid and booked are the same kronor."""
-    is_income = entry.line.section.sign < 0
-    first = {Column.PAID: "inbetalt"} if is_income else {Column.GRANTED: "beviljat"}
-    words = first | {Column.BOOKED: "bokfört"}
+    words = {Column.BOOKED: "bokfört"}
+    if entry.line.section.sign > 0:
+        words = {Column.GRANTED: "beviljat"} | words
+    elif receipts and entry.of(Column.GRANTED):  # the books spread a contribution over the months
+        words = {Column.PAID: "inbetalt"}
     yield Post(entry.item, Column.LEFT, "Budget", entry.sum(Column.BUDGET) or 0)
     known = {column: ore for column in words if (ore := entry.sum(column)) is not None}
     if known:
@@ -309,7 +311,7 @@ class Outlook:
             "Beviljat, utbetalt och bokfört är samma pengar i olika skeden och läggs inte ihop. "
             "Kvar är budgeten minus det högsta av beviljat och bokfört. För medlemsbidrag står "
             "det beslutade under Beviljat och det inbetalda under Utbetalt, och Kvar är budgeten "
-            "minus det högsta av inbetalt och bokfört."
+            "minus det inbetalda, eller minus det bokförda om årets inbetalningar inte antecknas."
         )
         columns = ("Post", *COLUMN_WORDS.values())
         return Table("economy", f"Ekonomi {self.year}, kronor", columns, rows, remark)
@@ -325,8 +327,10 @@ def outlook(
     """Return a year's rows with forecast and remainder; no remainder without a budget."""
     entries = _entries(posts, lines)
     closed = booked_to == date(year, 12, 31)
+    receipts = any(one.of(Column.PAID) for one in entries if is_contribution(one.line.key))
     for entry in entries:
-        entry.posts += [_forecast(entry, closed=closed), *(_left(entry) if budget else ())]
+        left = _left(entry, receipts=receipts) if budget else ()
+        entry.posts += [_forecast(entry, closed=closed), *left]
     twice = [
         *_counted_twice(entries, Column.FORECAST, Column.FORECAST, -1),
         *(_counted_twice(entries, Column.LEFT, Column.GRANTED, 1) if budget else ()),

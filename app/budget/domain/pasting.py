@@ -88,7 +88,7 @@ class Pasted:
 
     rows: Sequence[PastedRow]
     result: int | None
-    remarks: Sequence[str]
+    remarks: list[str]
 
 
 def read(rows: Sequence[Sequence[str]], year: int) -> Pasted:
@@ -221,7 +221,8 @@ def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> 
     under = [one for one, words in sides.items() if words.search(row.under)]
     wanted = under if len(under) == 1 else (Section.COST, Section.INCOME)
     named = (charts.line_by_name(name, section, lines) for section in wanted)
-    rest = {(Section.INCOME,): "other_income", (Section.COST,): "other_cost"}.get(tuple(under))
+    # An unknown cost may be an initiative as well as the association's own: somebody must say.
+    rest = "other_income" if under == [Section.INCOME] else "other_cost" * name.startswith("övri")
     line = next(filter(None, named), rest)
     return Item(line) if line else None
 

@@ -203,7 +203,7 @@ def remind(year: int, member_id: int) -> Answer:
     form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
     given = {"year": year, "member_id": member_id}
     if form.validate_on_submit() and form.does(
-        contributing.remind, actor=acting(), version=form.seen, email=form.email.data, **given
+        contributing.remind, actor=acting(), version=form.seen, email=form.email.data or "", **given
     ):
         return see_done(f"Påminnelsen mejlas till {standing.name}.", ".year", year=year)
     if not (ore := standing.overdue(clock.today())):

@@ -110,7 +110,10 @@ class _Row:
             year=self.whole.year,
             row=self.row,
             columns=COLUMN_WORDS,
-            ties=handles and self.row.planned and len(ties.same_as.choices) > 1 and ties,
+            ties=handles
+            and self.row.planned
+            and (self.row.planned.same_as or self.whole.unbudgeted)
+            and ties,
             expects=handles and entry and not self.whole.closed and expects,
         )
 

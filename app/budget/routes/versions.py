@@ -156,7 +156,7 @@ def write(year: int, number: int) -> Answer:
         return forms.budget_form(year, amounts, lines, sent, more, row.reserved, **stored)
 
     form = filled(request.form, _MORE_ROWS * (act == "add")) if posted else filled(None, 1)
-    told, remarks = "", []
+    told, remarks = "", list[str]()
     if posted and act == "paste":
         form.pasted.errors = []
         with form.refusals():

@@ -124,6 +124,8 @@ def interpret(session: Session, *, actor: Actor, row: Budget, version: int, adop
         _adopt(session, actor, year, row, heard["reference"], day, heard["record_id"])
     else:
         row.heard = {}
+        if row.clause and not row.held:  # the board has answered, so it is a draft again
+            row.state, row.clause = BudgetState.DRAFT, ""
         did = f"angav att {heard['reference']} inte fastställer version {row.number}"
         log(session, actor, year, "not_adopted", did)
 

@@ -60,13 +60,21 @@ def test_rule_frame_is_read_from_the_budget_that_an_attested_paragraph_adopts(de
     assert desk.frames() == {2018: 5_000_000, 2019: 7}
 
 
+def test_a_proposal_that_the_board_turns_down_is_a_draft_again(desk):
+    proposed(desk)
+    decide(desk, "avslå förslaget")
+
+    assert "står på dagordningen" not in desk.press("faststall-inte").words
+    assert desk.plan().state == "draft"
+    decide(desk, "avslå förslaget igen")
+    assert "andra ord" not in desk.press("faststall-inte").words
+
+
 def test_a_paragraph_in_other_words_waits_for_the_office_and_a_tabled_one_for_the_board(desk):
     proposed(desk)
     decide(desk, "bordlägga ärendet till nästa sammanträde")
     assert "andra ord" not in desk.client.get("/budget/2018").words
     assert "har ändrats" in desk.press("faststall").words
-    decide(desk, "avslå förslaget")
-    desk.press("faststall-inte")
     decide(desk, "fastställa budgeten med 4 miljoner till insatser")
     assert not desk.plan().adopted
     assert "Ange om § 9 fastställer budgeten för 2018" in desk.client.get("/oversikt").words

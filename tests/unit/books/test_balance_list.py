@@ -68,6 +68,7 @@ def test_a_list_gives_the_same_year_as_the_sie_file(name):
         "2067;;;;1100,10\n3980;;;;1000\n4010;;;700"),
         PLAIN.replace("-1 000", "1 000").replace(";700", ";-700"),
         PLAIN.replace("-1 100", "1 100"),
+        PLAIN.replace("Konto;Namn;Saldo", ";;Utg balans"),
     ],
 )  # fmt: skip
 def test_the_same_balances_are_read_however_they_are_printed(text):
@@ -92,6 +93,16 @@ def test_a_column_of_projects_gives_objects_with_or_without_a_row_for_the_accoun
         assert found.years[0].parts == {"6:11": {"4010": 40_000}, "6:Arena": {"4010": 30_000}}
 
 
+def test_a_kommuns_rows_for_each_part_of_an_account_are_added():
+    found = read(
+        b"Verksamhet;Konto;Konto (T);Projekt;Utfall ack\n1;1930;Bank;;-600\n"
+        b"1;4538;Bidrag;Arena;100\n2;4538;Bidrag;Arena;200\n2;4538;Bidrag;;300"
+    )
+
+    assert (found.years[0].results, found.names["4538"]) == ({"4538": 60_000}, "Bidrag")
+    assert found.years[0].parts == {"6:Arena": {"4538": 30_000}}
+
+
 def test_columns_called_by_years_give_the_year_before_too():
     found = read(b"Konto;2015;2016\n1930;5;9\n3980;-5;-9")
 
@@ -109,6 +120,7 @@ def test_what_a_month_opened_with_is_no_opening_balance():
         ("Period 201601 - 201604;Utskriven;2016-05-09", date(2016, 4, 30)),
         ("Saldolista per 31/8 2016, inte 2016-02-31", date(2016, 8, 31)),
         ("222000-2016 Bokslut 2015", date(2015, 12, 31)),
+        ("Räkenskapsår: 160101-161231\nPeriod: 1601-1608", date(2016, 8, 31)),
         ("Saldolista", None),
     ],
 )

@@ -6,7 +6,7 @@ import pytest
 
 from app.books.documents import read
 from app.books.domain import Chart, charts, showing
-from app.books.domain.ledger import Balances
+from app.books.domain.ledger import Balances, Ledger
 from app.books.domain.lines import all_lines, member_line
 from app.books.domain.outcome import KeyFigures, Outcome, Place, Placing, whole_kronor
 from tests.factories.books import BUREAU, DATA, OPEN, printed_rows, rows_of, sie
@@ -134,3 +134,9 @@ def test_initiatives_with_nothing_booked_or_paid_are_left_out_and_a_payment_alon
     assert [(row.label, row.cells[-1].text) for row in table.rows] == [
         ("Betald", "5\u00a0kr mindre bokfört")
     ]
+
+
+def test_a_kommuns_koncernkonto_is_suggested_as_cash():
+    ledger = Ledger("SIE 4", names={"1685": "Avräkning koncernkonto"})
+
+    assert charts.suggested_line(ledger, Chart.KOMMUN_BAS, "1685", LINES) == "cash"

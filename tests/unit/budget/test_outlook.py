@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Section, all_lines
+from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Section, all_lines, member_line
 from app.budget.domain import outlook as rules
 from app.budget.domain.outlook import Column, Post
 from app.budget.domain.plan import Item
@@ -38,7 +38,7 @@ def test_granted_paid_and_booked_are_the_same_kronor_in_one_row():
     assert found["Individinriktade insatser, ej fördelat"] == "200 – – – 0 200"
     assert found["Lokalhyra"] == "50 – – 30 50 20"
     assert found["Summa kostnader"] == "550 250 100 150 300 270"
-    assert found["Driftbidrag från staten"] == "600 590 300 400 590 200"
+    assert found["Driftbidrag från staten"] == "600 590 300 400 590 300"
     assert found["Resultat"] == "50 – – 245 285 –"
 
 
@@ -59,6 +59,19 @@ def test_books_that_name_no_initiative_are_not_added_to_the_grants(booked, booke
     assert rows(*every, booked_to=booked_to)["Summa insatser"] == sums
     for one in rules.outlook(2026, every, LINES, booked_to).entries:
         assert not one.is_real or one.sum(Column.FORECAST) >= (one.sum(Column.BOOKED) or 0)
+
+
+def test_what_is_left_of_every_member_is_counted_in_one_way():
+    state = posts(Item(STATE), budget=600, granted=600, booked=400)
+    other = posts(Item("member-4"), budget=300, granted=300, paid=100, booked=200)
+    lines = all_lines([member_line(4, "Älvby kommun")])
+
+    left = [
+        rules.outlook(2026, one, lines, AUTUMN, "v").by_line(Column.LEFT)
+        for one in (state, state + other)
+    ]
+
+    assert left == [{STATE: 200_00}, {STATE: 600_00, "member-4": 200_00}]
 
 
 def test_contributions_in_a_lump_are_not_added_to_each_members():

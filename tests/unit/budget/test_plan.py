@@ -163,7 +163,7 @@ def test_a_row_of_an_unknown_name_gets_a_likely_place():
     known = Item(INDIVIDUAL, "Orangeriet Boden", 7)
     rows = read(
         "Kansli\t1\nOkänt\t1\nIntäkter\nStaten (FK/AF)\t1\nKommunerna\t1\nRänta\t1\nGåva\t1\n"
-        "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1"
+        "Insatser\nOrangeriet\t1\nLotsen\t1\nKostnader\nEkonomitjänst\t1\nÖvrigt\t1\nArena\t1"
     ).rows
 
     assert [pasting.likely(one, [FREE, known], LINES) for one in rows] == [
@@ -172,6 +172,7 @@ def test_a_row_of_an_unknown_name_gets_a_likely_place():
         *map(Item, ("state", "contributions", "fin_income", "other_income")),
         known,
         *map(Item, (INDIVIDUAL, "accounting", "other_cost")),
+        None,
     ]
 
 
