@@ -289,7 +289,9 @@ def _waiting_plan(session: Session, today: date) -> list[Task]:
     if day is None or day - today > _WAITS:
         return []
     text = f"Fastställ årsplanen för {day.year}, så att dagarna blir sammanträden"
-    return [Task(text, url_for("planning.year", year=day.year), day - _BEFORE_THE_SUMMONS)]
+    return [
+        Task(text, url_for("planning.year", year=day.year), max(day - _BEFORE_THE_SUMMONS, today))
+    ]
 
 
 _WAITS, _BEFORE_THE_SUMMONS = timedelta(days=60), timedelta(days=21)

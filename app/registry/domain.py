@@ -144,6 +144,7 @@ class OthersNumber(NamedTuple):
 
 
 _TWO_NUMBERS = re.compile(r"([^\W\d]*[ .:/-]?)(\d{1,6})( ?[/:. -] ?)(\d{1,6})([ /-]?[^\W\d]*)")
+_A_CLASS = re.compile(r"(?<=\d[-/:.]\d)(\d*)[-.]0\d\d$")  # of a diarieplan: 2025/1-042
 _YEARS, _CENTURY = range(1990, 2100), 2000
 
 
@@ -152,7 +153,7 @@ def read_others_number(number: str, near: int) -> OthersNumber | None:
 
     Where both could be the year it is the one nearest to ``near``, the year of the case's papers.
     """
-    found = _TWO_NUMBERS.fullmatch(number)
+    found = _TWO_NUMBERS.fullmatch(_A_CLASS.sub(r"\1", number))
     if found is None:
         return None
     before, first, between, second, after = found.groups()

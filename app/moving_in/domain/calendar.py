@@ -53,7 +53,9 @@ _SOMETHING_ELSE = re.compile(
     r"|kommunstyrelse|regionstyrelse|fullmäktige|nämnd|planeringsdag|semester|stängt",
     re.IGNORECASE,
 )
-_OFF = re.compile(r"inställ|avbokad|avbrut|cancell?ed|reserv|flytta\w* till", re.IGNORECASE)
+_OFF = re.compile(
+    r"inställ|avbokad|avbrut|cancell?ed|reserv|utgår|vid behov|flytta\w* till", re.IGNORECASE
+)
 _A_REMARK = re.compile(
     r"\bobs\b|flytta|lunch|middag|därefter|årsredovis|bokslut|budget|prelimin|\bprel\b|ny tid",
     re.IGNORECASE,
@@ -61,6 +63,7 @@ _A_REMARK = re.compile(
 _EARLY = time(6)
 _ABOUT_IT = re.compile(r"(?<=[a-zåäö]{3})\. [A-ZÅÄÖ][^\t]*$|^(?:Våren|Hösten)\b\s*")
 _PASSED = "Dagen har varit. Ta inte med ett sammanträde som har hållits: flytta in protokollet."
+_GOES = re.compile(r"(?i)^mötet\b.*\b(?:utgår|inställ|ställs in)")  # said below the list
 _ALIKE = 3  # meetings with one name make another name odd
 _APART = re.compile(r"\t|, | - |: ")
 
@@ -105,10 +108,12 @@ def read(source: Source, context: Context) -> list[Row]:
     timed = any(one.starts_at for one in entries)
     rows: dict[tuple[object, ...], Row] = {}
     names = Counter(one.what for one in entries if not one.loose and _names_the_board(one.what))
+    off = {one.day for one in entries if one.loose and _GOES.search(one.what)}
     told = {one.day for one in entries if one.starts_at}
     for entry in sorted(entries, key=lambda one: str(one.day)):
         if entry.loose and not entry.what and not entry.starts_at and entry.day in told:
             continue  # named among the others first, and then with hours of its own
+        entry.cancelled = entry.cancelled or entry.day in off
         row = _row(entry, usual, named=named, timed=timed)
         if names[entry.what] == 1 and max(names.values()) >= _ALIKE:
             odd = f"Det heter ”{entry.what}”, inte som de andra. Är det ert sammanträde?"

@@ -56,10 +56,11 @@ COLUMNS = {
     "case": _words("diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende-id, ärende"),
     "direction": _words("inriktning, typ, insatstyp, kategori"),
     "state": _words("status, läge"),
+    "remark": _words("kommentar, anmärkning, anm, notering, anteckning, övrigt"),
 }
 _SUM = re.compile(r"(?i)(?:(?:del|total)?summa|totalt?|s:a|sammanlagt|kvar|ram|återstår)\b")
 _OTHER_MONEY = re.compile(
-    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag|parterna|\besf\b",
+    r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag|parterna|årsarb|antal|\besf\b",
     re.IGNORECASE,
 )
 _REFUSED = re.compile(r"avsl[ao]g|avslås|återtag|(?:ej|inte) (?:bevilj|beslut)", re.IGNORECASE)
@@ -206,11 +207,9 @@ class _Sheet:
     def _is_a_sum(self, line: Line) -> bool:
         """Tell "Totalt" from an initiative called "Total rehab", which has a period or an owner."""
         owner = self.text(line, "owner")
+        owned = owner and not _SUM.match(owner) and owner not in self.text(line, "name")
         dated = self.text(line, "starts_on") or self.text(line, "period")
-        dated = dated or (
-            owner and not _SUM.match(owner) and not self.text(line, "name").endswith(owner)
-        )
-        said = [self.text(line, "year")] if dated else line.filled[:3]
+        said = [self.text(line, "year")] if dated or owned else line.filled[:3]
         return any(_SUM.match(one) for one in said)
 
     def _facts(self, line: Line) -> Facts:
@@ -238,8 +237,13 @@ class _Sheet:
             facts.ends_on = times.day(longer["day"])
         self._decision(facts, line)
         facts.amounts = list(self._amounts(line, facts))
-        facts.doubt = self._unlike_its_sum(line, facts) or facts.doubt
+        facts.doubt = self._unlike_its_sum(line, facts) or self._remark(line) or facts.doubt
         return facts
+
+    def _remark(self, line: Line) -> str:
+        """Quote what a row says in a column for remarks, which may change all the rest."""
+        remark = self.text(line, "remark")
+        return remark and f"Det står också ”{remark[:80]}”. Stämmer belopp och period?"
 
     def _unlike_its_sum(self, line: Line, facts: Facts) -> str:
         name, text = self.text(self.head.line, "amount"), self.text(line, "amount")

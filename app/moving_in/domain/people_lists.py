@@ -145,6 +145,7 @@ _NOT_OF_THE_SEAT = re.compile(
 _REACHES = {About.EMAIL, About.TELEPHONE}
 _BROKEN = re.compile(r"@\S*\n(?:[a-z]{1,3}|[a-z-]*\.[a-z]+)$")
 _NO_SEATS = re.compile(r"(?i)kontaktpersoner|adjungerade|tjänste(?:män|personer)")
+_UNDECIDED = re.compile(r"(?i)nominer|föreslag|(?:ej|inte) vald|ledig|paus|vilande|tillträder|\?")
 _TICKS = {"x", "ja"}
 _SHARED = {About.ROLE, About.MEMBER, About.BODY}
 _TERM = {About.FROM, About.TO, About.YEARS}
@@ -258,6 +259,8 @@ class _Reader:
         for entry in self.entries[count:]:
             entry.where = where
             self._number(head, line, entry)
+            if _UNDECIDED.search(note := head.text(line, "note")):
+                entry.doubts[""] = f"Det står ”{note[:80]}”. Ska personen ha platsen nu?"
             if "name" in head.columns and (other := _another_name(head, line)):
                 entry.doubts[""] = f"På samma rad står {other}, som inte har lästs in."
             earlier = self.entries[count - 1].own.get(About.MEMBER) if count else None

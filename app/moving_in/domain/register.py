@@ -198,7 +198,8 @@ def recognise(source: Source) -> float:
     if not named:
         return 0
     own = named & {"direction", "party", "sender", "in", "closed_on", "secrecy"}
-    return 0.9 if own or "diari" in source.name.lower() else 0.4
+    numbered = named & {"number", "year", "direction"}  # a calendar may have Nr, Från and Till
+    return 0.9 if (own and numbered) or "diari" in source.name.lower() else 0.4
 
 
 def read(source: Source, _context: Context) -> Iterator[Row]:

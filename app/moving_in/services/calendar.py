@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
+from app.earlier import queries as earlier
 from app.moving_in.domain import calendar
 from app.moving_in.domain.rows import Row
 from app.moving_in.services.kind import Kind, Made, Saving
@@ -15,6 +16,10 @@ from app.planning import services as planning
 def _known(saving: Saving, row: Row) -> str:
     session, year = saving.session, row["held_on"].year
     board = association.board(session).id
+    if any(
+        (one.body_id, one.held_on) == (board, row["held_on"]) for one in earlier.listed(session)
+    ):
+        return f"Sammanträdet {row['held_on']} har hållits, och protokollet är inflyttat."
     plan = plans.plan(session, body_id=board, year=year)
     for day in plans.days(session, plan, body_id=board, year=year):
         hours = day.hours

@@ -8,13 +8,14 @@ from app.applications import queries as applications
 from app.applications.domain.moving_in import EarlierGrant
 from app.followup import queries as followup_queries
 from app.followup import services as followup
-from app.kernel import clock
+from app.kernel import clock, counters
 from app.kernel.actor import Actor
 from app.moving_in.domain import case_numbers, initiatives, source
 from app.moving_in.domain.rows import Row
 from app.moving_in.services.kind import Kind, Made, Saving
 from app.registry import queries as register
 from app.registry import services as registry
+from app.registry.domain import read_others_number, series
 from app.reports import services as reports
 
 MADE_UP = "Medfinansiering av "  # the heading of a case that no register has brought yet
@@ -57,6 +58,8 @@ def _case(saving: Saving, grant: EarlierGrant, number: str) -> int:
         taken = applications.application_of_case(session, found.id)
         if free == number and not taken and not followup_queries.moved_in_with(session, found.id):
             return found.id
+    if read := read_others_number(number, grant.starts_on.year):
+        counters.continue_from(session, series(read.year), read.serial)
     return registry.adopt_case(
         session,
         actor=saving.actor,

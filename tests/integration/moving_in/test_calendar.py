@@ -61,6 +61,11 @@ def test_the_first_agenda_begins_with_the_headings_of_the_minutes_that_were_move
     assert "Inget att börja med" in office.get(path).words
     press(office, bring(office, DATA / "2-tidigare-protokoll" / "Protokoll 2025-02-14.docx"))
 
+    assert (
+        "har hållits"
+        in bring(office, text="Styrelsemöte 2025-02-14 kl 9–12, Kansliet", kind="calendar").words
+    )
+
     agenda = office.post(path, data={"items": ["4", "6"]}, follow_redirects=True).words
 
     assert "Årsredovisning 2024" in agenda

@@ -195,8 +195,8 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
 
     for pasted in (cases, grant) if register_first else (grant, cases):
         press(office, bring(office, text=pasted))
+        assert counters.last(db_session, "case:2025") == 7
 
     (one,) = queries.every(db_session)
     assert list(register.open_cases(db_session)) == [one.case]
     assert one.case.heading == "Ansökan om Vägen"
-    assert counters.last(db_session, "case:2025") == 7

@@ -392,3 +392,40 @@ def test_a_meeting_that_a_calendar_has_moved_comes_on_its_new_day_only():
     assert meetings(f"BEGIN:VCALENDAR\n{event.format(2)}{event.format(0)}END:VCALENDAR") == [
         ("12/02 09", "")
     ]
+
+
+def test_a_remark_that_may_change_a_row_is_quoted():
+    (person,) = told("people", "Namn;Roll;Status\nEva Ek;Ledamot;Nominerad, ej vald")
+    (grant,) = told("initiatives", "Insats;Ägare;2026;Kommentar\nBron;Af;9 000;Avbröts i höstas")
+
+    assert "”Nominerad, ej vald”" in person.doubts[""]
+    assert "”Avbröts i höstas”" in grant.doubts[""]
+
+
+def test_a_meeting_that_is_called_off_below_the_list_is_left_out():
+    assert meetings(
+        "Styrelsen 2026\n13 februari kl 9-12, Kansliet\n24 april kl 9-12, Kansliet\n"
+        "Mötet den 24 april utgår."
+    ) == [("13/02 09", "Kansliet")]
+
+
+def test_the_series_goes_on_after_numbers_that_end_in_a_class():
+    rows = told("register", "Dnr;Ärende;Datum;I/U\n2015/12-042;Plan;2015-03-12;Uppr")
+
+    found = KINDS["register"].as_json(rows)
+
+    assert (found["cases"][0]["number"], found["next_number"]) == ("2015/12-042", "2015/13")
+
+
+def test_numbered_meetings_with_hours_from_and_to_are_no_register():
+    text = "Styrelsemöten 2026\nNr;Datum;Från;Till;Lokal;Handlingar\n" + "".join(
+        f"{n};2026-0{n}-13;09:00;12:00;Kansliet;2026-0{n}-03\n" for n in (2, 3, 4)
+    )
+
+    assert drafting.read("tider.csv", text.encode(), Context()).kind is KINDS["calendar"]
+
+
+def test_a_decision_may_have_a_sentence_for_each_thing():
+    assert paragraphs("§ 1 Plan\nBeslut: Anta planen. Paragrafen justeras omedelbart.") == [
+        ("Plan", ("anta planen", "paragrafen justeras omedelbart"))
+    ]
