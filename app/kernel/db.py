@@ -8,7 +8,7 @@ changed. Done again from the start, it answers as on SQLite.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from datetime import UTC, date, datetime
 from enum import Enum, StrEnum
 from functools import lru_cache, wraps
@@ -249,6 +249,13 @@ def engine() -> Engine:
 def sqlite_file(engine: Engine) -> Path | None:
     """Return where a SQLite database lies, or None for another kind."""
     return Path(str(engine.url.database)) if engine.dialect.name == "sqlite" else None
+
+
+def forget_earlier_versions() -> None:
+    """Empty SQLite's write-ahead file, which holds rows as they were. Commit first."""
+    if sqlite_file(engine()):
+        with closing(engine().raw_connection()) as connection:
+            connection.cursor().execute("PRAGMA wal_checkpoint(TRUNCATE)")
 
 
 def new_session(*, read_only: bool = False) -> Session:

@@ -210,6 +210,7 @@ class _Reader:
 
     def _begin_table(self, corner: str, headed: Sequence[Column]) -> None:
         """Take the headings; a printed table has its question above them, and its number first."""
+        headed = [one for one in headed if one.at != self.whose_at or not one.has_figures]
         self.columns = columns.ours(headed, self.source, self.year)
         self.of_questions = any(
             one.role == "indicator" or "positiv" in one.heading.lower() for one in headed
@@ -245,7 +246,7 @@ class _Reader:
         roles = {one.at: one for one in self.columns}
         if (at := self.whose_at) is not None and at < len(row) and row[at]:
             self.whose = row[at]
-            if _RIKET.fullmatch(row[at]) or (at in roles and roles[at].has_figures):
+            if _RIKET.fullmatch(row[at]) or at not in roles:
                 row = [*row[:at], "", *row[at + 1 :]]
         cells = [
             (roles.get(at) or Column(at, "", "text"), one) for at, one in enumerate(row) if one

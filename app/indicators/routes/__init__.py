@@ -44,7 +44,7 @@ def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
     said += [
         (key, f"{heading(key)}: kommentaren nämner {listed(shares)}, som inte står i tabellerna.")
         for key in report.comments
-        if (shares := report.strange_shares(key))
+        if key in {SUMMARY, *report.titles} and (shares := report.strange_shares(key))
     ]
     asked = [
         {"text": one, "kind": "warning", "href": url_for("surveys.index")}

@@ -118,7 +118,11 @@ def example_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Tell who is asked to read an example, and who is to write one again."""
     found = []
     for one in queries.waiting_examples(session) if actor.may(READ_EXAMPLE) else ():
-        if text := examples.task(actor, one.access):
+        text = examples.task(actor, one.access)
+        waits = one.asks_chair and one.state is ExampleState.ASKED and actor.may(EDIT_GOALS)
+        if waits and not queries.readers(session, one, chair=True):
+            text = "Be någon annan läsa ett gott exempel: förbundet har ingen ordförande"
+        if text:
             href = url_for("good_examples.example", year=one.year, example_id=one.id)
             found.append(Task(text, href, mine=True))
     return found

@@ -173,6 +173,8 @@ def step(year: int, survey_id: int, name: str) -> Answer:
         )
     with db.transaction() as session:
         services.advance(session, actor=acting(), survey=one, event=event)
+    if event is SurveyEvent.CLOSE:
+        db.forget_earlier_versions()  # two versions of a link's counts differ by one answer
     return back(done, one)
 
 
@@ -189,4 +191,5 @@ def remove(year: int, survey_id: int) -> Answer:
         )
     with db.transaction() as session:
         services.remove(session, actor=acting(), survey=one)
+    db.forget_earlier_versions()
     return see_done("Enkäten är borttagen.", "surveys.index")

@@ -205,3 +205,9 @@ def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
     surveys.advance(db_session, actor=office, survey=last_years, event=SurveyEvent.WITHDRAW)
 
     assert "6 av 11" not in everybody.get(page).words
+
+
+def test_a_comment_whose_results_are_gone_is_passed_over(db_session, client, office):
+    services.comment(db_session, actor=office, year=2016, key="1", text="Hela 80 %.", version=0)
+
+    assert client.get(YEAR).status_code == 200

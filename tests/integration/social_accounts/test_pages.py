@@ -25,6 +25,7 @@ from app.reports import queries as reports
 from app.reports import services as reporting
 from app.social_accounts import queries
 from app.social_accounts.domain import Document
+from app.social_accounts.domain.examples import ExampleState
 from app.social_accounts.models import EquivalentsFile, GoodExample
 from app.social_accounts.services import equivalents
 from tests.factories.indicators import closed_survey
@@ -336,10 +337,15 @@ def test_rule_anon_an_example_is_shown_only_as_a_second_person_has_passed_it(
     assert not [text for text in EXAMPLE.values() if text in str(log)]
 
 
-def test_nobody_is_asked_where_there_is_nobody(client, send):
+def test_nobody_is_asked_where_there_is_nobody(client, new_client, sign_in, send, db_session):
+    sign_in(new_client(), Role.REGULAR)
     path = send(f"{YEAR}/goda-exempel/nytt", **EXAMPLE).request.path
 
     assert "ingen som kan läsa" in client.post(f"{path}/be-om-lasning").words
+
+    row = db_session.scalars(select(GoodExample)).one()
+    row.state, row.asks_chair = ExampleState.ASKED, True  # as when the chair's term has ended
+    assert "Be någon annan läsa" in client.get("/oversikt").words
 
 
 def test_a_colleague_is_asked_before_the_chair(client, new_client, sign_in, send, db_session):

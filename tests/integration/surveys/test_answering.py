@@ -9,6 +9,7 @@ import pytest
 from sqlalchemy import MetaData, select
 
 from app.figures.domain import Gender
+from app.kernel import db
 from app.kernel.actor import Role
 from app.surveys import queries, services
 from tests.factories import surveys
@@ -187,3 +188,17 @@ def test_a_trial_is_thrown_away_and_its_forms_count_nowhere(
     assert "alla svar" in client.get(f"{home}/ta-bort").words
     client.post(f"{home}/ta-bort")
     assert queries.counted_years(db_session) == []
+
+
+@pytest.mark.both_databases
+def test_rule_anon_the_closing_leaves_no_earlier_counts_in_sqlites_files(
+    app, db_session, client, link, new_client
+):
+    answer(new_client(), link)
+    answer(new_client(), link)
+
+    assert client.post(f"{surveys.survey_page(link)}/steg/stang").status_code == 303
+
+    if file := db.sqlite_file(app.extensions["engine"]):
+        kept = b"".join(one.read_bytes() for one in file.parent.glob(f"{file.name}*"))
+        assert (b'"sheets": [2]' in kept, b'"sheets": [1]' in kept) == (True, False)

@@ -84,6 +84,10 @@ def test_merged_cells_and_a_row_for_each_gender():
         ("Kod;Sällan;Ofta;För det mesta;Alltid\n1.ongoing;2;3;12;8", Entry("1.ongoing", 20, 25)),
         ("Kod;Alltid;Ofta;Vet ej;Totalt\n1.ongoing;18;7;2;27", Entry("1.ongoing", 18, 25)),
         ("Grupp;Svar;Svarsfrekvens\nPersonal;22;71 %\nSumma;22", Entry("svar.staff", 22)),
+        (
+            "Förbund;Kod;Positiva svar;Svar\nRiket;1.ongoing;75;100\nÄlven;;20;25",
+            Entry("1.ongoing", 20, 25),
+        ),
         ("Grupp;Svar;Tillfrågade;Svarsfrekvens\nPersonal;22;31;71 %", Entry("svar.staff", 22, 31)),
     ],
 )
