@@ -83,6 +83,9 @@ def with_field(content: bytes) -> bytes:
             stream,
             deterministic_id=True,
             fix_metadata_version=False,
+            # Packed anew, data could again end with half a line break, which spoils PDF/A.
+            compress_streams=False,
+            stream_decode_level=pikepdf.StreamDecodeLevel.none,
             object_stream_mode=pikepdf.ObjectStreamMode.preserve,
         )
     return stream.getvalue()
