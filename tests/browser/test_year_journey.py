@@ -162,7 +162,7 @@ def close(helena):
 
 def the_board_signs(house, helena):
     ingrid = house.visitor("ingrid", width=320)
-    ingrid.link("Skriv under årsredovisning 2017", "Skriv under årsredovisning 2017")
+    ingrid.link("Läs och skriv under", "Skriv under årsredovisning 2017")
     ingrid.told("Ingrid Sandahl, ordförande")
     ingrid.confirm()
     ingrid.press("Skriv under", REPORT)
