@@ -25,6 +25,7 @@ _HEADINGS = [
     (kind, re.compile(pattern))
     for kind, pattern in (
         ("other", r"budget|prognos|avvik|%|diff|\bindex|\bsru|konto ?(?:klass|grupp|typ)"),
+        ("other", r"^period\w* (?:föreg|f[öo]?g\b)"),  # one month of last year
         ("last", r"föreg|\bf[öo]?g\b|förra|fjol|jämförelse"),
         ("opening", r"^(?:ing(?:ående|aende)? ?balans|ib\b|opening)"),
         ("opening later", r"^ing(?:ående|aende)?\b"),

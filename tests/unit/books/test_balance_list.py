@@ -153,3 +153,9 @@ def test_the_period_is_read_from_the_title(title, day):
 )
 def test_a_refusal_names_the_row_and_the_cause(refusal, content, told):
     assert told in refusal(content.encode() if isinstance(content, str) else content)
+
+
+def test_a_month_of_last_year_is_not_last_year():
+    text = "Bokslut 2016\nKonto;Ackumulerat;Period fg år\n1930;9;1\n3980;-9;-1"
+
+    assert [*read(text.encode()).years] == [0]
