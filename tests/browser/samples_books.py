@@ -17,7 +17,8 @@ def _books(session: Session) -> list[dict[str, Any]]:
 
 
 def _years(session: Session) -> list[dict[str, Any]]:
-    return [{"year": session.scalars(select(Book.ends_on).order_by(Book.id)).first().year}]
+    first = session.scalars(select(Book.ends_on).order_by(Book.id)).first()
+    return [{"year": first.year if first else 2024}]  # what an earlier release stored has no books
 
 
 def _lines(session: Session) -> list[dict[str, Any]]:
