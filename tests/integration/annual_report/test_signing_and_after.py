@@ -272,3 +272,24 @@ def test_rule_f22_verifying_finds_a_signature_of_other_bytes(db_session, world):
     assert finding.sentence == "Årsredovisning 2016 har inte den fil som fastställdes."
     found.signatures[0].sha256, found.signatures[0].name = found.frozen.sha256, "Någon Annan"
     assert "andra underskrifter" in signing.verify(db_session)[0].findings[0].sentence
+
+
+def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world):
+    make.book(db_session, world)
+    path = "/aret/2016/bokslut/eget-kapital"
+    assert path in office.get("/aret/2016/bokslut").text
+    assert "1930 Bank 300 000 Summa 300 000" in office.get(path).words.replace("\u00a0", " ")
+    for missing in ("/aret/2016/bokslut/annat", "/aret/2017/bokslut/bidrag"):
+        assert office.get(missing).status_code == 404
+
+
+def test_an_unsigned_report_is_corrected_too(db_session, world, director):
+    at = {"document_id": make.adopted(db_session, world).id, "reason": "Fel i not 2"}
+    made = services.begin_correction(db_session, actor=director, **at)
+    assert queries.find(db_session, Kind.ANNUAL, 2016) is made
+    assert notifications.awaited(db_session, TODAY) == []
+
+
+def test_verifying_passes_a_report_that_waits_for_its_signatures(db_session, world):
+    make.adopted(db_session, world)
+    assert signing.verify(db_session)[0].findings == ()
