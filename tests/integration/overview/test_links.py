@@ -177,7 +177,7 @@ def test_nobody_is_sent_where_they_may_not_come(loaded):
 
 
 def test_every_address_in_a_letter_can_be_opened_from_it(loaded):
-    with Session(loaded.extensions["engine"]) as session:
+    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
         bodies = session.scalars(select(OutboxMessage.body)).all()
 
     assert bodies
