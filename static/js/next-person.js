@@ -7,3 +7,4 @@ window.addEventListener("pageshow", (event) => {
   document.querySelector("form")?.reset();
   window.location.reload();
 });
+document.documentElement.classList.add("js-ready");

@@ -170,10 +170,13 @@ def _media(root: Element) -> Iterator[str]:
 
 
 def _words(root: Element, *, foreign_words: bool) -> Iterator[str]:
+    translated = {
+        text for one in root.iter() if one.get("lang", "sv") != "sv" for text in _visible(one)
+    }
     for text in _visible(root):
         if _NONE.search(text):
             yield f"the text {text!r} shows an empty value as None"
-        if not foreign_words and (english := _ENGLISH.search(text)):
+        if not foreign_words and text not in translated and (english := _ENGLISH.search(text)):
             yield f"the text {text!r} holds the English {english[0]!r}"
 
 
