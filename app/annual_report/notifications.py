@@ -11,11 +11,11 @@ from app.annual_report import queries
 from app.annual_report.domain import life
 from app.annual_report.domain.life import DocumentState, Kind, Signatory
 from app.annual_report.models import YearDocument, YearSending
-from app.association.queries import get_association
+from app.association.queries import get_association, seats_at
 from app.association.services import name_of
 from app.kernel import db
 from app.kernel.settings import full_address
-from app.kernel.words import listed
+from app.kernel.words import day_words, listed
 from app.reminders.services import Awaited, Letter
 
 _DAYS_TO_SIGN = timedelta(days=7)
@@ -33,6 +33,18 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
         "Du behöver ditt lösenord och din kodapp eller passnyckel. Har du ingen inloggning, eller "
         "vill du hellre skriva under på papper, hör du av dig till kansliet.",
         "du är ordinarie ledamot i styrelsen",
+    )
+
+
+def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date) -> Letter:
+    """Return the letter to a board that has been summoned with an earlier version."""
+    seats = seats_at(session, body_id=body_id, day=held_on)
+    return Letter(
+        [(one.name, accounts.person(session, one.person_id).email) for one in seats],
+        f"Ny version: {found.title}",
+        f"{found.title} har ändrats sedan kallelsen till sammanträdet den {day_words(held_on)}. "
+        f"Det är den nya versionen som styrelsen ska besluta om:\n\n{full_address(found.path)}",
+        "du är kallad till sammanträdet",
     )
 
 

@@ -15,7 +15,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import Answer
 from app.release import queries as release
 
-_RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått behöver du skicka en ny."
+_RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett mejl om det."
 
 
 def _in(year: int, name: str, state: DocumentState) -> YearDocument:

@@ -75,7 +75,7 @@ def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
 def _exchange(
     session: Session, actor: Actor, found: YearDocument, item: AgendaItem, *, summoned: bool
 ) -> None:
-    """Exchange the annex; after the kallelse its title says so, wherever the board reads it."""
+    """Exchange the annex; after the kallelse its title says so, and the board is told."""
     frozen = db.required(found.frozen)
     annex = meetings.annex_of_document(session, item_id=item.id, file_version_id=frozen.id)
     if annex and summoned and annex.file_version_id != frozen.id:
@@ -88,6 +88,8 @@ def _exchange(
             number=annex.number,
             secrecy=annex.secrecy,
         )
+        letter = notifications.exchanged(session, found, item.meeting.body_id, item.meeting.held_on)
+        queue_letter(session, letter, found)
     papers = [(found.title, frozen.id, "")]
     add_stored(session, actor=actor, meeting=item.meeting, item_id=item.id, papers=papers)
 

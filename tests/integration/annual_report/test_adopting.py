@@ -171,8 +171,8 @@ def test_a_delarsrapport_is_frozen_adopted_and_sent(
     assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
 
 
-def test_a_file_that_is_exchanged_after_the_kallelse_says_so_in_its_title(
-    db_session, world, director, proposal
+def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_told(
+    db_session, world, director, proposal, outbox
 ):
     at = {"actor": director, "document_id": proposal.id}
     (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
@@ -183,3 +183,5 @@ def test_a_file_that_is_exchanged_after_the_kallelse_says_so_in_its_title(
     ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
     title = meeting_queries.annex_of_document(db_session, **ask).title
     assert title == "Årsredovisning 2016 (version 2, utbytt den 15 februari 2017)"
+    told = {one.recipient for one in outbox() if one.heading == "Ny version: Årsredovisning 2016"}
+    assert world.chair.email in told
