@@ -62,6 +62,7 @@ PAGES = {
 LISTS = {
     ENKAT,
     INSATSRAPPORT,
+    KINDS["rapport"],
     LAGET,
     PER_CAPSULAM,
     PUBLICERAT_PROTOKOLL,

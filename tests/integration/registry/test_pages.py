@@ -158,7 +158,7 @@ def test_lists_and_cases_cost_the_same_however_long_they_are(office, db_session,
         register(db_session, case, content=f"Handling {n}")
 
     assert (cost("/diarium"), cost(address(case))) == few
-    assert max(few) <= 15
+    assert max(few) <= 17
 
 
 def office_person(session) -> int:

@@ -13,6 +13,7 @@ OTHERS = {
     "audit_check.seal_sha256",
     "audit_seal.previous_sha256",
     "audit_seal.sha256",
+    "book.sha256",
     "correction.sha256",
     "file_look.sha256",
     "minutes_version.sha256",
@@ -20,6 +21,8 @@ OTHERS = {
     "per_capsulam_answer.frozen_sha256",
     "per_capsulam_decision.frozen_sha256",
     "published_version.sha256",
+    "year_document.figures_sha256",
+    "year_signature.sha256",
 }
 
 
