@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.applications.queries.deciding import budgeted
+from app.applications.queries.frame import budgeted
 from app.books.services import line_users, planned_initiatives
 from app.budget import domain, policies, queries
 from app.budget.routes import consulting, contributions, outlook, versions

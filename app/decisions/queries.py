@@ -15,7 +15,7 @@ from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome, state
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.models import Application, Submission
 from app.applications.queries.applications import TOPIC
-from app.applications.queries.deciding import goes_on_from_marked
+from app.applications.queries.granted import goes_on_from_marked
 from app.association.models import Body, NoticeBoard
 from app.decisions.domain import Award
 from app.decisions.models import Subscription

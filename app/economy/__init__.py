@@ -2,7 +2,7 @@
 
 from flask import Flask
 
-from app.applications.queries.deciding import back_already
+from app.applications.queries.frame import back_already
 from app.applications.services.agreeing import agreement_signed, left_behind
 from app.economy import domain, notifications, policies, queries
 from app.economy.routes import accounts, panels, paying, requesting

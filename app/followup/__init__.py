@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.applications.queries.changing import initiative_in_force
-from app.applications.queries.deciding import never_used
+from app.applications.queries.frame import never_used
 from app.applications.services.agreeing import agreement_signed, leads_to, shown_at
 from app.followup import domain, queries, routes, services
 from app.kernel import errors, menu

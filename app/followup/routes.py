@@ -10,7 +10,8 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 
 from app.applications.domain import Direction, applicants_word
-from app.applications.queries import applications, changing, deciding
+from app.applications.queries import applications, changing
+from app.applications.queries import granted as granted_queries
 from app.followup import domain, queries, services
 from app.followup.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.followup.forms import DescriptionForm
@@ -106,7 +107,7 @@ def public_initiative(initiative_id: int) -> Answer:
     """Show everybody what holds of an initiative; one with a confidentiality mark has no page."""
     session = db.session()
     found = queries.initiative(session, initiative_id)
-    grants = deciding.granted(session, among=queries.application_ids(found))
+    grants = granted_queries.granted(session, among=queries.application_ids(found))
     if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.queries import deciding
+from app.applications.queries import granted as granted_queries
 from app.association import queries as association
 from app.figures.domain.exhibits import Cell, Chapter, Paper, Row, Table, count_cell
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
@@ -111,7 +111,7 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
 
 
 def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]:
-    grants = deciding.granted(session, among=followup.application_ids(found))
+    grants = granted_queries.granted(session, among=followup.application_ids(found))
     purpose = next((one.summary for one in grants if one.open and one.summary), "")
     of_year = followup.granted_by_year(session, found).get(year, 0)
     said = (

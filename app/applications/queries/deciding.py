@@ -1,71 +1,46 @@
-"""What is proposed, decided, written and agreed; what waits after the board; the frame (FRAME)."""
+"""What is proposed, decided, written and agreed about one application."""
 
-from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import BigInteger, Select, cast, exists, extract, func, select
-from sqlalchemy.orm import Session, aliased, joinedload, selectinload
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications.domain import (
-    PENDING,
     AgreementState,
-    ApplicationState,
     DecisionKind,
     Kind,
-    Outcome,
     Stage,
     changing,
     form,
     granting,
-    states,
 )
 from app.applications.domain.budget import budget_of
-from app.applications.domain.calls import FrameFacts, FrameYear, frame_years
-from app.applications.domain.changing import Change, Grant, Line
+from app.applications.domain.changing import Change, Grant
 from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.domain.granting import AppliedLine, Matter, Ruling
-from app.applications.domain.open_data import Granted
 from app.applications.models import (
     Agreement,
     AgreementReport,
     Application,
     ApplicationDecision,
     ApplicationFile,
-    AppliedYear,
     DecisionLetter,
-    FundFrame,
     GrantLine,
     RecordedDecision,
     Submission,
 )
-from app.applications.queries.applications import TOPIC, answers, section_row
+from app.applications.queries.applications import answers, section_row
 from app.applications.queries.whole import counting_answers
-from app.kernel import clock, db, finding
+from app.kernel import db
 from app.kernel.errors import NotFound
-from app.kernel.hooks import Hook
-from app.registry.models import Case
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
 
+
 IN_EFFECT = ApplicationDecision.record_id.is_not(None) | ApplicationDecision.moved_in
 """Holds for decisions that an attested § carries (rule DEC), here or from before the move."""
-
-never_used: Hook[[Session], Iterable[tuple[int, int]]] = Hook("applications.never_used")
-"""Answers with (calendar year, öre) that was granted and has come back (rule FRAME)."""
-
-budgeted: Hook[[Session, int], str] = Hook("applications.budgeted")
-"""Answers with the decision on the budget that gives a year its frame, or nothing (rule FRAME)."""
-
-back_already: Hook[[Session, int, Mapping[Line, int]], Mapping[int, int]] = Hook(
-    "applications.back_already"
-)
-"""Answers with öre by year that the frame has back already of what a change would give it.
-
-It is given the application that the change goes on from, and what each line gets or gives up.
-"""
 
 
 def current_round(session: Session, application_id: int) -> int:
@@ -354,386 +329,6 @@ def asked_changes(session: Session, application: Application) -> tuple[FieldChan
         starts_on = now.get("initiative", {}).get("starts_on")
         before["initiative"] = {**before.get("initiative", {}), "starts_on": starts_on}
     return asked_otherwise(application.form, before, now)
-
-
-@dataclass(frozen=True, slots=True)
-class WaitingRow:
-    """An application, and the § that it waits after."""
-
-    application_id: int
-    name: str
-    paragraph_label: str
-    recorded_on: date
-
-
-def _rows(session: Session, statement: Select[*tuple[Any, ...]]) -> list[WaitingRow]:
-    found = session.execute(
-        statement.with_only_columns(
-            Application.id,
-            Application.name,
-            RecordedDecision.paragraph_label,
-            RecordedDecision.recorded_at,
-        ).order_by(RecordedDecision.id, Application.id)
-    )
-    return [
-        WaitingRow(row.id, row.name, row.paragraph_label, clock.day_of(row.recorded_at))
-        for row in found
-    ]
-
-
-@dataclass(frozen=True, slots=True)
-class ReadyRow:
-    """An application that is ready for the board, and whether the office has proposed anything."""
-
-    case_id: int
-    heading: str
-    proposed: bool
-
-
-def ready(session: Session) -> list[ReadyRow]:
-    """Return the applications that are ready for the board and stand on no agenda, oldest first."""
-    ended = (
-        select(func.count())
-        .where(
-            ApplicationDecision.application_id == Application.id,
-            ApplicationDecision.record_id.is_not(None),
-            ApplicationDecision.kind.in_((DecisionKind.REFER_BACK, DecisionKind.TABLE)),
-        )
-        .correlate(Application)
-        .scalar_subquery()
-    )
-    proposal = aliased(ApplicationDecision)
-    proposed = exists().where(
-        proposal.application_id == Application.id,
-        proposal.stage == Stage.PROPOSAL,
-        proposal.round == ended + 1,
-    )
-    rows = session.execute(
-        select(Application.case_id, Application.name, TOPIC.label("topic"), proposed.label("made"))
-        .where(
-            Application.state == ApplicationState.READY_FOR_BOARD, Application.case_id.is_not(None)
-        )
-        .order_by(Application.id)
-    )
-    return [
-        ReadyRow(row.case_id, f"Ansökan om {changing.about_words(row.topic)}, {row.name}", row.made)
-        for row in rows
-        if row.case_id is not None
-    ]
-
-
-def to_state(session: Session) -> list[WaitingRow]:
-    """Return the applications whose attested § the office has not stated the meaning of."""
-    applied = exists().where(ApplicationDecision.record_id == RecordedDecision.record_id)
-    return _rows(
-        session,
-        select(Application)
-        .join(RecordedDecision, RecordedDecision.case_id == Application.case_id)
-        .where(
-            Application.state == ApplicationState.ON_AGENDA,
-            RecordedDecision.round.is_not(None),
-            ~applied,
-        ),
-    )
-
-
-def to_tell(session: Session) -> list[WaitingRow]:
-    """Return the applications whose decision nobody has told; tabling needs no letter."""
-    told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
-    return _rows(
-        session,
-        _in_effect().where(
-            ApplicationDecision.kind != DecisionKind.TABLE, Application.declined_on.is_(None), ~told
-        ),
-    )
-
-
-def to_agree(session: Session) -> list[WaitingRow]:
-    """Return the granted applications whose agreement has not been sent for signature."""
-    sent = exists().where(
-        Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
-    )
-    return _rows(
-        session,
-        _in_effect().where(
-            Application.state == ApplicationState.DECIDED,
-            Application.outcome.in_((Outcome.GRANTED, Outcome.GRANTED_IN_PART)),
-            ApplicationDecision.record_id == Application.decision_record_id,
-            ~sent,
-        ),
-    )
-
-
-def _in_effect() -> Select[*tuple[Any, ...]]:
-    return (
-        select(Application)
-        .join(ApplicationDecision, ApplicationDecision.application_id == Application.id)
-        .join(RecordedDecision, RecordedDecision.record_id == ApplicationDecision.record_id)
-    )
-
-
-def frames(session: Session) -> Sequence[FundFrame]:
-    """Return the frames that have been decided, the latest year first."""
-    return session.scalars(select(FundFrame).order_by(FundFrame.year.desc())).all()
-
-
-def frame_of(session: Session, year: int) -> FundFrame | None:
-    """Return the frame of a year, or None."""
-    return session.get(FundFrame, year)
-
-
-def room(
-    session: Session,
-    *,
-    application: Application | None = None,
-    ruling: Ruling | None = None,
-    also: Iterable[int] = (),
-) -> list[FrameYear]:
-    """Return the room this year and the next three, with what a ruling would take (rule FRAME).
-
-    An ``application`` that is on an agenda is counted by its proposal there; ``ruling`` is what
-    its page is about to say.
-    """
-    facts = frame_facts(session, application=application, ruling=ruling)
-    years = set(ruling.by_year) if ruling else set()
-    return frame_years(facts, first=clock.today().year, years={*years, *also})
-
-
-@dataclass(frozen=True, slots=True)
-class DecidedRow:
-    """What one § takes of one year's frame, or below zero gives back."""
-
-    year: int
-    application: Application
-    ore: int
-
-
-def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
-    """Return the §§ that the decided sums of some years are made of, the oldest first."""
-    ore = cast(func.sum(GrantLine.ore), BigInteger)
-    statement = (
-        standing_grants()
-        .with_only_columns(GrantLine.year, Application, ore)
-        .where(GrantLine.year.in_(years))
-        .group_by(Application.id)
-        .having(ore != 0)
-        .order_by(GrantLine.year, Application.decided_on, Application.id)
-    )
-    return [
-        DecidedRow(year, application, sum_)
-        for year, application, sum_ in session.execute(statement)
-    ]
-
-
-def standing_grants() -> Select[*tuple[Any, ...]]:
-    """Return the statement of what is granted and not declined, by year (rule FRAME)."""
-    return (
-        _granted()
-        .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(IN_EFFECT, Application.declined_on.is_(None))
-    )
-
-
-def takes(session: Session, application: Application, ruling: Ruling) -> dict[int, int]:
-    """Return what a ruling would take of each year's frame, or below zero give it (rule FRAME)."""
-    found = dict(ruling.by_year)
-    if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
-        texts = {one.position: one.text for one in lines_of(session, application.id)}
-        lines = {(texts.get(at, ""), year): ore for (year, at), ore in ruling.amounts.items()}
-        for answer in back_already(session, application.extends_id, lines):
-            found |= {year: found.get(year, 0) + ore for year, ore in answer.items()}
-    return found
-
-
-def _on_agendas(session: Session) -> dict[int, int]:
-    """Return what the proposals on agendas would take; those that give back are looked into."""
-    rows = session.execute(_proposed().add_columns(func.min(GrantLine.ore))).all()
-    found = Counter({year: int(ore) for year, ore, _ in rows})
-    if any(least < 0 for *_, least in rows):
-        lowering = _proposed().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
-        for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
-            row = session.get_one(ApplicationDecision, decision_id)
-            found.update(takes(session, row.application, ruling_of(row)))
-            found.subtract(ruling_of(row).by_year)
-    return {year: ore for year, ore in found.items() if ore}
-
-
-def frame_facts(
-    session: Session, *, application: Application | None = None, ruling: Ruling | None = None
-) -> FrameFacts:
-    """Return the sums, in five statements however many applications there are.
-
-    A sixth asks for what is reserved for the application on the page.
-    """
-    reserved = _reserved(session)
-    here = application is not None and application.state in PENDING and ruling is not None
-    reserved_here = here and application is not None and application.reserved
-    return FrameFacts(
-        frames={one.year: one.ore for one in frames(session)},
-        decided=_decided(session),
-        reserved=reserved[False],
-        reserved_on_agenda=reserved[True],
-        on_agenda=_on_agendas(session),
-        here=takes(session, application, ruling) if here and application and ruling else {},
-        here_reserved=_sums(session, _applied().where(Application.id == application.id))
-        if reserved_here and application
-        else {},
-    )
-
-
-def _decided(session: Session) -> dict[int, int]:
-    """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
-    found = _sums(session, standing_grants())
-    for year, ore in (one for answer in never_used(session) for one in answer):
-        found[year] = found.get(year, 0) - ore
-    return found
-
-
-def _reserved(session: Session) -> dict[bool, dict[int, int]]:
-    """Return what is reserved by year, for what is on an agenda (True) and for other pending."""
-    on_agenda = Application.state == ApplicationState.ON_AGENDA
-    rows = session.execute(
-        _applied()
-        .add_columns(on_agenda)
-        .where(Application.state.in_([*PENDING, ApplicationState.ON_AGENDA]))
-        .group_by(on_agenda)
-    )
-    found: dict[bool, dict[int, int]] = {True: {}, False: {}}
-    for year, ore, listed in rows:
-        if ore:
-            found[bool(listed)][year] = int(ore)
-    return found
-
-
-def _sums(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
-    return {year: int(ore) for year, ore in session.execute(statement) if ore}
-
-
-def _granted() -> Select[*tuple[Any, ...]]:
-    return (
-        select(GrantLine.year, func.sum(GrantLine.ore))
-        .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
-        .where(ApplicationDecision.kind.in_(granting.GRANTING))
-        .group_by(GrantLine.year)
-    )
-
-
-def _applied() -> Select[*tuple[Any, ...]]:
-    return (
-        select(AppliedYear.year, func.sum(AppliedYear.ore))
-        .join(Application, Application.id == AppliedYear.application_id)
-        .where(Application.reserved.is_(True), AppliedYear.ore > 0)
-        .group_by(AppliedYear.year)
-    )
-
-
-def _proposed() -> Select[*tuple[Any, ...]]:
-    """The proposals on agendas: of each application the one of its latest round."""
-    latest = (
-        select(func.max(ApplicationDecision.round))
-        .where(ApplicationDecision.application_id == Application.id)
-        .correlate(Application)
-        .scalar_subquery()
-    )
-    return (
-        _granted()
-        .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(
-            Application.state == ApplicationState.ON_AGENDA,
-            ApplicationDecision.stage == Stage.PROPOSAL,
-            ApplicationDecision.round == latest,
-        )
-    )
-
-
-_GRANTED = Application.outcome.in_(states.GRANTED) & ~Application.moved_in
-_UNNAMED = "Insats med sekretess"
-
-
-def years(session: Session) -> list[int]:
-    """Return the years in which anything was granted, the latest first."""
-    year = extract("year", Application.decided_on)
-    rows = session.scalars(select(year).where(_GRANTED).distinct().order_by(year.desc()))
-    return [int(one) for one in rows]
-
-
-def granted(
-    session: Session, year: int | None = None, *, among: Sequence[int] | None = None
-) -> list[Granted]:
-    """Return the grants of a year, or all, the latest first.
-
-    Starts from attested decisions, never from drafts: an application without an outcome cannot
-    be reached from here (rule DEC). What is told is what was sent last.
-    """
-    last = (
-        select(func.max(Submission.number))
-        .where(Submission.application_id == Application.id)
-        .correlate(Application)
-        .scalar_subquery()
-    )
-    statement = (
-        select(Application, Case.number, Case.confidentiality_provision, Submission.content)
-        .join(Case, Case.id == Application.case_id)
-        .join(Submission, Submission.application_id == Application.id)
-        .where(_GRANTED, Submission.number == last)
-        .order_by(Application.decided_on.desc(), Application.id.desc())
-    )
-    if year is not None:
-        statement = statement.where(extract("year", Application.decided_on) == year)
-    if among is not None:
-        statement = statement.where(Application.id.in_(among))
-    return [
-        _row(
-            row.Application,
-            row.number,
-            row.content,
-            is_open=not (row.confidentiality_provision or goes_on_from_marked(row.Application)),
-        )
-        for row in session.execute(statement)
-    ]
-
-
-def goes_on_from_marked(application: Application) -> bool:
-    """Say whether a change would tell what the mark on an earlier case keeps back (rule O2)."""
-    earlier = application.extends
-    if earlier is None:
-        return False
-    return bool(earlier.case and earlier.case.confidentiality_provision) or goes_on_from_marked(
-        earlier
-    )
-
-
-def _row(
-    application: Application, number: str, content: Mapping[str, Any], *, is_open: bool
-) -> Granted:
-    answers = content.get("sections", {}) if is_open else {}
-    head = answers.get("initiative", {})
-    day, granted_ore = application.decided_on, application.granted_ore
-    if day is None or granted_ore is None:
-        raise ValueError(application.id)  # the database does not let it happen
-    return Granted(
-        number=number,
-        name=finding.without_numbers(application.name) if is_open else _UNNAMED,
-        organisation=finding.without_numbers(application.organisation) if is_open else "",
-        organisation_number=application.organisation_number if is_open else "",
-        kind=application.kind,
-        direction=application.direction,
-        summary=finding.without_numbers(head.get("summary") or ""),
-        purposes=tuple(answers.get("purpose", {}).get("purposes") or ()),
-        municipalities=tuple(head.get("municipalities") or ()),
-        applied_ore=application.applied_ore,
-        granted_ore=0 if application.declined_on else granted_ore,
-        declined_on=application.declined_on,
-        topic=application.topic,
-        applicant=finding.without_numbers(application.applicant) if is_open else "",
-        decided_on=day,
-        paragraph_label=application.paragraph_label,
-        starts_on=application.starts_on,
-        ends_on=application.ends_on,
-        open=is_open,
-        application_id=application.id,
-        record_id=application.decision_record_id or 0,
-    )
 
 
 def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:

@@ -13,6 +13,7 @@ from app.applications.forms.board import AgendaForm, FrameForm, RulingForm, ruli
 from app.applications.models import Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
 from app.applications.queries import changing, deciding
+from app.applications.queries import frame as frame_queries
 from app.applications.routes.loading import ONE, opened, pages
 from app.applications.services import calls, lettering, proposing
 from app.applications.services import deciding as decisions
@@ -136,7 +137,7 @@ def _ruling_page(
     """Show the form with the att-satser and the room in the frame that it would mean."""
     session = db.session()
     ruling = _previewed(application, form)
-    years = deciding.room(session, application=application, ruling=ruling)
+    years = frame_queries.room(session, application=application, ruling=ruling)
     return form.rendered(
         template,
         application=application,
@@ -189,7 +190,7 @@ def put_on_agenda(application_id: int) -> Answer:
         return see_other("applications.put_on_agenda", application_id=found.id)
     row = deciding.proposal(session, found.id)
     ruling = deciding.ruling_of(row) if row else None
-    years = deciding.room(session, application=found, ruling=ruling)
+    years = frame_queries.room(session, application=found, ruling=ruling)
     return form.rendered(
         "applications/put_on_agenda.html",
         application=found,
@@ -290,7 +291,7 @@ def _told(stated: decisions.Stated) -> str:
 def frame() -> Answer:
     """Show the room this year and the next three; the office writes the frames."""
     year = request.args.get("ar", type=int) or clock.today().year
-    row = deciding.frame_of(db.session(), year)
+    row = frame_queries.frame_of(db.session(), year)
     return _page(FrameForm(obj=row, year=year, version=row.version_id if row else 0))
 
 
@@ -313,11 +314,11 @@ def set_frame() -> Answer:
 
 def _page(form: FrameForm) -> Answer:
     session = db.session()
-    frames = deciding.frames(session)
+    frames = frame_queries.frames(session)
     looked_at = {clock.today().year - 1, request.args.get("ar", type=int)}
-    known = {*(one.year for one in frames), *deciding.frame_facts(session).decided}
-    years = deciding.room(session, also=known & looked_at)
-    decided = deciding.decided_for(session, [one.year for one in years])
+    known = {*(one.year for one in frames), *frame_queries.frame_facts(session).decided}
+    years = frame_queries.room(session, also=known & looked_at)
+    decided = frame_queries.decided_for(session, [one.year for one in years])
     return form.rendered(
         "applications/frame.html",
         frame=years,

@@ -20,6 +20,7 @@ from app.applications.domain.open_data import CSV_HEAD, Funder, as_360giving, cs
 from app.applications.forms.handling import Choices, ListForm, ViewForm
 from app.applications.queries import applications
 from app.applications.queries import deciding as queries
+from app.applications.queries import granted as granted_queries
 from app.applications.routes.loading import pages
 from app.applications.services import drafting
 from app.applications.services.agreeing import shown_at
@@ -208,10 +209,10 @@ _PLACE = "/beviljade-insatser"
 def granted() -> str:
     """List what has been granted, a year at a time."""
     session = db.session()
-    years = queries.years(session)
+    years = granted_queries.years(session)
     wanted = request.args.get("ar", type=int)
     year = wanted if wanted in years else next(iter(years), None)
-    rows = queries.granted(session, year) if year else []
+    rows = granted_queries.granted(session, year) if year else []
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in rows}
     published = {
         key: page for found in decisions_published(session, cited) for key, page in found.items()
@@ -232,7 +233,7 @@ def granted() -> str:
 def as_json() -> Response:
     """Send everything that has been granted, by the 360Giving standard's names."""
     session = db.session()
-    package = as_360giving(queries.granted(session), _funder())
+    package = as_360giving(granted_queries.granted(session), _funder())
     body = json.dumps(package, ensure_ascii=False, indent=2)
     return Response(f"{body}\n", mimetype="application/json")
 
@@ -242,7 +243,7 @@ def as_json() -> Response:
 def as_table() -> Response:
     """Send the same as a table that Excel opens."""
     funder = _funder()
-    rows = (csv_row(one, funder) for one in queries.granted(db.session()))
+    rows = (csv_row(one, funder) for one in granted_queries.granted(db.session()))
     return download(as_csv(CSV_HEAD, rows), filename="beviljade-insatser.csv", media_type=CSV)
 
 

@@ -9,6 +9,7 @@ from app.applications.domain.preparing import Unity
 from app.applications.domain.states import ApplicationState, OpinionState
 from app.applications.models import Question
 from app.applications.policies import HANDLE_APPLICATION, group_seat
+from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import deciding as queries
 from app.applications.queries import preparing
 from app.applications.queries.applicant import drafts_of, offered_to
@@ -162,7 +163,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 due=next_working_day(row.recorded_on),
                 rule="paragrafen är justerad",
             )
-            for row in queries.to_state(session)
+            for row in afterwards_queries.to_state(session)
         ),
         *(
             Task(
@@ -171,7 +172,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 due=next_working_day(row.recorded_on),
                 rule="sökanden ska underrättas så snart som möjligt",
             )
-            for row in queries.to_tell(session)
+            for row in afterwards_queries.to_tell(session)
         ),
         *(
             Task(
@@ -179,7 +180,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 href=url_for("applications.agreement", application_id=row.application_id),
                 rule="beslutet kan inte genomföras innan",
             )
-            for row in queries.to_agree(session)
+            for row in afterwards_queries.to_agree(session)
         ),
     ]
 
@@ -228,8 +229,10 @@ def _position(one: Standing, name: str) -> Task:
 
 def deadlines(session: Session) -> dict[int, Deadline]:
     """Return what the applications' cases wait for, for the register's list."""
-    found = {one.application_id: Deadline("Avtal saknas") for one in queries.to_agree(session)}
-    for one in queries.to_tell(session):
+    found = {
+        one.application_id: Deadline("Avtal saknas") for one in afterwards_queries.to_agree(session)
+    }
+    for one in afterwards_queries.to_tell(session):
         found[one.application_id] = Deadline("Ge besked", next_working_day(one.recorded_on))
     for round_, _ in preparing.waiting_rounds(session):
         found[round_.application_id] = Deadline("Bereds", round_.by_when, ours=False)

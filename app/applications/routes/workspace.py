@@ -22,6 +22,7 @@ from app.applications.domain.states import DECLINED_WORD, GRANTED
 from app.applications.domain.tailoring import FILES, Start
 from app.applications.models import Application
 from app.applications.queries import deciding, preparing, whole
+from app.applications.queries import frame as frame_queries
 from app.applications.queries.changing import comparison
 from app.applications.queries.preparing import asked_of
 from app.applications.queries.whole import AskedRow, Handled
@@ -241,7 +242,9 @@ def board_panel(
         granting=application.outcome in GRANTED and not application.declined_on,
         earlier=deciding.chain(session, application)[1:],
         otherwise=deciding.asked_changes(session, application),
-        frame=deciding.room(session, application=application, ruling=ruling) if sees_money else (),
+        frame=frame_queries.room(session, application=application, ruling=ruling)
+        if sees_money
+        else (),
     )
 
 

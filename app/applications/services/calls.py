@@ -17,7 +17,7 @@ from app.applications.domain import calls
 from app.applications.domain.calls import CallState
 from app.applications.domain.tailoring import Start, ready, stored
 from app.applications.models import Application, Call, FundFrame, SignUp
-from app.applications.queries import deciding as queries
+from app.applications.queries import frame as frame_queries
 from app.applications.queries.applicant import call as call_by_id
 from app.applications.queries.applicant import days_of, public_call, sign_up, sign_ups_since
 from app.applications.services.collaborating import Colleague, let_in, mail_invited
@@ -275,7 +275,7 @@ def set_frame(
     version: int = 0,
 ) -> FundFrame:
     """Type the frame of a year that has no adopted budget here; raises as :func:`write_frame`."""
-    for decision in filter(None, queries.budgeted(session, year)):
+    for decision in filter(None, frame_queries.budgeted(session, year)):
         raise DomainError("frame.budgeted", field="year", year=year, decision=decision)
     return write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
 
@@ -296,7 +296,7 @@ def write_frame(
     if ore < 0:
         raise DomainError("frame.negative", field="ore")
     source = source.strip()
-    found = queries.frame_of(session, year)
+    found = frame_queries.frame_of(session, year)
     before = found.ore if found else None
     if found is None:
         found = FundFrame(year=year)

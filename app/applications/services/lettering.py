@@ -13,6 +13,7 @@ from app.applications.domain import ApplicationEvent, ApplicationState, Decision
 from app.applications.domain.granting import GRANTING, Ruling, clauses, in_full, inside
 from app.applications.models import Application, ApplicationDecision, DecisionLetter
 from app.applications.queries import deciding, preparing
+from app.applications.queries import frame as frame_queries
 from app.applications.services.recording import advance, note, put_in_case
 from app.association import queries as association
 from app.documents import kinds
@@ -43,7 +44,7 @@ def official_letter(session: Session, application: Application) -> tuple[papers.
     if row is None:
         raise DomainError("application.no_proposal")
     ruling = deciding.ruling_of(row)
-    years = deciding.room(session, application=application, ruling=ruling)
+    years = frame_queries.room(session, application=application, ruling=ruling)
     context = papers.official_letter_context(session, application, ruling, frame=years)
     return context, documents.fill(session, kinds.TJANSTESKRIVELSE, context)
 
@@ -159,8 +160,8 @@ def brief(session: Session, application: Application) -> Context:
     proposed = deciding.ruling_of(row) if row else None
     grants = proposed if proposed and proposed.kind in GRANTING else None
     asked = grants or Ruling(DecisionKind.GRANT, in_full(lines))
-    known = deciding.room(session, application=application, ruling=asked)
-    takes = counted = deciding.takes(session, application, asked)
+    known = frame_queries.room(session, application=application, ruling=asked)
+    takes = counted = frame_queries.takes(session, application, asked)
     if application.state is ApplicationState.ON_AGENDA:
         counted = takes if grants else {}
     elif application.state not in domain.PENDING:

@@ -13,6 +13,7 @@ from app.applications.domain import changing, granting
 from app.applications.domain.granting import Cell, Ruling
 from app.applications.domain.tailoring import Start
 from app.applications.models import Application, ApplicationDecision, GrantLine
+from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import deciding, preparing
 from app.applications.queries.changing import comparison
 from app.applications.services import drafting, lettering, recording
@@ -329,7 +330,7 @@ def waiting(session: Session) -> tuple[AgendaMatter, ...]:
             heading=row.heading,
             lacks="" if row.proposed else "Förslag saknas",
         )
-        for row in deciding.ready(session)
+        for row in afterwards_queries.ready(session)
     )
 
 

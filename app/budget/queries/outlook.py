@@ -12,7 +12,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.applications.domain import Direction
 from app.applications.models import Application, GrantLine
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.books import queries as books
 from app.books.domain.lines import INDIVIDUAL, RESULTS, STRUCTURAL, Line, Section
 from app.books.domain.outcome import Outcome
@@ -86,7 +86,7 @@ def _grants(*, years: Sequence[int]) -> db.Statement:
     one, ore = Application, _sum(GrantLine.ore)
     said = one.id, one.extends_id, one.direction, one.name, one.paragraph_label, one.decided_on
     return (
-        deciding.standing_grants()
+        frame_queries.standing_grants()
         .with_only_columns(GrantLine.year, ore, *said)
         .where(GrantLine.year.in_(years))
         .group_by(one.id)

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.applications.domain.granting import same_words
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.applications.services import calls
 from app.budget import documents, queries
 from app.budget.domain import consulting
@@ -202,7 +202,7 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
 
     ``changed`` is the year whose budget has just been adopted or taken back.
     """
-    row, had = queries.latest_until(session, year), deciding.frame_of(session, year)
+    row, had = queries.latest_until(session, year), frame_queries.frame_of(session, year)
     plan = queries.plan_of(session, row) if row else None
     if (
         plan

@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from sqlalchemy.orm import Session
 
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.books import queries as books
 from app.books.domain.lines import INDIVIDUAL
 from app.books.domain.outcome import whole_kronor
@@ -97,7 +97,7 @@ def _first(session: Session, year: int) -> Amounts:
         Item(key): tuple(max(whole_kronor(lines.get(key, 0)), 0) * 100 for _ in YEARS)
         for key in rules.budgeted(books.lines(session))
     }
-    frames = {one.year: whole_kronor(one.ore) * 100 for one in deciding.frames(session)}
+    frames = {one.year: whole_kronor(one.ore) * 100 for one in frame_queries.frames(session)}
     if year in frames:
         found |= {Item(key): NOTHING for key in rules.FRAME_LINES}
         found[Item(INDIVIDUAL)] = tuple(frames.get(year + at, frames[year]) for at in YEARS)

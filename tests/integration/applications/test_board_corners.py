@@ -10,8 +10,8 @@ import pytest
 from app.applications.domain import AgreementState, ApplicationState, DecisionKind, SignedBy
 from app.applications.domain.agreeing import Report
 from app.applications.models import GrantLine
-from app.applications.queries import deciding as frames
 from app.applications.queries import deciding as queries
+from app.applications.queries import frame as frame_queries
 from app.applications.services import agreeing, calls, lettering, proposing
 from app.applications.services.agreeing import terms_of
 from app.documents import services as documents
@@ -98,7 +98,7 @@ def test_rule_frame_the_frame_is_written_changed_and_kept(db_session, actor):
     with pytest.raises(EditConflict):
         calls.set_frame(db_session, actor=actor, year=2017, ore=300)
     calls.set_frame(db_session, actor=actor, year=2017, ore=200, version=made.version_id)
-    assert frames.frame_of(db_session, 2017).ore == 200
+    assert frame_queries.frame_of(db_session, 2017).ore == 200
     for year, ore in ((1900, 1), (2017, None), (2017, -1)):
         with pytest.raises(DomainError):
             calls.set_frame(db_session, actor=actor, year=year, ore=ore)
@@ -115,7 +115,7 @@ def test_rule_frame_reserved_decided_and_proposed_are_each_counted_once(db_sessi
     board.placed(db_session, world, placed, meeting)
     board.propose(db_session, world, waiting)
     ruling = queries.ruling_of(queries.proposal(db_session, waiting.id))
-    year = frames.room(db_session, application=waiting, ruling=ruling)[0]
+    year = frame_queries.room(db_session, application=waiting, ruling=ruling)[0]
     assert (year.decided, year.reserved, year.on_agenda) == (15_000_000, 30_000_000, 15_000_000)
     assert (year.room, year.if_agenda, year.if_here) == (55_000_000, 55_000_000, 55_000_000)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.budget import queries
 from app.planning import queries as planning
 from tests.factories import cycle
@@ -50,7 +50,7 @@ class Desk:
 
     def frames(self):
         self.session.expire_all()
-        return {one.year: one.ore // 100 for one in deciding.frames(self.session)}
+        return {one.year: one.ore // 100 for one in frame_queries.frames(self.session)}
 
     def duties(self):
         self.session.expire_all()

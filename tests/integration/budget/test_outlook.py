@@ -6,7 +6,7 @@ from datetime import date
 import openpyxl
 import pytest
 
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.books import queries as books
 from app.books import services as bookkeeping
 from app.books.domain import Chart
@@ -88,7 +88,7 @@ def test_every_amount_is_counted_once_and_opens_the_rows_that_it_is_the_sum_of(d
     whole = outlook.outlook(desk.session, 2017)
     assert (
         whole.total(Section.COST, Column.GRANTED)
-        == deciding.frame_facts(desk.session).decided[2017]
+        == frame_queries.frame_facts(desk.session).decided[2017]
     )
     opened = {}
     for link in page.tree.iterfind(".//td//a"):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.economy import queries
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.people import create_world
@@ -40,7 +40,7 @@ class Desk:
     @property
     def frame(self) -> int:
         """Kronor of the frame for 2017 that are spoken for."""
-        return deciding.frame_facts(self.session).decided[2017] // KR
+        return frame_queries.frame_facts(self.session).decided[2017] // KR
 
     def fill(self, client, address, staff=None, rent=None, **typed):
         lines = {STAFF.field: staff, RENT.field: rent}

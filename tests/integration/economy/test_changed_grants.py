@@ -7,6 +7,7 @@ from datetime import date
 import pytest
 
 from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.applications.services import agreeing, drafting, proposing
 from app.economy import queries
 from app.economy.domain import Asked
@@ -208,8 +209,8 @@ def test_rule_frame_a_preview_counts_money_that_is_back_already_once(story):
     board.propose(session, story.world, change)
     ruling = deciding.ruling_of(deciding.proposal(session, change.id))
 
-    facts = deciding.frame_facts(session, application=change, ruling=ruling)
+    facts = frame_queries.frame_facts(session, application=change, ruling=ruling)
     assert (facts.decided[2020], facts.here) == (140_000 * KR, {2020: -140_000 * KR})
     meeting = create_meeting(session, story.world, held_on=date(2019, 2, 20))
     proposing.call_up(session, story.actor, change.case_id, meeting.id)
-    assert deciding.frame_facts(session).on_agenda == {2020: -140_000 * KR}
+    assert frame_queries.frame_facts(session).on_agenda == {2020: -140_000 * KR}

@@ -15,7 +15,10 @@ from app.applications import exchange
 from app.applications.domain import ApplicationEvent, DecisionKind, Kind, Part
 from app.applications.domain.changing import Topic
 from app.applications.models import Application
+from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
+from app.applications.queries import granted as granted_queries
 from app.applications.queries.changing import declined_untold
 from app.applications.services import (
     agreeing,
@@ -84,7 +87,7 @@ class Story:
 
     @property
     def frame(self) -> dict[int, int]:
-        decided = deciding.frame_facts(self.session).decided
+        decided = frame_queries.frame_facts(self.session).decided
         return {year: ore // KR for year, ore in decided.items() if ore}
 
     def write(self, topic, amounts=None, **told) -> Application:
@@ -149,7 +152,7 @@ class Story:
         assert found.granted_ore == total
         assert sum(one.ore for one in queries.granted_lines(self.session, found)) == total
         assert sum(one.ore for one in queries.planned_payments(self.session, found)) == total
-        assert sum(one.granted_ore for one in deciding.granted(self.session)) == total
+        assert sum(one.granted_ore for one in granted_queries.granted(self.session)) == total
 
 
 @pytest.fixture
@@ -491,7 +494,11 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     assert "Sökanden avstod" in story.owner.get("/beviljade-insatser").words
     (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
     assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
-    assert deciding.to_tell(story.session) == deciding.to_agree(story.session) == []
+    assert (
+        afterwards_queries.to_tell(story.session)
+        == afterwards_queries.to_agree(story.session)
+        == []
+    )
     with pytest.raises(DomainError, match=r"change\.declined"):
         agreeing.begin_agreement(story.session, **own)
 

@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import func, select, text
 
 from app.applications.models import Application
-from app.applications.queries import deciding
+from app.applications.queries import frame as frame_queries
 from app.economy import queries as economy
 from app.economy.domain.account import Key
 from app.followup import queries
@@ -33,7 +33,7 @@ KR = 100
 
 def frame(session):
     session.expire_all()
-    return {year: ore // KR for year, ore in deciding.frame_facts(session).decided.items()}
+    return {year: ore // KR for year, ore in frame_queries.frame_facts(session).decided.items()}
 
 
 def take_back(office, done):
