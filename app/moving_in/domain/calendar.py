@@ -176,7 +176,8 @@ def recognise(source: Source) -> float:
         return 0.9
     if len(timed) > 1:
         return 0.8 if "§" not in source.text or len(timed) > source.text.count("§") else 0.2
-    return 0.5 if rows and told else 0.2 * bool(timed)
+    only_days = timed and len(rows) >= len(source.text.splitlines())
+    return 0.5 if only_days or (rows and told) else 0.2 * bool(timed)
 
 
 def as_json(rows: Sequence[Row]) -> dict[str, Any]:
