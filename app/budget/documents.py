@@ -1,7 +1,5 @@
 """What the budget's Word documents hold: the budget, the members' views, a request for money."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy.orm import Session

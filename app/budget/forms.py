@@ -1,7 +1,5 @@
 """Forms of the budget, the contributions and samråd; most get their fields from rows or members."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, TypeAlias, TypeVar
 
@@ -10,20 +8,12 @@ from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.books.domain.lines import Line
-from app.budget.domain import SENTENCES, pasting, sharing
+from app.budget.domain import SENTENCES, pasting, plan, sharing
 from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
-from app.budget.domain.plan import (
-    FRAME_LINES,
-    MOST_ROWS,
-    YEARS,
-    Amounts,
-    Item,
-    folded,
-    is_contribution,
-)
+from app.budget.domain.plan import Amounts, Item
 from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, Request, Standing
 from app.economy.domain import GIROS
-from app.kernel import clock, reading
+from app.kernel import clock, money, reading
 from app.kernel.forms import (
     Day,
     EmailAddress,
@@ -35,7 +25,6 @@ from app.kernel.forms import (
     Version,
     chosen_id,
 )
-from app.kernel.money import kronor
 
 F = TypeVar("F", bound=Form)
 Sent: TypeAlias = "MultiDict[str, str] | None"
@@ -87,11 +76,11 @@ class BudgetForm(ActForm):
 
     def typed(self) -> dict[str, Any]:
         """Return what is typed; what is wrong with the new rows is told beside their fields."""
-        found = {item: self._years(map(item.field, YEARS)) for item in self.items}
+        found = {item: self._years(map(item.field, plan.YEARS)) for item in self.items}
         reserved = [item.name for item in self.planned if self[f"own-{item.key}"].data]
         there = {_choice(item): item for item in self.items if item.name}
         for row in (f"new-{number}" for number in self.extra):
-            years = self._years(f"{row}-{at}" for at in YEARS)
+            years = self._years(f"{row}-{at}" for at in plan.YEARS)
             name, line = self[f"{row}-name"], self[f"{row}-line"]
             item = Item(line.data or "", name.data or "")
             if not any(years):
@@ -123,9 +112,9 @@ class BudgetForm(ActForm):
         sums: dict[str, int] = {}
         rows: dict[tuple[str, bool], str] = {}
         for row in pasted.rows:
-            item = None if row.odd else known.get(folded(row.label))
+            item = None if row.odd else known.get(plan.folded(row.label))
             likely = pasting.likely(row, self.items, self.lines)
-            if item is None and likely and is_contribution(likely.line):
+            if item is None and likely and plan.is_contribution(likely.line):
                 item = likely  # a member has one row, whatever it is called
             if item is None and (row.label, row.odd) not in rows:
                 new = rows[row.label, row.odd] = f"new-{free}"
@@ -135,7 +124,7 @@ class BudgetForm(ActForm):
             for at, ore in row.amounts.items():
                 name = item.field(at) if item else f"{rows[row.label, row.odd]}-{at}"
                 sums[name] = sums.get(name, 0) + abs(ore)
-                typed[name] = kronor(sums[name], unit=False) if sums[name] else ""
+                typed[name] = money.kronor(sums[name], unit=False) if sums[name] else ""
         return typed
 
 
@@ -172,14 +161,14 @@ def budget_form(
 ) -> BudgetForm:
     """Return the form with a row for each of ``amounts``, and at least ``more`` new rows."""
     numbers = [chosen_id(name.split("-")[1]) for name in sent or () if name.startswith("new-")]
-    extra = range(min(max(numbers, default=-1) + 1 + more, MOST_ROWS))
+    extra = range(min(max(numbers, default=-1) + 1 + more, plan.MOST_ROWS))
     fields = {
         item.field(at): _cell(f"{item.label(lines)} {year + at}", years[at])
         for item, years in amounts.items()
-        for at in YEARS
+        for at in plan.YEARS
     }
     choices = {"": "Välj rad"} | {key: one.name for key, one in lines.items()}
-    named = [item for item in amounts if item.name and item.line in FRAME_LINES]
+    named = [item for item in amounts if item.name and item.line in plan.FRAME_LINES]
     choices |= {_choice(item): f"Insatsen {item.name}" for item in named}
     planned = [item for item in named if item.is_planned]
     for item in planned:
@@ -188,7 +177,9 @@ def budget_form(
         fields[f"new-{number}-own"] = BooleanField("En insats som inte söks")
         fields[f"new-{number}-name"] = Text(f"Namn på ny rad {number + 1}", limit=_NAME)
         fields[f"new-{number}-line"] = SelectField("Hör till", choices=choices, default="")
-        fields |= {f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in YEARS}
+        fields |= {
+            f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in plan.YEARS
+        }
     form = _with(BudgetForm, fields, sent, **data)
     form.items, form.lines, form.extra, form.planned = list(amounts), lines, extra, planned
     return form

@@ -21,11 +21,8 @@ from flask import Flask, Response, session
 from flask.testing import FlaskClient
 from sqlalchemy import Engine, event
 
-from app.devtools import bench_figures
-from app.devtools.bench_data import LARGE_MEETING, app_in, filling, large_meeting, signed_in
-from app.devtools.bench_years import fill
+from app.devtools import bench_data, bench_figures, bench_years, seed_people
 from app.devtools.demo.people import load_association
-from app.devtools.seed_people import OFFICE
 from app.kernel import clock
 from app.search import services as search
 
@@ -39,11 +36,11 @@ ITEMS, CLAUSES, ANNEXES = 20, 5, 3
 
 WORKSPACE = (
     "meeting workspace: 20 items, 100 clauses, 60 annexes",
-    f"/sammantraden/{LARGE_MEETING}",
+    f"/sammantraden/{bench_data.LARGE_MEETING}",
 )
 PAPERS = (
     "papers of a meeting on one page: 25 items, 60 annexes",
-    f"/sammantraden/{LARGE_MEETING}/las-handlingar",
+    f"/sammantraden/{bench_data.LARGE_MEETING}/las-handlingar",
 )
 LISTS = (
     ("list of meetings", "/sammantraden"),
@@ -98,11 +95,11 @@ def years_pages(folder: Path) -> list[tuple[Page, Page]]:
     last = clock.today().year - 1
     both = []
     for years in (1, bench_figures.YEARS):
-        app = app_in(folder / f"figures-{years}")
-        with filling(app) as writing:
+        app = bench_data.app_in(folder / f"figures-{years}")
+        with bench_data.filling(app) as writing:
             director = load_association(writing).director
             bench_figures.fill(writing, director, range(last + 1 - years, last + 1))
-        both.append((app, signed_in(app, OFFICE[0].email)))
+        both.append((app, bench_data.signed_in(app, seed_people.OFFICE[0].email)))
     measured = (
         _measured(what, path.format(year=last), *both) for what, path in bench_figures.PAGES
     )
@@ -110,21 +107,21 @@ def years_pages(folder: Path) -> list[tuple[Page, Page]]:
 
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:
-    app = app_in(folder)
+    app = bench_data.app_in(folder)
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [
         (item, f"underlag-{item + 1}-{annex}.txt", f"Underlag {item + 1}:{annex}\n".encode())
         for item, annex in product(range(ITEMS), range(ANNEXES))
     ]
-    with filling(app) as writing:
-        large_meeting(writing, ITEMS, clauses, annexes)
-    return app, signed_in(app, OFFICE[0].email)
+    with bench_data.filling(app) as writing:
+        bench_data.large_meeting(writing, ITEMS, clauses, annexes)
+    return app, bench_data.signed_in(app, seed_people.OFFICE[0].email)
 
 
 def _after(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
     app, client = _association(folder)
-    with filling(app) as writing:
-        fill(writing, years=years, until=clock.today())
+    with bench_data.filling(app) as writing:
+        bench_years.fill(writing, years=years, until=clock.today())
     with app.app_context():
         search.fill()
     return app, client

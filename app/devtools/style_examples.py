@@ -4,8 +4,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight
-from app.kernel import causes
-from app.kernel.money import kronor
+from app.kernel import causes, money
 
 CLAUSES = (
     (
@@ -282,7 +281,7 @@ ERRORS: dict[str, dict[str, Any]] = {
 
 def _kronor(*amounts: int) -> tuple[Cell, ...]:
     return tuple(
-        Cell(kronor(100 * one, unit=False), 100 * one, Unit.ORE, "#listor") for one in amounts
+        Cell(money.kronor(100 * one, unit=False), 100 * one, Unit.ORE, "#listor") for one in amounts
     )
 
 

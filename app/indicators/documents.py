@@ -18,8 +18,7 @@ from app.indicators import queries
 from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
 from app.indicators.domain.entries import ASKS, LABELS, Source
 from app.indicators.domain.report import Report
-from app.kernel import clock
-from app.kernel.finding import without_numbers
+from app.kernel import clock, finding
 from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
@@ -101,7 +100,7 @@ def initiative_offers(session: Session, year: int) -> list[Offer]:
     return [
         Offer(
             f"insats.{one.id}",
-            f"Insatsen {without_numbers(one.name)}",
+            f"Insatsen {finding.without_numbers(one.name)}",
             "Huvudman och beviljat belopp, och deltagare och mål enligt godkända rapporter.",
             partial(_initiative, session, one, year),
         )
@@ -126,7 +125,7 @@ def _initiative(session: Session, found: Initiative, year: int) -> list[Chapter]
         if results
         else ["Det finns inga deltagare eller mål att visa ännu."]
     )
-    texts = map(without_numbers, filter(None, [purpose, said]))
+    texts = map(finding.without_numbers, filter(None, [purpose, said]))
     return [Chapter("Om insatsen", (*texts, *reported))]
 
 
@@ -147,9 +146,9 @@ def _reported(initiative_id: int, found: SoFar) -> Iterator[str | Table]:
     goals = tuple(
         Row(
             str(at),
-            without_numbers(one.text),
+            finding.without_numbers(one.text),
             (
-                Cell(without_numbers(one.target)),
+                Cell(finding.without_numbers(one.target)),
                 Cell(VERDICT_WORDS[one.verdict], mark=VERDICT_MARKS[one.verdict]),
             ),
         )

@@ -1,7 +1,5 @@
 """Rows about a year's results: figures from outside, comments, and what is public."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint

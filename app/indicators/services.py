@@ -7,9 +7,8 @@ from sqlalchemy.orm import Session
 
 from app.indicators import queries
 from app.indicators.documents import report_chapters
-from app.indicators.domain import DETAILS, OVERVIEW, Offer, entries
+from app.indicators.domain import DETAILS, OVERVIEW, Offer, entries, report
 from app.indicators.domain.entries import LABELS, Entry, Source
-from app.indicators.domain.report import heading
 from app.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear
 from app.kernel import counters, editing, finding, history
 from app.kernel.actor import Actor
@@ -107,7 +106,7 @@ def comment(
         session, row, {"text": text}, version=version, labels={"text": "Kommentar"}
     )
     if earlier is not None:
-        told = f"kommenterade {heading(key).lower()} i indikatorrapporten {year}"
+        told = f"kommenterade {report.heading(key).lower()} i indikatorrapporten {year}"
         _note(session, actor, held, "commented", told, **earlier)
 
 

@@ -8,7 +8,7 @@ from app.association.domain import Letterhead, in_text, letterhead, whose
 from app.documents.engine import Value, prose, prose_lines
 from app.kernel.words import capfirst, clock_words, day_words, listed
 from app.meetings.domain import Standing
-from app.minutes.domain import acts, freezing, outcomes
+from app.minutes.domain import acts, freezing, outcomes, sentences
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestationDates, SignerFacts
 from app.minutes.domain.roster import (
@@ -19,7 +19,6 @@ from app.minutes.domain.roster import (
     roster,
     roster_at,
 )
-from app.minutes.domain.sentences import leaving_sentences, presence_sentences
 from app.minutes.domain.terms import SIGNER_WORDS, SignerRole, runs, runs_label, signatures_at
 from app.minutes.models import MinutesVersion
 
@@ -283,7 +282,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "reservationer": list(acts.reservation_sentences(facts, one.place)),
         "anteckningar": [
             *acts.statement_sentences(facts, one.place),
-            *leaving_sentences(facts, one.place),
+            *sentences.leaving_sentences(facts, one.place),
             *outcomes.closing_notes(one),
             *prose_lines(one.notes, marked=one.notes_marked_up),
         ],
@@ -303,7 +302,7 @@ def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return what is told first at a §: its order, doors, who comes and goes, adjournments."""
     return [
         *outcomes.course_sentences(facts, place),
-        *presence_sentences(facts, place),
+        *sentences.presence_sentences(facts, place),
         *outcomes.break_sentences(facts, place),
     ]
 

@@ -5,9 +5,8 @@ from collections.abc import Sequence
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.kernel import clock
+from app.kernel import clock, settings
 from app.kernel.actor import Actor
-from app.kernel.settings import full_address
 from app.reminders.services import Letter, queue_letter
 from app.social_accounts.models import GoodExample
 
@@ -24,7 +23,7 @@ Läs kommentaren och skriv om exemplet här:
 
 
 def _text(words: str, actor: Actor, example: GoodExample) -> str:
-    link = full_address(f"/mal/{example.year}/goda-exempel/{example.id}")
+    link = settings.full_address(f"/mal/{example.year}/goda-exempel/{example.id}")
     return words.format(name=actor.name, year=example.year, link=link)
 
 

@@ -22,20 +22,8 @@ from app.kernel.hooks import Hook
 from app.kernel.words import day_words
 from app.reports import queries as reports
 from app.reports.queries.results import situation
-from app.statements.domain import (
-    EXHIBITS,
-    Fault,
-    Field,
-    Frozen,
-    Kind,
-    Lack,
-    Part,
-    Statements,
-    accounts,
-    checks,
-    fields,
-    operations,
-)
+from app.statements import domain
+from app.statements.domain import accounts, checks, fields, operations
 from app.statements.domain.accounts import Books
 from app.statements.domain.initiatives import Earlier, Participation, Reported, annex, unsettled
 from app.statements.domain.operations import OVERVIEW_YEARS, Expected
@@ -43,26 +31,26 @@ from app.statements.domain.operations import OVERVIEW_YEARS, Expected
 # The tables of a year's signed årsredovisning (rule LAST).
 signed_tables: Hook[[Session, int], Sequence[Table]] = Hook("signed_tables")
 # Those of a frozen document that should agree with today's.
-frozen_tables: Hook[[Session, Kind, int], Frozen | None] = Hook("frozen_tables")
+frozen_tables: Hook[[Session, domain.Kind, int], domain.Frozen | None] = Hook("frozen_tables")
 
 
 def statements(
     session: Session,
-    kind: Kind,
+    kind: domain.Kind,
     year: int,
     *,
     signed: Sequence[Table] = (),
     until: date | None = None,
-) -> Statements:
+) -> domain.Statements:
     """Return tables, fields and failed checks.
 
     ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
     """
-    if kind is Kind.PLAN:
+    if kind is domain.Kind.PLAN:
         return _plan(session, year)
     made = of_money(session, kind, year, signed=signed, until=until)
     found = _participation(session, year)
-    parts, money = annex(found), _books(session, year, until, whole=kind is Kind.ANNUAL)
+    parts, money = annex(found), _books(session, year, until, whole=kind is domain.Kind.ANNUAL)
     return replace(
         made,
         exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
@@ -71,13 +59,13 @@ def statements(
     )
 
 
-def closing(session: Session, year: int, *, overview: bool = True) -> Statements:
+def closing(session: Session, year: int, *, overview: bool = True) -> domain.Statements:
     """Return the tables of money as far as a year is booked: all of it, or else its first part.
 
     A page that shows no tables does without the ``overview``, which reads five years' books.
     """
     found = booked(session, year)
-    kind = Kind.INTERIM if found and not found.whole_year else Kind.ANNUAL
+    kind = domain.Kind.INTERIM if found and not found.whole_year else domain.Kind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
     made = of_money(session, kind, year, signed=signed, overview=overview)
     frozen = filter(None, frozen_tables(session, kind, year))
@@ -87,15 +75,15 @@ def closing(session: Session, year: int, *, overview: bool = True) -> Statements
 
 def of_money(
     session: Session,
-    kind: Kind,
+    kind: domain.Kind,
     year: int,
     *,
     signed: Sequence[Table],
     overview: bool = True,
     until: date | None = None,
-) -> Statements:
+) -> domain.Statements:
     """Return what the books and the budget give an årsredovisning or a delårsrapport."""
-    whole = kind is Kind.ANNUAL
+    whole = kind is domain.Kind.ANNUAL
     found, plan = _books(session, year, until, whole=whole), budget.plan(session, year)
     planned = _expected(plan, year) if plan and plan.adopted else None
     # Without a budget the forecast would only be what is booked so far.
@@ -105,7 +93,9 @@ def of_money(
     if found and whole and overview:
         years = books.key_figures(session, range(year, year - OVERVIEW_YEARS, -1))
         exhibits["overview"] = (operations.overview([*years.values()]),)
-    made = Statements(kind, year, {key: exhibits[key] for key in EXHIBITS[kind] if key in exhibits})
+    made = domain.Statements(
+        kind, year, {key: exhibits[key] for key in domain.EXHIBITS[kind] if key in exhibits}
+    )
     lines = books.lines(session)
     own = [*fields.of_books(made.tables)]
     own += fields.expected("Budget", planned.operations(lines) if planned else {})
@@ -113,7 +103,7 @@ def of_money(
         own += fields.of_whole_year(made.tables)
     else:
         period = f"1 januari–{day_words(found.now.ends_on)}" if found else None
-        own.append(Field("period", "Tiden som rapporten gäller", period))
+        own.append(domain.Field("period", "Tiden som rapporten gäller", period))
         own += fields.expected("Prognos", forecast.operations(lines) if forecast else {})
     faults = _faults(session, found.now, made.tables, signed, names) if found else ()
     return replace(
@@ -125,7 +115,7 @@ def of_money(
     )
 
 
-def _printed(part: Part) -> Part:
+def _printed(part: domain.Part) -> domain.Part:
     if isinstance(part, Chart):
         return replace(part, table=checks.with_rounding(part.table))
     return (
@@ -133,7 +123,7 @@ def _printed(part: Part) -> Part:
     )
 
 
-def _by_name(*every: Field) -> dict[str, Field]:
+def _by_name(*every: domain.Field) -> dict[str, domain.Field]:
     return {one.name: one for one in every}
 
 
@@ -201,7 +191,7 @@ def _exhibits(
     planned: Expected | None,
     forecast: Expected | None,
     names: Mapping[int, str],
-) -> dict[str, tuple[Part, ...]]:
+) -> dict[str, tuple[domain.Part, ...]]:
     return {
         "operating": (operations.operating(found, planned, forecast),),
         "investments": (accounts.investments(found),),
@@ -219,7 +209,7 @@ def _faults(
     tables: Sequence[Table],
     signed: Sequence[Table],
     names: Mapping[int, str],
-) -> Iterator[Fault]:
+) -> Iterator[domain.Fault]:
     year = outcome.year
     yield from checks.added(tables)
     if waiting := books.waiting(session, year):
@@ -260,20 +250,20 @@ def _paid_until(*, year: int, last: date) -> db.Statement:
 
 def _lacks(
     session: Session, year: int, found: Books | None, planned: Expected | None, *, whole: bool
-) -> Iterator[Lack]:
+) -> Iterator[domain.Lack]:
     if found is None and (waiting := books.waiting(session, year)):
-        yield Lack(f"En fil för {year} är inläst, men den används inte ännu.", waiting.place)
+        yield domain.Lack(f"En fil för {year} är inläst, men den används inte ännu.", waiting.place)
     elif found is None:
         part = "hela" if whole else "en del av"
-        yield Lack(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
+        yield domain.Lack(f"Bokföringen för {part} {year} är inte inläst.", "/bokforing")
     if planned is None:
         why = "att jämföra med" if whole else "att jämföra med och göra en prognos av"
         text = f"Det finns ingen fastställd budget för {year} {why}."
-        yield Lack(text, f"/budget/{year}", stops=False)
+        yield domain.Lack(text, f"/budget/{year}", stops=False)
     if found and found.before is None:
         what = "resultaträkningens jämförelsetal" if found.now.opening else "jämförelsetalen"
         text = f"Bokföringen för {year - 1} saknas, så {what} är tomma."
-        yield Lack(text, "/bokforing", stops=False)
+        yield domain.Lack(text, "/bokforing", stops=False)
 
 
 def _participation(session: Session, year: int) -> Participation:
@@ -305,10 +295,10 @@ def _participation(session: Session, year: int) -> Participation:
     return Participation(year, initiatives, said.results, said.summary, said.outside, before)
 
 
-def _plan(session: Session, year: int) -> Statements:
+def _plan(session: Session, year: int) -> domain.Statements:
     """Return the newest version of a budget, which is the one that a plan would adopt."""
     plan = budget.plan(session, year, newest=True)
-    exhibits: dict[str, tuple[Part, ...]] = {}
+    exhibits: dict[str, tuple[domain.Part, ...]] = {}
     lacks, ore = [], {}
     if plan:
         years = [_expected(plan, one) for one in plan.years]
@@ -320,14 +310,16 @@ def _plan(session: Session, year: int) -> Statements:
         ore = years[0].operations(plan.lines)
         if left := equity(session, plan):
             exhibits["budget"] += (left.words,)
-            lacks += [Lack(left.warning, f"/budget/{year}", stops=False)] if left.warning else []
+            lacks += (
+                [domain.Lack(left.warning, f"/budget/{year}", stops=False)] if left.warning else []
+            )
     else:
-        lacks.append(Lack(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
+        lacks.append(domain.Lack(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
     if contributions := budget.contributions_table(session, year):
         exhibits["contributions"] = (contributions,)
     else:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
-        lacks.append(Lack(text, f"/bidrag/{year}", stops=False))
+        lacks.append(domain.Lack(text, f"/bidrag/{year}", stops=False))
     named = _by_name(*fields.of_year(year), *fields.expected("Budget", ore))
-    made = Statements(Kind.PLAN, year, exhibits, named, lacks=tuple(lacks))
+    made = domain.Statements(domain.Kind.PLAN, year, exhibits, named, lacks=tuple(lacks))
     return replace(made, faults=tuple(checks.added(made.tables)))

@@ -7,8 +7,7 @@ from typing import Any
 
 from app.association.domain.charter import Letterhead, letterhead
 from app.kernel.spreadsheets import Row
-from app.surveys.domain import Group, Question
-from app.surveys.domain.pasting import SHEETS_WORD
+from app.surveys.domain import Group, Question, pasting
 from app.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice
 
 _LINE = 85  # characters; a line that breaks would put the best answer under the worst
@@ -68,7 +67,7 @@ def form_context(
 
 def counting_rows(questions: Sequence[Question]) -> list[Row]:
     """Return a sheet to count paper forms on, as the page of a bundle reads it back."""
-    rows: list[Row] = [[SHEETS_WORD]]
+    rows: list[Row] = [[pasting.SHEETS_WORD]]
     for answers, run in groupby(enumerate(questions, 1), key=lambda one: one[1].answers):
         rows += [["Fråga", *answers], *([f"{number}. {one.text}"] for number, one in run)]
     return rows

@@ -1,7 +1,5 @@
 """Rows about what is carried to national tools: the office's order, own values and ticks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from sqlalchemy import ForeignKey, UniqueConstraint

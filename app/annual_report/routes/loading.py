@@ -5,8 +5,7 @@ from typing import Any
 from flask import Blueprint, abort, url_for
 
 from app.annual_report import queries
-from app.annual_report.domain import DocumentState, Kind
-from app.annual_report.domain.life import KIND_PATHS
+from app.annual_report.domain import DocumentState, Kind, life
 from app.annual_report.models import YearDocument
 from app.kernel import db
 from app.kernel.actor import Permission
@@ -17,9 +16,9 @@ pages = Blueprint("annual_report", __name__)
 
 BOTH = ["GET", "POST"]
 YEAR = "<int(min=2000, max=2100):year>"
-NAME = f"<any({', '.join(KIND_PATHS.values())}):name>"
+NAME = f"<any({', '.join(life.KIND_PATHS.values())}):name>"
 ONE = f"/aret/{YEAR}/{NAME}"
-_KINDS = {name: kind for kind, name in KIND_PATHS.items()}
+_KINDS = {name: kind for kind, name in life.KIND_PATHS.items()}
 
 
 def kind_of(name: str) -> Kind:
@@ -42,7 +41,7 @@ def only_in(found: YearDocument, *states: DocumentState) -> YearDocument:
 
 
 def _at(found: YearDocument) -> dict[str, Any]:
-    return {"year": found.year, "name": KIND_PATHS[found.kind]}
+    return {"year": found.year, "name": life.KIND_PATHS[found.kind]}
 
 
 @pages.app_template_global("year_document_url")

@@ -1,12 +1,7 @@
 """Everything that can be done with the documents of the year."""
 
 from app.annual_report.services.adopting import freeze, place, reopen, state_decision
-from app.annual_report.services.auditing import (
-    Answer,
-    note_discharge,
-    remove_discharge,
-    take_audit,
-)
+from app.annual_report.services.auditing import Answer, note_discharge, remove_discharge, take_audit
 from app.annual_report.services.drafts import changed_since, draft_of, paper_of
 from app.annual_report.services.recording import Upload
 from app.annual_report.services.replacing import begin_correction

@@ -3,8 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from app.applications.domain import tailoring
-from app.applications.domain.agreeing import USUAL_TERMS
+from app.applications.domain import agreeing, tailoring
 from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, Section, Sort
 from app.applications.domain.tailoring import Ask, Form, OwnQuestion, Place, Rhythm, Start
 from app.kernel.errors import DomainError
@@ -107,7 +106,7 @@ def answers_about_parts(form: Form) -> dict[str, object]:
         "parts": [key for key in free if key not in form.left_out],
         "categories": "\n".join(form.categories or COST_CATEGORIES.values()),
         "reports": str(form.reports),
-        "terms": form.terms or USUAL_TERMS,
+        "terms": form.terms or agreeing.USUAL_TERMS,
     }
 
 
@@ -122,7 +121,7 @@ def with_parts(form: Form, answers: Answers) -> Form:
         form,
         left_out=frozenset(free) - set(answers.get("parts") or ()),
         categories=() if categories == tuple(COST_CATEGORIES.values()) else categories,
-        terms="" if terms == USUAL_TERMS else terms,
+        terms="" if terms == agreeing.USUAL_TERMS else terms,
         reports=Rhythm(answers.get("reports") or Rhythm.HALF_YEAR),
     )
 

@@ -7,8 +7,7 @@ from enum import StrEnum
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from app.applications.domain import states
-from app.applications.domain.changing import title_of
+from app.applications.domain import changing, states
 from app.applications.domain.states import ENDED, PENDING, applicants_word
 from app.kernel.spreadsheets import Cell, Ore
 
@@ -111,7 +110,7 @@ class Listed(NamedTuple):
     @property
     def title(self) -> str:
         """Return its name, with what a change is about."""
-        return title_of(self.name, self.topic)
+        return changing.title_of(self.name, self.topic)
 
     @property
     def word(self) -> str:

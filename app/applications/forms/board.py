@@ -17,9 +17,8 @@ from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_w
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.granting import AppliedLine, Cell, Ruling
 from app.applications.forms.applying import NumbersForm
-from app.kernel import forms
+from app.kernel import forms, ui
 from app.kernel.errors import sentence
-from app.kernel.ui import short_date
 from app.registry.domain import MeetingAhead
 
 _TEXT = 4000
@@ -160,7 +159,7 @@ class AgendaForm(forms.Form):
         """Let these meetings be chosen, the nearest one first."""
         found = list(meetings)
         self.meeting_id.choices = {
-            str(one.meeting_id): f"{one.body_name} {short_date(one.held_on)}" for one in found
+            str(one.meeting_id): f"{one.body_name} {ui.short_date(one.held_on)}" for one in found
         }
         if not self.is_submitted() and found:
             self.meeting_id.data = found[0].meeting_id

@@ -8,12 +8,8 @@ from typing import Any
 from sqlalchemy import BigInteger, Select, cast, func, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import (
-    PENDING,
-    ApplicationState,
-    Stage,
-    granting,
-)
+from app.applications import domain
+from app.applications.domain import ApplicationState, Stage, granting
 from app.applications.domain.calls import FrameFacts, FrameYear, frame_years
 from app.applications.domain.changing import Line
 from app.applications.domain.granting import Ruling
@@ -139,7 +135,7 @@ def frame_facts(
     A sixth asks for what is reserved for the application on the page.
     """
     reserved = _reserved(session)
-    here = application is not None and application.state in PENDING and ruling is not None
+    here = application is not None and application.state in domain.PENDING and ruling is not None
     reserved_here = here and application is not None and application.reserved
     return FrameFacts(
         frames={one.year: one.ore for one in frames(session)},
@@ -168,7 +164,7 @@ def _reserved(session: Session) -> dict[bool, dict[int, int]]:
     rows = session.execute(
         _applied()
         .add_columns(on_agenda)
-        .where(Application.state.in_([*PENDING, ApplicationState.ON_AGENDA]))
+        .where(Application.state.in_([*domain.PENDING, ApplicationState.ON_AGENDA]))
         .group_by(on_agenda)
     )
     found: dict[bool, dict[int, int]] = {True: {}, False: {}}

@@ -6,14 +6,9 @@ from typing import Any
 from sqlalchemy import extract, func, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import (
-    states,
-)
+from app.applications.domain import states
 from app.applications.domain.open_data import Granted
-from app.applications.models import (
-    Application,
-    Submission,
-)
+from app.applications.models import Application, Submission
 from app.kernel import finding
 from app.registry.models import Case
 

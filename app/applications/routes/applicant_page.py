@@ -8,15 +8,8 @@ from typing import Any
 from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.applications import queries
-from app.applications.domain import (
-    PART_WORDS,
-    Access,
-    AgreementState,
-    ApplicationState,
-    Outcome,
-    journey,
-)
+from app.applications import domain, queries
+from app.applications.domain import Access, AgreementState, ApplicationState, Outcome, journey
 from app.applications.domain.checking import SectionState, hindering, is_late, section_states
 from app.applications.domain.completing import titles
 from app.applications.domain.journey import Act, NextStep, Seen, Step
@@ -265,7 +258,7 @@ def question_rows(session: Session, application_id: int) -> list[dict[str, str]]
 def people(session: Session, application_id: int) -> list[dict[str, str]]:
     """Return those on the applicant's side, as the component ``people`` wants them."""
     return [
-        {"name": name, "note": PART_WORDS[part]}
+        {"name": name, "note": domain.PART_WORDS[part]}
         for name, part in whole.writers(session, application_id)
     ]
 

@@ -24,8 +24,7 @@ from app.applications.forms.section import SectionForm, form_of, packed
 from app.applications.models import Application, ApplicationSection
 from app.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import applicant, changing
-from app.applications.routes import loading
-from app.applications.routes.applying import remarks_on
+from app.applications.routes import applying, loading
 from app.applications.services.drafting import names_place
 from app.applications.services.submitting import lacks_of
 from app.documents import services as documents
@@ -74,7 +73,7 @@ class Parts:
             "application": self.application,
             "parts": self,
             "items": [self._item(one, current=one == key) for one in self.titles],
-            "remarks": remarks_on(self.application.id, key),
+            "remarks": applying.remarks_on(self.application.id, key),
             "asked": self.asked.get(key, ""),
             "previous": self._link(keys[at - 1]),
             "following": self._link(keys[at + 1]),

@@ -14,8 +14,7 @@ from app.applications.forms.applying import PaperForm, SubmitForm, WithdrawForm
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import changing, deciding
-from app.applications.routes import loading
-from app.applications.routes.applicant_page import draft_of, too_late
+from app.applications.routes import applicant_page, loading
 from app.applications.services import submitting as services
 from app.documents.domain import DOCX
 from app.kernel import db
@@ -38,7 +37,7 @@ def check(application_id: int) -> Answer:
     """List what is missing and what is pointed out, page by page."""
     session = db.session()
     application, access = _writable(application_id)
-    found = draft_of(session, application)
+    found = applicant_page.draft_of(session, application)
     may_write = acting().may(WRITE_APPLICATION, access)
     known = completing.titles(application.form)
     return render_template(
@@ -115,14 +114,14 @@ def submit(application_id: int) -> Answer:
         **_on_paper(form),
     ):
         return loading.see_page("applications.receipt", application_id)
-    found = draft_of(session, application)
+    found = applicant_page.draft_of(session, application)
     return form.rendered(
         "applications/submit.html",
         application=application,
         hinders=[_lack(application_id, one) for one in found.hinders],
         warnings=[_lack(application_id, one) for one in found.lacks if one.level == "warning"],
         comparison=changing.comparison(session, application),
-        late=not application.on_paper and too_late(application),
+        late=not application.on_paper and applicant_page.too_late(application),
         way=states.way_ahead(services.promised(session, application, if_sent_now=True)),
     )
 

@@ -4,11 +4,10 @@ from datetime import date
 
 from flask import flash
 
-from app.applications import policies
+from app.applications import notifications, policies
 from app.applications.domain import Access, differences
 from app.applications.forms.talking import AnswerForm, QuestionForm
 from app.applications.models import Application
-from app.applications.notifications import letter_place
 from app.applications.queries import talking as queries
 from app.applications.routes.loading import ONE, opened, pages, see_page
 from app.applications.services import talking as services
@@ -33,7 +32,7 @@ def questions(application_id: int) -> Answer:
     else:
         form.wanted_until.description = _about(day)
     if form.validate_on_submit() and form.does(
-        form.explaining(letter_place(found), services.ask),
+        form.explaining(notifications.letter_place(found), services.ask),
         actor=acting(),
         application_id=application_id,
         text=form.text.data or "",
@@ -77,7 +76,7 @@ def question(application_id: int, question_id: int) -> Answer:
     if day is None:
         del form.given_until
     if form.validate_on_submit() and form.does(
-        form.explaining(letter_place(found), services.answer),
+        form.explaining(notifications.letter_place(found), services.answer),
         actor=acting(),
         application_id=application_id,
         question_id=question_id,

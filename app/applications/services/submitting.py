@@ -14,14 +14,10 @@ from app.applications.domain.refusals import Lack, error
 from app.applications.domain.states import UNDECIDED, receipt_sentences, written_day, written_moment
 from app.applications.domain.tailoring import Start, attachments
 from app.applications.models import Application, ApplicationFile, Submission
-from app.applications.queries import applicant
+from app.applications.queries import applicant, preparing, whole
 from app.applications.queries.changing import in_force, obstacle_to_sending
-from app.applications.queries.preparing import open_preparation
-from app.applications.queries.whole import board_day, group_and_day, open_request
-from app.applications.services import recording
-from app.applications.services.opinions import leave_meeting
+from app.applications.services import opinions, recording, talking
 from app.applications.services.preparing import call_off
-from app.applications.services.talking import register_earlier
 from app.documents import kinds
 from app.documents import services as documents
 from app.documents.services import RenderedFile
@@ -145,7 +141,7 @@ def promised(
         return domain.Promise()
     if application.form.start is Start.IDEA:  # the office reads it; it comes to no decision
         return domain.Promise()
-    body, day = group_and_day(session, application.id) or ("", None)
+    body, day = whole.group_and_day(session, application.id) or ("", None)
     return domain.Promise(
         prepared_by=body,
         prepared_on=day,
@@ -157,11 +153,11 @@ def promised(
 
 def _board(session: Session, application: Application, prepared_on: date | None) -> date | None:
     if application.state is domain.ApplicationState.ON_AGENDA:
-        return board_day(session, application.id)
+        return whole.board_day(session, application.id)
     today = clock.today()
     came = application.submitted_at
     first = checking.ready_from(clock.day_of(came)) if came else checking.ready_from(today)
-    waited_for = open_request(session, application.id)
+    waited_for = whole.open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
     answers = registry.meetings_ahead(session, earliest)
     days = [one.held_on for answer in answers for one in answer if one.held_on >= earliest]
@@ -222,7 +218,7 @@ def submit(
     made = freeze(session, actor=actor, application=application)
     scanned = [_keep_scan(session, actor, application, scan)] if scan and not is_whole else []
     register_sending(session, actor, application, made, heading, also=scanned, dated=came_on)
-    register_earlier(session, application)
+    talking.register_earlier(session, application)
     sentence = "skickade in ansökan" + (", efter sista dagen" if reason else "")
     recording.advance(
         session, actor, application, domain.ApplicationEvent.SUBMIT, sentence, reason=reason
@@ -376,7 +372,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
     application = applicant.application_for_update(session, application_id)
     reason = reason.strip()
     _leave_agenda(session, actor, application)
-    if asked := open_request(session, application.id):
+    if asked := whole.open_request(session, application.id):
         sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         recording.advance_request(session, actor, asked, domain.CompletionEvent.WITHDRAW, sentence)
     event = domain.ApplicationEvent.WITHDRAW
@@ -394,15 +390,15 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         f"{actor.name} har återtagit ansökan. Den behandlas inte längre.",
     )
     recording.news(session, actor, application, f"Ansökan {application.name} är återtagen")
-    if preparation := open_preparation(session, application.id):
+    if preparation := preparing.open_preparation(session, application.id):
         call_off(session, application=application, preparation=preparation)
-        leave_meeting(preparation)
+        opinions.leave_meeting(preparation)
 
 
 def _leave_agenda(session: Session, actor: Actor, application: Application) -> None:
     if application.state is not domain.ApplicationState.ON_AGENDA or application.case_id is None:
         return
-    day = board_day(session, application.id)
+    day = whole.board_day(session, application.id)
     if day is None:
         return
     if day <= clock.today():

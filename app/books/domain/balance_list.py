@@ -13,9 +13,8 @@ from dateutil.relativedelta import relativedelta
 from app.books.domain.checks import Standing, standing
 from app.books.domain.ledger import Balances, Ledger, is_balance, object_key
 from app.books.domain.outcome import is_year_end
-from app.kernel import reading
+from app.kernel import reading, texts
 from app.kernel.errors import DomainError
-from app.kernel.texts import folded
 from app.kernel.words import listed
 
 Rows = Sequence[Sequence[str]]
@@ -135,7 +134,7 @@ def _at(row: Sequence[str], place: int | None) -> str:
 
 def _ore(cell: str) -> int:
     """Read "1 052 648,10-", "−1 052 648,10" and "(1 052 648,10)" alike."""
-    text = " ".join(folded(cell).lower().split()).removesuffix(" d")
+    text = " ".join(texts.folded(cell).lower().split()).removesuffix(" d")
     if text in ("", "-"):
         return 0
     credit = _CREDIT.fullmatch(text)
@@ -160,7 +159,7 @@ class _Entry:
 
 
 def _entry(number: int, row: Sequence[str], columns: _Columns) -> _Entry | None:
-    found = _ACCOUNT.fullmatch(folded(_at(row, columns.account)))
+    found = _ACCOUNT.fullmatch(texts.folded(_at(row, columns.account)))
     if found is None:
         return None
     account, beside = re.sub("[ .,]", "", found[1]), _at(row, columns.account + 1)
@@ -242,7 +241,7 @@ def read(sheets: Sequence[tuple[str, Rows]]) -> Ledger:
 def _read_title(ledger: Ledger, above: list[str]) -> None:
     cells = [cell for row in above for cell in row.split(" | ")]
     ledger.company = next((cell for cell in cells if "förbund" in cell.lower()), "")
-    text = " | ".join(map(folded, cells))
+    text = " | ".join(map(texts.folded, cells))
     ledger.organisation_number = next(iter(_NUMBER.findall(text)), "")
     ledger.made_on = next(_days(" ".join(_PRINTED.findall(text))), None)
     text = _PRINTED.sub("", _NUMBER.sub("", text))

@@ -6,12 +6,10 @@ from typing import Any
 
 from flask import flash, render_template, url_for
 
-from app.books import forms, queries, services
-from app.books.domain import CHART_WORDS, SENTENCES, WAITING, BookState, checks, showing
-from app.books.domain.outcome import period_words
+from app.books import forms, queries, routes, services
+from app.books.domain import CHART_WORDS, SENTENCES, WAITING, BookState, checks, outcome, showing
 from app.books.models import Book
 from app.books.policies import FETCH_FILE, KEEP_BOOKS, SEE_BOOKS
-from app.books.routes import pages
 from app.documents.domain import MAX_UPLOAD
 from app.kernel import db, history
 from app.kernel.authz import acting, requires
@@ -22,14 +20,14 @@ _FILE = "/filer/<int:book_id>"
 _TOO_LARGE = SENTENCES["books.too_large"]
 
 
-@pages.get("")
+@routes.pages.get("")
 @requires(SEE_BOOKS)
 def index() -> Answer:
     """List the files, and offer the office to read in one more."""
     return _index(forms.FileForm())
 
 
-@pages.post("")
+@routes.pages.post("")
 @requires(KEEP_BOOKS)
 @says_when_too_large(_TOO_LARGE)
 def bring() -> Answer:
@@ -66,7 +64,7 @@ def _index(form: forms.FileForm) -> Answer:
 def _listed(book: Book, href: str) -> dict[str, str]:
     return {
         "href": href,
-        "text": period_words(book.ends_on) if book.ends_on else "År inte angivet",
+        "text": outcome.period_words(book.ends_on) if book.ends_on else "År inte angivet",
         "note": f"{book.filename}, inläst {day_words(book.read_on)} av {book.read_by}",
         "kind": book.tag[0],
         "state": book.tag[1] if book.state in WAITING else "",  # the heading says it of the others
@@ -79,7 +77,7 @@ def _onwards(book: Book) -> Answer:
     return see_other(step, book_id=book.id)
 
 
-@pages.route(f"{_FILE}/period", methods=["GET", "POST"])
+@routes.pages.route(f"{_FILE}/period", methods=["GET", "POST"])
 @requires(KEEP_BOOKS)
 def period(book_id: int) -> Answer:
     """Ask whether these are the association's books, and how far they reach."""
@@ -103,7 +101,7 @@ def _version(form: forms.ActForm) -> int:
     return form.version.data or 0
 
 
-@pages.route(f"{_FILE}/konton", methods=["GET", "POST"])
+@routes.pages.route(f"{_FILE}/konton", methods=["GET", "POST"])
 @requires(KEEP_BOOKS)
 def place(book_id: int) -> Answer:
     """Ask where the new accounts and objects belong, and let the others be moved."""
@@ -135,7 +133,7 @@ def place(book_id: int) -> Answer:
     return form.rendered("books/place.html", book=book, exact=showing.exact)
 
 
-@pages.get(_FILE)
+@routes.pages.get(_FILE)
 @requires(SEE_BOOKS)
 def show(book_id: int) -> Answer:
     """Show what a file gives, before it is used and after."""
@@ -159,7 +157,7 @@ def show(book_id: int) -> Answer:
     )
 
 
-@pages.get(f"{_FILE}/fil")
+@routes.pages.get(f"{_FILE}/fil")
 @requires(FETCH_FILE)
 def original(book_id: int) -> Answer:
     """Give the file as it came."""
@@ -175,7 +173,7 @@ def _did(act: Callable[..., Any], book_id: int) -> Book:
     return book
 
 
-@pages.post(f"{_FILE}/anvand")
+@routes.pages.post(f"{_FILE}/anvand")
 @requires(KEEP_BOOKS)
 def use(book_id: int) -> Answer:
     """Take a book into use."""
@@ -184,7 +182,7 @@ def use(book_id: int) -> Answer:
     return see_done(f"{capfirst(book.called)} används nu.", ".year", year=day.year, till=day)
 
 
-@pages.post(f"{_FILE}/sluta-anvanda")
+@routes.pages.post(f"{_FILE}/sluta-anvanda")
 @requires(KEEP_BOOKS)
 def withdraw(book_id: int) -> Answer:
     """Take a book out of use."""
@@ -192,7 +190,7 @@ def withdraw(book_id: int) -> Answer:
     return see_done("Filen används inte längre.", ".show", book_id=book_id)
 
 
-@pages.post(f"{_FILE}/gallra")
+@routes.pages.post(f"{_FILE}/gallra")
 @requires(KEEP_BOOKS)
 def forget(book_id: int) -> Answer:
     """Remove the file itself, and keep its balances."""
@@ -200,7 +198,7 @@ def forget(book_id: int) -> Answer:
     return see_done("Själva filen är gallrad. Saldona finns kvar.", ".show", book_id=book_id)
 
 
-@pages.post(f"{_FILE}/ta-bort")
+@routes.pages.post(f"{_FILE}/ta-bort")
 @requires(KEEP_BOOKS)
 def remove(book_id: int) -> Answer:
     """Remove a file that is not used."""

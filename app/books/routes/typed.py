@@ -2,12 +2,11 @@
 
 from flask import render_template
 
-from app.books import forms, queries, services
+from app.books import forms, queries, routes, services
 from app.books.domain.checks import FIRST_YEAR
 from app.books.domain.lines import NOTES, SECTION_WORDS, Section
 from app.books.domain.showing import printed
 from app.books.policies import KEEP_BOOKS, SEE_BOOKS
-from app.books.routes import pages
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
@@ -16,7 +15,7 @@ from app.kernel.web import Answer, see_done
 _OVERVIEW = 5  # years
 
 
-@pages.route("/egna-rader", methods=["GET", "POST"])
+@routes.pages.route("/egna-rader", methods=["GET", "POST"])
 @requires(KEEP_BOOKS)
 def own_lines() -> Answer:
     """List the association's own lines, and add one."""
@@ -32,7 +31,7 @@ def own_lines() -> Answer:
     return form.rendered("books/own_lines.html", rows=rows, notes=NOTES, sections=SECTION_WORDS)
 
 
-@pages.route("/egna-rader/<int:line_id>", methods=["GET", "POST"])
+@routes.pages.route("/egna-rader/<int:line_id>", methods=["GET", "POST"])
 @requires(KEEP_BOOKS)
 def own_line(line_id: int) -> Answer:
     """Give an own line another name."""
@@ -45,7 +44,7 @@ def own_line(line_id: int) -> Answer:
     return form.rendered("books/own_line.html", row=row)
 
 
-@pages.post("/egna-rader/<int:line_id>/ta-bort")
+@routes.pages.post("/egna-rader/<int:line_id>/ta-bort")
 @requires(KEEP_BOOKS)
 def remove_line(line_id: int) -> Answer:
     """Remove an own line on which nothing stands."""
@@ -54,7 +53,7 @@ def remove_line(line_id: int) -> Answer:
     return see_done("Raden är borttagen.", ".own_lines")
 
 
-@pages.get("/nyckeltal")
+@routes.pages.get("/nyckeltal")
 @requires(SEE_BOOKS)
 def key_figures() -> Answer:
     """List the years that an overview may reach back to."""
@@ -67,7 +66,7 @@ def key_figures() -> Answer:
     )
 
 
-@pages.route("/nyckeltal/<int:year>", methods=["GET", "POST"])
+@routes.pages.route("/nyckeltal/<int:year>", methods=["GET", "POST"])
 @requires(KEEP_BOOKS)
 def type_year(year: int) -> Answer:
     """Type a year's key figures; of a year with books only the employees."""

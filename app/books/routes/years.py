@@ -6,12 +6,11 @@ from typing import Any
 
 from flask import render_template, request, url_for
 
-from app.books import queries
+from app.books import queries, routes
 from app.books.domain import showing
 from app.books.domain.lines import EQUITY_BROUGHT, SECTION_WORDS, Section
 from app.books.domain.outcome import Outcome, Post, period_words
 from app.books.policies import SEE_BOOKS
-from app.books.routes import pages
 from app.figures.domain.exhibits import Table
 from app.figures.services import as_workbook
 from app.kernel import db, spreadsheets
@@ -58,7 +57,7 @@ def _tables(shown: _Shown, names: queries.PlaceNames) -> list[Table]:
     return [*tables, *filter(None, [initiatives])]
 
 
-@pages.get(_YEAR)
+@routes.pages.get(_YEAR)
 @requires(SEE_BOOKS)
 def year(year: int) -> Answer:
     """Show the year line by line; ``till`` picks one of its part-year books."""
@@ -88,7 +87,7 @@ def year(year: int) -> Answer:
     )
 
 
-@pages.get(f"{_YEAR}/bokforing.xlsx")
+@routes.pages.get(f"{_YEAR}/bokforing.xlsx")
 @requires(SEE_BOOKS)
 def workbook(year: int) -> Answer:
     """Give the year's tables, and every account with its place."""
@@ -101,7 +100,7 @@ def workbook(year: int) -> Answer:
     )
 
 
-@pages.get(f"{_YEAR}/rader/<key>")
+@routes.pages.get(f"{_YEAR}/rader/<key>")
 @requires(SEE_BOOKS)
 def line(year: int, key: str) -> Answer:
     """Show the accounts behind a line, or behind all lines of a section."""
@@ -120,7 +119,7 @@ def line(year: int, key: str) -> Answer:
     )
 
 
-@pages.get(f"{_YEAR}/insatser/<int:initiative_id>")
+@routes.pages.get(f"{_YEAR}/insatser/<int:initiative_id>")
 @requires(SEE_BOOKS)
 def initiative(year: int, initiative_id: int) -> Answer:
     """Show the accounts behind what is booked on an initiative."""

@@ -4,8 +4,6 @@ Every amount is the sum of posts, and every post stands in one row and one colum
 counted once, and the page behind a cell lists exactly what it was made of.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date
@@ -13,19 +11,8 @@ from enum import StrEnum
 
 from app.books.domain.lines import RESULTS, Line, Section
 from app.books.domain.outcome import whole_kronor
-from app.budget.domain import amount
-from app.budget.domain.plan import (
-    FRAME_LINES,
-    GROUP_WORDS,
-    LUMP,
-    Group,
-    Item,
-    are_alike,
-    group_of,
-    in_order,
-    is_contribution,
-    shown_sign,
-)
+from app.budget.domain import amount, plan
+from app.budget.domain.plan import Group, Item
 from app.figures.domain.exhibits import Cell, Row, Table, Weight
 from app.figures.domain.showing import percent
 from app.kernel.money import HARD_SPACE, kronor
@@ -98,15 +85,15 @@ def _entries(posts: Iterable[Post], lines: Mapping[str, Line]) -> list[Entry]:
     found: dict[Item, Entry] = {}
     rows: dict[Item, Item] = {}
     every = sorted(posts, key=lambda one: not one.item.initiative_id)
-    lumped = any(one.item.line == LUMP for one in every)  # then no source is parted by member
+    lumped = any(one.item.line == plan.LUMP for one in every)  # then no source is parted by member
     for post in every:
-        line = LUMP if lumped and is_contribution(post.item.line) else post.item.line
-        item = post.item if line in FRAME_LINES else Item(line)
+        line = plan.LUMP if lumped and plan.is_contribution(post.item.line) else post.item.line
+        item = post.item if line in plan.FRAME_LINES else Item(line)
         if item not in rows:
             rows[item] = next((one for one in found if one.is_same(item)), item)
         row = rows[item]
         found.setdefault(row, Entry(row, lines[row.line], row.label(lines))).posts.append(post)
-    return [found[item] for item in in_order(found, lines)]
+    return [found[item] for item in plan.in_order(found, lines)]
 
 
 def _expected(entry: Entry) -> tuple[int, str]:
@@ -117,9 +104,9 @@ def _expected(entry: Entry) -> tuple[int, str]:
     if granted is not None and said and said[-1].ore < granted:
         return said[-1].ore, f"Huvudmannens besked: {said[-1].text}"
     if granted is not None:
-        why = "beslutade bidraget" if is_contribution(entry.line.key) else "beviljade"
+        why = "beslutade bidraget" if plan.is_contribution(entry.line.key) else "beviljade"
         return granted, f"Hela det {why}"
-    if entry.line.key in FRAME_LINES and not entry.item.name:
+    if entry.line.key in plan.FRAME_LINES and not entry.item.name:
         return 0, "Det som inte är fördelat räknas in först när det beviljas"
     return entry.sum(Column.BUDGET) or 0, "Budgeten"
 
@@ -155,7 +142,7 @@ def _counted_twice(
 
     Such initiatives stand in ``column`` with what they have in ``counted``: the same kronor.
     """
-    frame = [one for one in entries if one.line.key in FRAME_LINES]
+    frame = [one for one in entries if one.line.key in plan.FRAME_LINES]
     unbooked = sum(
         one.sum(counted) or 0 for one in frame if one.item.name and not one.of(Column.BOOKED)
     )
@@ -232,7 +219,7 @@ class Outlook:
             if one.item.is_planned and one.of(Column.BUDGET) and not one.is_real
         ]
         others = self.unbudgeted
-        return [(one, name) for one in alone for name in others if are_alike(one.label, name)]
+        return [(one, name) for one in alone for name in others if plan.are_alike(one.label, name)]
 
     def by_line(self, column: Column = Column.FORECAST) -> dict[str, int]:
         """Return a column by the key of the line."""
@@ -258,8 +245,10 @@ class Outlook:
     def rows(self) -> list[Sum]:
         """Return the rows of the table, headings and sums among them."""
         found: list[Sum] = []
-        for group, heading in GROUP_WORDS.items():
-            own = [(e, shown_sign(e.line)) for e in self.entries if group_of(e.line) is group]
+        for group, heading in plan.GROUP_WORDS.items():
+            own = [
+                (e, plan.shown_sign(e.line)) for e in self.entries if plan.group_of(e.line) is group
+            ]
             if own:
                 found.append(Sum(f"{group}-rubrik", heading, (), Weight.HEADING))
                 found += [Sum(e.item.key, e.label, [(e, sign)], Weight.PLAIN) for e, sign in own]
@@ -327,7 +316,7 @@ def outlook(
     """Return a year's rows with forecast and remainder; no remainder without a budget."""
     entries = _entries(posts, lines)
     closed = booked_to == date(year, 12, 31)
-    receipts = any(one.of(Column.PAID) for one in entries if is_contribution(one.line.key))
+    receipts = any(one.of(Column.PAID) for one in entries if plan.is_contribution(one.line.key))
     for entry in entries:
         left = _left(entry, receipts=receipts) if budget else ()
         entry.posts += [_forecast(entry, closed=closed), *left]

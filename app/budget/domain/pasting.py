@@ -1,16 +1,13 @@
 """A budget as it is copied from a spreadsheet: names first, then a column for each year. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from itertools import dropwhile
 
-from app.books.domain import charts
+from app.books.domain import charts, outcome
 from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Line, Section
-from app.books.domain.outcome import whole_kronor
 from app.budget.domain.plan import (
     FRAME_LINES,
     LUMP,
@@ -64,7 +61,7 @@ def _ore(label: str, text: str, unit: str) -> int:
         ore = reading.ore(f"{text} {unit}" if unit and not _LETTER.search(text) else text)
     except reading.UnreadableError as error:
         raise DomainError("budget.paste_amount", field="pasted", row=label, why=error) from None
-    return whole_kronor(ore) * 100
+    return outcome.whole_kronor(ore) * 100
 
 
 @dataclass(slots=True)

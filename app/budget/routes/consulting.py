@@ -1,17 +1,14 @@
 """Pages of medlemssamråd: the office's, and the one that a member's link opens."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import timedelta
 
 from flask import Blueprint, render_template, request
 
-from app.budget import documents, forms, queries
+from app.budget import documents, forms, queries, routes
 from app.budget.domain.consulting import STANCE_WORDS, summary
 from app.budget.models import Consultation, MemberView
 from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
-from app.budget.routes import BOTH, press
 from app.budget.services import consulting
 from app.documents.domain import DOCX
 from app.figures.services import as_word
@@ -104,7 +101,7 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 def act(year: int) -> Answer:
     """Close the samråd, open it again, or take it back."""
     done, service = db.required(_ACTS.get(request.form.get("do", "")))
-    press(done, service, versioned=False, found=_found(year))
+    routes.press(done, service, versioned=False, found=_found(year))
     return see_other(".year", year=year)
 
 
@@ -135,7 +132,7 @@ def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> b
     return kept
 
 
-@pages.route(_MEMBER, methods=BOTH)
+@pages.route(_MEMBER, methods=routes.BOTH)
 @requires(HANDLE_BUDGET)
 def type_answer(year: int, member_id: int) -> Answer:
     """Enter an answer that came by letter, or at a meeting."""
@@ -146,7 +143,7 @@ def type_answer(year: int, member_id: int) -> Answer:
     return form.rendered("budget/type_answer.html", year=year, view=view)
 
 
-@pages.route(f"{_MEMBER}/lank", methods=BOTH)
+@pages.route(f"{_MEMBER}/lank", methods=routes.BOTH)
 @requires(HANDLE_BUDGET)
 def send_again(year: int, member_id: int) -> Answer:
     """Mail one member a new link."""
@@ -164,7 +161,7 @@ def send_again(year: int, member_id: int) -> Answer:
     return form.rendered("budget/send_again.html", year=year, view=view)
 
 
-@pages.route("/svar/<token>", methods=BOTH)
+@pages.route("/svar/<token>", methods=routes.BOTH)
 @requires(PUBLIC)
 def by_link(token: str) -> Answer:
     """Let a member read the proposal and answer, without a login."""

@@ -1,7 +1,5 @@
 """Pages of the members' contributions: the key, the requests, and what has come."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from flask import Blueprint, render_template, request

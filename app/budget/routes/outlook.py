@@ -4,12 +4,11 @@ from dataclasses import replace
 
 from flask import Blueprint, render_template, request, url_for
 
-from app.budget import queries
+from app.budget import queries, routes
 from app.budget.domain.outlook import COLUMN_WORDS, Column
 from app.budget.forms import ForecastForm, Sent, TieForm
 from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.queries import outlook
-from app.budget.routes import as_excel, of_year
 from app.budget.services import following
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
@@ -35,7 +34,7 @@ def year(year: int) -> Answer:
 
 
 def _page(year: int) -> Answer:
-    session, around = db.session(), of_year("outlook.year", year)
+    session, around = db.session(), routes.of_year("outlook.year", year)
     money = outlook.Money.of(session, year - 1, year)
     found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
     shown = {one.item.initiative_id for one in found.entries}
@@ -126,4 +125,4 @@ def workbook(year: int) -> Answer:
     found = money.outlook(year)
     title, table = f"Budgetuppföljning {year}", found.table()
     remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
-    return as_excel(title, replace(table, caption=title, remark=remark), found.grounds)
+    return routes.as_excel(title, replace(table, caption=title, remark=remark), found.grounds)

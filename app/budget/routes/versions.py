@@ -10,23 +10,21 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.budget import documents, forms, queries
+from app.budget import documents, forms, queries, routes
 from app.budget.domain import pasting, weighing
 from app.budget.domain import plan as rules
 from app.budget.domain.plan import BudgetState, Plan
 from app.budget.models import Budget
 from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.queries import outlook
-from app.budget.routes import BOTH, as_excel, of_year, press
 from app.budget.services import adopting, drafting
 from app.documents.domain import DOCX
 from app.figures.services import as_word
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, texts
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.money import kronor
-from app.kernel.texts import clean
 from app.kernel.web import Answer, download, see_done, see_other
 from app.kernel.words import counted, day_words
 from app.registry import services as registry
@@ -72,7 +70,7 @@ def _seen(year: int) -> int:
 
 
 def _page(year: int, row: Budget | None = None) -> Answer:
-    session, around = db.session(), of_year("budget.year", year)
+    session, around = db.session(), routes.of_year("budget.year", year)
     every, found = queries.versions(session, year), queries.budget_year(session, year)
     if found is None or not every:
         return render_template("budget/no_budget.html", **around)
@@ -134,12 +132,12 @@ def _cautions(session: Session, plan: Plan) -> Iterator[tuple[str, str, int]]:
 def begin(year: int) -> Answer:
     """Begin a version, and go on to write it."""
     done = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
-    press(done, drafting.begin, versioned=False, year=year)
+    routes.press(done, drafting.begin, versioned=False, year=year)
     row = db.required(queries.open_version(db.session(), year))
     return see_other(".write", year=year, number=row.number)
 
 
-@pages.route(f"{_ONE}/andra", methods=BOTH)
+@pages.route(f"{_ONE}/andra", methods=routes.BOTH)
 @requires(HANDLE_BUDGET)
 def write(year: int, number: int) -> Answer:
     """Type or paste the amounts of a draft."""
@@ -161,7 +159,7 @@ def write(year: int, number: int) -> Answer:
         form.pasted.errors = []
         with form.refusals():
             text = request.form.get("pasted", "").splitlines()
-            pasted = pasting.read([list(map(clean, one.split("\t"))) for one in text], year)
+            pasted = pasting.read([list(map(texts.clean, one.split("\t"))) for one in text], year)
             form, remarks = filled(form.with_pasted(request.form, pasted), 0), pasted.remarks
             told = f"{counted(len(pasted.rows), 'En rad', 'rader')} från Excel står nu i tabellen."
     elif posted and act == "save" and form.validate_on_submit():
@@ -186,7 +184,7 @@ def write(year: int, number: int) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/styrelsen", methods=BOTH)
+@pages.route(f"{_ONE}/styrelsen", methods=routes.BOTH)
 @requires(HANDLE_BUDGET)
 def propose(year: int, number: int) -> Answer:
     """Put a version on the agenda of one of the board's meetings."""
@@ -210,7 +208,7 @@ def propose(year: int, number: int) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/beslut", methods=BOTH)
+@pages.route(f"{_ONE}/beslut", methods=routes.BOTH)
 @requires(HANDLE_BUDGET)
 def enter(year: int, number: int) -> Answer:
     """Enter a decision that was taken outside Klubba."""
@@ -243,7 +241,7 @@ _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
 def act(year: int, number: int) -> Answer:
     """Do what one of the buttons of a version says."""
     done, service = db.required(_ACTS.get(request.form.get("do", "")))
-    press(done, service, row=_version(year, number))
+    routes.press(done, service, row=_version(year, number))
     return see_other(".year", year=year)
 
 
@@ -252,7 +250,7 @@ def act(year: int, number: int) -> Answer:
 def workbook(year: int, number: int) -> Answer:
     """Give a version for Excel; it can be pasted back."""
     plan = queries.plan_of(db.session(), _version(year, number))
-    return as_excel(f"Budget {year}, version {number}", plan.table)
+    return routes.as_excel(f"Budget {year}, version {number}", plan.table)
 
 
 @pages.get(f"{_ONE}/budget.docx")

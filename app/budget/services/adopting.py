@@ -1,7 +1,5 @@
 """From a draft to the board's decision, and what follows from it: the frame, and the duty done."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from sqlalchemy.orm import Session

@@ -1,7 +1,5 @@
 """Medlemssamråd: the proposal goes out, each member answers once, the answers become an annex."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping
 from datetime import date

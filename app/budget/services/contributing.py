@@ -1,7 +1,5 @@
 """Members' contributions: shared out, requested and received."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date
 

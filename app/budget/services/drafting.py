@@ -1,7 +1,5 @@
 """A version of the budget while it is a draft: begun, written, or thrown away."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 

@@ -8,10 +8,9 @@ from app.budget.models import OwnForecast
 from app.budget.queries import outlook
 from app.budget.services.drafting import locked, log
 from app.economy.domain import refuse_personal_numbers
-from app.kernel import clock
+from app.kernel import clock, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
 
 
 def expect(
@@ -35,14 +34,14 @@ def expect(
             log(session, actor, found, "expected", f"tog bort sin prognos för {entry.label}")
         return
     if ore < (least := max(entry.sum(Column.BOOKED) or 0, 0)):
-        raise DomainError("forecast.low", field="ore", least=kronor(least))
+        raise DomainError("forecast.low", field="ore", least=money.kronor(least))
     if not why:
         raise DomainError("forecast.why", field="why")
     refuse_personal_numbers(why=why)
     if not had or (had[-1].ore, had[-1].why) != (ore, why):
         row = {"line": item.line, "name": item.name, "initiative_id": item.initiative_id}
         session.add(OwnForecast(year=year, **row, ore=ore, why=why, made_on=clock.today()))
-        did = f"bedömde att {entry.label} blir {kronor(ore)} under {year}: {why}"
+        did = f"bedömde att {entry.label} blir {money.kronor(ore)} under {year}: {why}"
         log(session, actor, found, "expected", did)
 
 

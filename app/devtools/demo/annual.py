@@ -8,16 +8,14 @@ from typing import Any
 from PIL import Image, ImageDraw
 
 from app.annual_report import queries, services
-from app.annual_report.domain import Kind
-from app.annual_report.domain.outline import ANNEXES
+from app.annual_report.domain import Kind, outline
 from app.annual_report.models import YearDocument
 from app.association import queries as association
-from app.devtools.demo import earlier_years
-from app.devtools.demo.plans import at
+from app.devtools.demo import earlier_years, plans
 from app.devtools.demo.play import ENDS, STARTS, Player
 from app.devtools.seed_minutes_play import one_page_pdf
+from app.documents import domain
 from app.documents import services as documents
-from app.documents.domain import LOGOTYPE
 from app.meetings import services as meetings
 
 YEAR = earlier_years.YEARS[-1]
@@ -35,14 +33,14 @@ def account_for_the_year(player: Player) -> None:
     if not earlier_years.are_over():
         return
     session, office = player.session, player.cast.director
-    with at(ADOPTED_ON - timedelta(days=14)):
-        documents.take_stationery(session, actor=office, files={LOGOTYPE: _logotype()})
+    with plans.at(ADOPTED_ON - timedelta(days=14)):
+        documents.take_stationery(session, actor=office, files={domain.LOGOTYPE: _logotype()})
         found = services.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {"actor": office, "document_id": found.id}
         _write(player, found, which)
         services.freeze(session, **which)
     _adopt(player, which)
-    with at(_SIGNED_ON):
+    with plans.at(_SIGNED_ON):
         board = [one.person_id for one in queries.awaited(session, found)]
         scan = _letter("Underskrifter")
         services.sign_on_paper(session, person_ids=board, day=_SIGNED_ON, scan=scan, **which)
@@ -76,12 +74,12 @@ def _write(player: Player, found: YearDocument, which: dict[str, Any]) -> None:
                 text=text,
                 **which,
             )
-    services.choose_annexes(player.session, annexes=ANNEXES[Kind.ANNUAL], **which)
+    services.choose_annexes(player.session, annexes=outline.ANNEXES[Kind.ANNUAL], **which)
 
 
 def _adopt(player: Player, which: dict[str, Any]) -> None:
     """Hold a meeting about it, as far as minutes that nobody can appeal any more."""
-    with at(ADOPTED_ON - timedelta(days=11)):
+    with plans.at(ADOPTED_ON - timedelta(days=11)):
         meeting = meetings.create_meeting(
             player.session,
             actor=player.cast.director,
@@ -94,9 +92,9 @@ def _adopt(player: Player, which: dict[str, Any]) -> None:
         )
         services.place(player.session, meeting_id=meeting.id, **which)
         player.summon(meeting)
-    with at(ADOPTED_ON, 8):
+    with plans.at(ADOPTED_ON, 8):
         player.open(meeting)
-    with at(ADOPTED_ON, 14):
+    with plans.at(ADOPTED_ON, 14):
         player.close(meeting)
     player.finish(meeting, attested_on=_SIGNED_ON - timedelta(days=2))
 
@@ -104,11 +102,11 @@ def _adopt(player: Player, which: dict[str, Any]) -> None:
 def _audit(player: Player, which: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
     members = association.members(session)
-    with at(_SIGNED_ON):
+    with plans.at(_SIGNED_ON):
         services.send(
             session, recipients=[services.Recipient(auditor.name, auditor.email)], **which
         )
-    with at(_AUDITED_ON):
+    with plans.at(_AUDITED_ON):
         services.take_audit(session, day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
         recipients = [
             services.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
@@ -117,6 +115,6 @@ def _audit(player: Player, which: dict[str, Any]) -> None:
         services.send(session, recipients=recipients, **which)
     for member in members:
         if day := _DISCHARGED.get(member.name):
-            with at(day + timedelta(days=7)):
+            with plans.at(day + timedelta(days=7)):
                 answer = services.Answer(day, granted=True, extract=_letter("Protokollsutdrag"))
                 services.note_discharge(session, member_id=member.id, answer=answer, **which)

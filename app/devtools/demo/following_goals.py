@@ -5,9 +5,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import earlier_years
+from app.devtools.demo import earlier_years, plans
 from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import at
 from app.devtools.seed_files import read, row_of
 from app.figures.domain.goals import Verdict
 from app.kernel import db, spreadsheets
@@ -44,7 +43,7 @@ def follow_goals(session: Session, cast: Cast, today: date) -> None:
     years = earlier_years.YEARS if earlier_years.are_over() else ()
     _read_scb(session, office, years or (today.year - 2, today.year - 1), today)
     for place, year in enumerate(years):
-        with at(date(year + 1, 2, 24)):
+        with plans.at(date(year + 1, 2, 24)):
             plan = _begin(session, office, year)
             _write(session, office, plan)
             for texts in _WRITTEN["examples"][:-1] if place else ():

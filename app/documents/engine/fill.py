@@ -8,8 +8,7 @@ from functools import lru_cache
 from docx.oxml import parse_xml
 from lxml import etree
 
-from app.documents.engine import package, program
-from app.documents.engine.charts import with_charts
+from app.documents.engine import charts, package, program
 from app.documents.engine.markup import Layout
 from app.documents.engine.package import Parts, Properties
 from app.documents.engine.package import name as full_name
@@ -76,7 +75,7 @@ def render(
     if run.new_lists:
         numbering = prepared.numbering.part(run.new_lists)
         changed |= dict.fromkeys(prepared.parts.named("numbering+xml"), numbering)
-    filled = with_charts(prepared.parts, changed, run.charts)
+    filled = charts.with_charts(prepared.parts, changed, run.charts)
     content = package.written(filled, properties)
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(run.gaps))
 

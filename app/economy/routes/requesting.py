@@ -8,11 +8,10 @@ from flask import Blueprint, abort, flash, request, url_for
 
 from app.documents import services as files
 from app.documents.domain import DOCX
-from app.economy import documents, domain, forms, policies, queries
+from app.economy import documents, domain, forms, policies, queries, routes
 from app.economy.domain import RequestEvent, RequestState
 from app.economy.domain.account import Account, Key, spread, unpayable
 from app.economy.models import PaymentRequest
-from app.economy.routes import approves, places, writes
 from app.economy.routes.cautions import cautions
 from app.economy.services import paying, requesting
 from app.followup import queries as followup
@@ -77,7 +76,7 @@ def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest
                 return row
     found = followup.initiative_for(session, acting(), initiative_id, needed)
     row = queries.request(session, found, number)
-    if not row.sent_on and not writes(session, acting(), found):
+    if not row.sent_on and not routes.writes(session, acting(), found):
         raise NotFound
     return row
 
@@ -89,8 +88,8 @@ def _was_mine(row: PaymentRequest) -> bool:
 def _is_closed(row: PaymentRequest) -> bool:
     """Say whether its texts are secret to one who has no part in it, nor the register (rule O3)."""
     session, actor = db.session(), acting()
-    judges = row.state in domain.NEXT_STEP and approves(session, actor)
-    own = writes(session, actor, row.initiative) or _was_mine(row)
+    judges = row.state in domain.NEXT_STEP and routes.approves(session, actor)
+    own = routes.writes(session, actor, row.initiative) or _was_mine(row)
     return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
 
 
@@ -100,7 +99,7 @@ def write(initiative_id: int) -> Answer:
     """Write the next request, filled in from the agreement, or change the one that is begun."""
     session, actor = db.session(), acting()
     found = followup.initiative_for(session, actor, initiative_id, policies.WRITE_REQUEST)
-    if not writes(session, actor, found):
+    if not routes.writes(session, actor, found):
         abort(403)
     row = queries.open_request(session, found)
     if row and row.state not in domain.WITH_OWNER and request.method != "POST":
@@ -192,9 +191,9 @@ def step(initiative_id: int, number: int) -> Answer:
 def _permitted(row: PaymentRequest) -> set[RequestEvent]:
     session, actor = db.session(), acting()
     found: set[RequestEvent] = set()
-    if writes(session, actor, row.initiative):
+    if routes.writes(session, actor, row.initiative):
         found |= {_E.SEND, _E.WITHDRAW}
-    if approves(session, actor):
+    if routes.approves(session, actor):
         found |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
     if actor.may(policies.HANDLE_MONEY):
         found |= {_E.PAY, _E.UNPAY}
@@ -238,7 +237,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
         in_turn=queries.in_turn(session, row) if row.state in domain.NEXT_STEP else [],
         grants=grants,
-        places=places(grants),
+        places=routes.places(grants),
         reads_files=actor.may(policies.READ_EVIDENCE, followup.access(session, found))
         or _was_mine(row),
         inside=inside,

@@ -7,67 +7,62 @@ from dataclasses import asdict
 from datetime import date
 from typing import Any
 
-from app.figures.domain.exhibits import (
-    Cell,
-    Chapter,
-    Chart,
-    Paper,
-    Row,
-    Signer,
-    Table,
-    Unit,
-    Weight,
-)
+from app.figures.domain import exhibits
 
 
-def written(paper: Paper) -> str:
+def written(paper: exhibits.Paper) -> str:
     """Return the document as JSON."""
     return json.dumps(asdict(paper), ensure_ascii=False, default=date.isoformat)
 
 
-def read(text: str) -> Paper:
+def read(text: str) -> exhibits.Paper:
     """Return the document that :func:`written` wrote."""
     kept = json.loads(text)
     kept["day"] = date.fromisoformat(kept["day"])
-    kept["signers"] = tuple(Signer(**one) for one in kept["signers"])
+    kept["signers"] = tuple(exhibits.Signer(**one) for one in kept["signers"])
     for name in ("chapters", "annexes"):
         kept[name] = tuple(
-            Chapter(**one | {"parts": tuple(map(_part, one["parts"]))}) for one in kept[name]
+            exhibits.Chapter(**one | {"parts": tuple(map(_part, one["parts"]))})
+            for one in kept[name]
         )
-    return Paper(**kept)
+    return exhibits.Paper(**kept)
 
 
-def _part(kept: str | dict[str, Any]) -> str | Table | Chart:
+def _part(kept: str | dict[str, Any]) -> str | exhibits.Table | exhibits.Chart:
     if isinstance(kept, str):
         return kept
     if "table" in kept:
-        return Chart(**kept | {"table": _table(kept["table"]), "series": tuple(kept["series"])})
+        return exhibits.Chart(
+            **kept | {"table": _table(kept["table"]), "series": tuple(kept["series"])}
+        )
     return _table(kept)
 
 
-def _table(kept: dict[str, Any]) -> Table:
+def _table(kept: dict[str, Any]) -> exhibits.Table:
     rows = tuple(map(_row, kept["rows"]))
-    return Table(**kept | {"columns": tuple(kept["columns"]), "rows": rows})
+    return exhibits.Table(**kept | {"columns": tuple(kept["columns"]), "rows": rows})
 
 
-def _row(kept: dict[str, Any]) -> Row:
-    cells = tuple(Cell(**one | {"unit": Unit(one["unit"])}) for one in kept["cells"])
-    return Row(**kept | {"cells": cells, "weight": Weight(kept["weight"])})
+def _row(kept: dict[str, Any]) -> exhibits.Row:
+    cells = tuple(
+        exhibits.Cell(**one | {"unit": exhibits.Unit(one["unit"])}) for one in kept["cells"]
+    )
+    return exhibits.Row(**kept | {"cells": cells, "weight": exhibits.Weight(kept["weight"])})
 
 
-def _figures(table: Table) -> str:
+def _figures(table: exhibits.Table) -> str:
     """Return the numbers of a table; its words, links and sums may change without any harm."""
-    own = (row for row in table.rows if row.weight is not Weight.SUM)
+    own = (row for row in table.rows if row.weight is not exhibits.Weight.SUM)
     rows = ((row.key, [cell.value for cell in row.cells]) for row in own)
     return json.dumps([table.key, [row for row in rows if any(row[1])]])
 
 
-def digest(tables: Iterable[Table]) -> str:
+def digest(tables: Iterable[exhibits.Table]) -> str:
     """Return the SHA-256 of the numbers in some tables."""
     return hashlib.sha256("".join(map(_figures, tables)).encode()).hexdigest()
 
 
-def changed(then: Iterable[Table], now: Iterable[Table]) -> list[str]:
+def changed(then: Iterable[exhibits.Table], now: Iterable[exhibits.Table]) -> list[str]:
     """Return the captions of the tables whose numbers differ, and of those that came or went."""
     before, after = ({_figures(one): one.caption for one in tables} for tables in (then, now))
     differing = (

@@ -5,8 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from app.figures.domain import Gender
-from app.figures.domain.showing import percent
+from app.figures.domain import Gender, showing
 from app.indicators.domain import Ask, Share
 from app.kernel.money import HARD_SPACE
 from app.surveys.domain import Question, catalogue
@@ -151,5 +150,5 @@ def outside(everybody: int, women: int | None, men: int | None) -> str:
 def parts_giving(share: int, whole: int) -> list[int]:
     """Return the counts of which ``share`` is the per cent: rounded, or else cut."""
     near = range(max(0, (share - 1) * whole // 100), min(whole, (share + 1) * whole // 100) + 1)
-    rounded = [part for part in near[:ALL_OF_IT] if percent(part, whole) == share]
+    rounded = [part for part in near[:ALL_OF_IT] if showing.percent(part, whole) == share]
     return rounded or [part for part in near[:ALL_OF_IT] if 100 * part // whole == share]

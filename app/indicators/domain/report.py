@@ -5,21 +5,10 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from app.figures.domain import GENDERS, Gender
-from app.figures.domain.exhibits import (
-    Cell,
-    Chapter,
-    Chart,
-    Row,
-    Table,
-    Unit,
-    Weight,
-    count_cell,
-    tables_in,
-)
+from app.figures.domain import GENDERS, Gender, exhibits
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Unit, Weight
 from app.figures.domain.showing import HIDDEN, number, percent
-from app.indicators.domain import Ask, KeyFigure, Share
-from app.indicators.domain.entries import ASKS, per_cent
+from app.indicators.domain import Ask, KeyFigure, Share, entries
 from app.indicators.domain.hiding import Margin, Place
 from app.indicators.domain.results import Results, Trend, Turnout, trend
 from app.kernel.money import HARD_SPACE
@@ -56,7 +45,7 @@ def heading(key: str) -> str:
 
 
 def _share(value: int | None) -> Cell:
-    return _NONE if value is None else Cell(per_cent(value), value, Unit.PER_CENT)
+    return _NONE if value is None else Cell(entries.per_cent(value), value, Unit.PER_CENT)
 
 
 def _result(among: Mapping[Margin, Share | None], margin: Margin) -> tuple[Cell, Cell]:
@@ -149,10 +138,15 @@ class Report:
         chapters = (
             Report(self.now, self.before).chapters() if key == SUMMARY else [self.chapter(key)]
         )
-        cells = (cell for table in tables_in(chapters) for row in table.rows for cell in row.cells)
+        cells = (
+            cell
+            for table in exhibits.tables_in(chapters)
+            for row in table.rows
+            for cell in row.cells
+        )
         shown = {cell.value for cell in cells if cell.unit is Unit.PER_CENT}
         named = dict.fromkeys(map(int, _PER_CENT.findall(self.comments.get(key, ""))))
-        return [per_cent(one) for one in named if one not in shown]
+        return [entries.per_cent(one) for one in named if one not in shown]
 
     def _comment(self, key: str) -> list[str]:
         return [f"**Kommentar:** {self.comments[key]}"] if self.comments.get(key) else []
@@ -195,7 +189,12 @@ class Report:
             sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
         )
         rows.append(
-            Row("all", "Alla", (count_cell(now), count_cell(then) if then else _NONE), Weight.SUM)
+            Row(
+                "all",
+                "Alla",
+                (exhibits.count_cell(now), exhibits.count_cell(then) if then else _NONE),
+                Weight.SUM,
+            )
         )
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
@@ -240,7 +239,7 @@ class Report:
         columns = (str(year), f"Svar {year}", str(last), f"Svar {last}", f"Mot {last}")
         highest = listed((f"”{one}”" for one in ask.answers[-ask.positive :]), "eller")
         remark = f"Andel som har svarat {highest}." if highest else ""
-        if ask.indicator and ask not in ASKS.values():
+        if ask.indicator and ask not in entries.ASKS.values():
             remark += " Frågan är inte den nationella och jämförs därför inte med riket."
         earlier = [one.ask for one in self.before.answered if one.ask.key == ask.key]
         if earlier and ask not in earlier:
@@ -268,7 +267,7 @@ class Report:
 
 def sheets(chapters: Iterable[Chapter]) -> list[Table]:
     """Return the tables for a workbook: those of the questions stand together, on one sheet."""
-    tables = list(tables_in(chapters))
+    tables = list(exhibits.tables_in(chapters))
     questions = [one for one in tables if one.key.startswith(_QUESTION)]
     rows = tuple(
         row
@@ -299,8 +298,8 @@ def _trends(
 def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tuple[Cell, ...]:
     def answers(one: Turnout | None, of: Margin) -> Cell:
         if one and of is Gender.ALL:
-            return count_cell(one.answers)
-        return count_cell(one.parts[of]) if one and of in one.parts else _NONE
+            return exhibits.count_cell(one.answers)
+        return exhibits.count_cell(one.parts[of]) if one and of in one.parts else _NONE
 
     now, asked, whole = answers(turnout, margin), turnout.asked.get(margin), margin is Gender.ALL
     # With more answers than people asked, a link was passed on: there is no rate.
@@ -309,7 +308,7 @@ def _responded(turnout: Turnout, earlier: Turnout | None, margin: Margin) -> tup
         now,
         answers(earlier, margin),
         *(answers(turnout, one) if whole else Cell("") for one in (Gender.WOMEN, Gender.MEN)),
-        _NONE if asked is None else count_cell(asked),
+        _NONE if asked is None else exhibits.count_cell(asked),
         _share(rate),
         _share(turnout.national) if whole else Cell(""),
     )

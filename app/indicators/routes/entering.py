@@ -6,21 +6,19 @@ from typing import Any
 from flask import Blueprint, request, url_for
 
 from app.figures.domain import Gender
-from app.indicators import documents, queries, services
+from app.indicators import documents, queries, routes, services
 from app.indicators.domain import EDIT_RESULTS, entries, pasting
 from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, RESPONSES, Source
 from app.indicators.forms import COLUMNS, PasteForm, typed_form
-from app.indicators.routes import known_year
-from app.kernel import clock, db
+from app.kernel import clock, db, spreadsheets
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.reading import UnreadableError
-from app.kernel.spreadsheets import XLSX, as_xlsx
 from app.kernel.web import Answer, download, see_done
 from app.kernel.words import counted
 
 pages = Blueprint("indicator_figures", __name__, url_prefix="/indikatorer")
-pages.url_value_preprocessor(known_year)
+pages.url_value_preprocessor(routes.known_year)
 _SOURCES = {"riket": Source.NATIONAL, "egna": Source.OWN}
 _WHOSE = "/<int:year>/<any(riket, egna):whose>"
 _GROUPS = GROUP_WORDS | {REGISTER.group: f"Indikator {REGISTER.key}"}
@@ -115,5 +113,5 @@ def sheet(year: int, whose: str) -> Answer:
     """Give a sheet with every question, to fill in and paste back."""
     title = f"Indikatorer {year}, {whose}"
     head, *rows = documents.sheet_to_fill(_SOURCES[whose])
-    content = as_xlsx(title, head, rows, made_on=clock.today())
-    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
+    content = spreadsheets.as_xlsx(title, head, rows, made_on=clock.today())
+    return download(content, filename=f"{title}.xlsx", media_type=spreadsheets.XLSX)

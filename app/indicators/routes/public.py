@@ -4,16 +4,13 @@ from flask import Blueprint, render_template, url_for
 
 from app.figures import services as figures
 from app.figures.domain.exhibits import tables_in
-from app.indicators import queries, services
-from app.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer
-from app.indicators.domain.report import sheets
+from app.indicators import queries, routes, services
+from app.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer, report
 from app.indicators.forms import PublicForm
-from app.indicators.routes import pages
-from app.kernel import db
+from app.kernel import db, spreadsheets
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.spreadsheets import XLSX
 from app.kernel.web import Answer, download, see_done
 from app.surveys import queries as surveys
 from app.surveys.domain import SurveyState
@@ -75,14 +72,14 @@ def part(year: int, key: str) -> Answer:
 def excel(year: int, key: str) -> Answer:
     """Give its tables."""
     offer = db.required(_chosen(year).get(key))
-    tables = sheets(offer.chapters())
+    tables = report.sheets(offer.chapters())
     if not tables:
         raise NotFound
     content = figures.as_workbook(f"{offer.title} {year}", tables)
-    return download(content, filename=f"Resultat {year}.xlsx", media_type=XLSX)
+    return download(content, filename=f"Resultat {year}.xlsx", media_type=spreadsheets.XLSX)
 
 
-@pages.route("/<int:year>/publicera", methods=["GET", "POST"])
+@routes.pages.route("/<int:year>/publicera", methods=["GET", "POST"])
 @requires(EDIT_RESULTS)
 def publish(year: int) -> Answer:
     """Let the office read each offer as everybody would, and choose."""

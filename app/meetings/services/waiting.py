@@ -16,9 +16,8 @@ from app.meetings import domain, queries
 from app.meetings.domain import ItemDetails, ItemKind, MeetingState, Standing, WaitingReason
 from app.meetings.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.queries.agenda import ITEM_REMOVED, heading_of
-from app.meetings.services import agenda
+from app.meetings.services import agenda, annexes
 from app.meetings.services.agenda import ItemValues
-from app.meetings.services.annexes import add_stored
 from app.registry.domain import AgendaMatter, MeetingAhead
 
 
@@ -73,7 +72,7 @@ def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter)
             **words,
         )
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
-    add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
 
 
 def take_off(session: Session, actor: Actor, case_id: int) -> bool:
@@ -166,7 +165,7 @@ def _made_of(
         details=details,
     )
     kept = [(paper.title, paper.file_version_id, paper.secrecy) for paper in papers]
-    add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=kept)
+    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=kept)
     return item
 
 
@@ -362,4 +361,4 @@ def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -
         if matter is not None and matter.waits:
             matter.agenda_item_id = item.id
     papers = kept.get("papers", ())
-    add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
+    annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)

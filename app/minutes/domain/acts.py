@@ -8,7 +8,7 @@ from typing import Any
 
 from app.kernel.words import listed
 from app.meetings.domain.states import minutes_after
-from app.minutes.domain import motions
+from app.minutes.domain import leading, motions, outcomes
 from app.minutes.domain.ballots import (
     abstention_sentences,
     aside,
@@ -33,8 +33,6 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.minutes.domain.leading import unwritten_amendment, unwritten_finding
-from app.minutes.domain.outcomes import RETURNS
 from app.minutes.domain.presence import Attendee, PresenceTable
 from app.minutes.domain.terms import BallotKind, MotionKind, Place, Problem, StatementKind, Weight
 
@@ -281,12 +279,12 @@ def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[
     yield from _motions(facts.table, one)
     yield from _never_put(facts, one)
     voted = any(ballot.yes_means == motions.ON_THE_PROPOSAL for ballot in one.deliberation.ballots)
-    if not voted and unwritten_amendment(facts, one.place):
+    if not voted and leading.unwritten_amendment(facts, one.place):
         sentence = "ett ändringsyrkande vann, men beslutet är fortfarande förslaget."
         yield _problem(
             one, "ballot_against", f"{sentence} Skriv vad som beslutades.", Weight.WARNING
         )
-    if unwritten_finding(facts, one.place):
+    if leading.unwritten_finding(facts, one.place):
         sentence = "beslutet är inte det som ordföranden fann. Skriv vad som beslutades."
         yield _problem(one, "ballot_against", sentence, Weight.WARNING)
     several = len(one.deliberation.ballots) > 1
@@ -333,7 +331,7 @@ def _never_put(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     put = one.deliberation.propositions
     left = motions.still_to_put(facts, one.place)
     own_words = len(left) + len(put) > len(motions.suggestions(facts, one.place))
-    if not put or own_words or one.outcome in RETURNS:
+    if not put or own_words or one.outcome in outcomes.RETURNS:
         return
     voted = {ballot.no_means for ballot in one.deliberation.ballots}
     for each in left:

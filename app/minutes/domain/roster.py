@@ -5,10 +5,9 @@ from dataclasses import dataclass
 
 from app.association.domain import spoken
 from app.kernel.words import listed
-from app.minutes.domain import terms
+from app.minutes.domain import sentences, terms
 from app.minutes.domain.facts import MinutesFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, Quorum, Service
-from app.minutes.domain.sentences import duty_recused, leading_sentences
 from app.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
 
 _RANK = {
@@ -256,8 +255,8 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
         )
         groups.setdefault(alike, []).append((person, change))
     found = [_group_sentence(facts, group) for group in groups.values()]
-    if duty_recused(facts, place):
-        found += leading_sentences(facts, place)
+    if sentences.duty_recused(facts, place):
+        found += sentences.leading_sentences(facts, place)
     return found
 
 

@@ -12,10 +12,9 @@ from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.accounts.queries import PersonRow
 from app.kernel.forms import Clock, Day, Form, Text, Whole
-from app.minutes.domain import terms
+from app.minutes.domain import roster, terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
-from app.minutes.domain.roster import GROUND_WORDS, RULING_WORDS
 from app.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
 from app.minutes.services import OUTSIDE, ModeMark, RosterMark
 
@@ -383,7 +382,7 @@ class RecusalForm(SpanMixin, Form):
         [Optional()],
         coerce=_ground,
         choices={_NO_GROUND: "Anges inte"}
-        | {str(ground): words for ground, words in GROUND_WORDS.items()},
+        | {str(ground): words for ground, words in roster.GROUND_WORDS.items()},
         default=_NO_GROUND,
     )
     ground = Text(
@@ -396,7 +395,7 @@ class RecusalForm(SpanMixin, Form):
         "Ställningstagande",
         [InputRequired("Välj om frågan prövades.")],
         coerce=Ruling,
-        choices={str(ruling): words for ruling, words in RULING_WORDS.items()},
+        choices={str(ruling): words for ruling, words in roster.RULING_WORDS.items()},
         default=Ruling.UNDISPUTED,
     )
     substitute = SelectField("Tjänstgör i stället", [Optional()], coerce=as_id)

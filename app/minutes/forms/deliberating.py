@@ -14,9 +14,7 @@ from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.kernel.forms import Clock, Day, Form, LongText, Text, Version, Whole, chosen_id
 from app.kernel.ui import long_date
-from app.minutes.domain import terms
-from app.minutes.domain.acts import STATEMENT_WORDS
-from app.minutes.domain.ballots import CHOICE_WORDS, MAJORITY_WORDS
+from app.minutes.domain import acts, ballots, outcomes, terms
 from app.minutes.domain.facts import (
     BallotFacts,
     CandidateFacts,
@@ -28,7 +26,6 @@ from app.minutes.domain.facts import (
     StatementFacts,
 )
 from app.minutes.domain.motions import MOTION_WORDS, Suggestion, motion_sentence
-from app.minutes.domain.outcomes import OUTCOME_WORDS, matters, outcomes_offered, put_off_already
 from app.minutes.domain.presence import Attendee
 
 NOBODY = 0
@@ -218,7 +215,7 @@ class StatementForm(ActForm):
     kind = RadioField(
         "Vad det är",
         [InputRequired("Välj vad det är.")],
-        choices={str(kind): word for kind, word in STATEMENT_WORDS.items()},
+        choices={str(kind): word for kind, word in acts.STATEMENT_WORDS.items()},
         coerce=terms.StatementKind,
         default=terms.StatementKind.PARTICULAR,
     )
@@ -306,7 +303,7 @@ class VoteRow(PlainForm):
     choice = RadioField(
         "Röst",
         [Optional()],
-        choices={sent: CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()},
+        choices={sent: ballots.CHOICE_WORDS[choice] for sent, choice in _CHOICES.items()},
     )
 
 
@@ -329,7 +326,7 @@ class BallotForm(ActForm):
     no_means = Text("Nej-röst innebär", limit=500)
     majority = SelectField(
         "Majoritet",
-        choices={str(one): words for one, words in MAJORITY_WORDS.items()},
+        choices={str(one): words for one, words in ballots.MAJORITY_WORDS.items()},
         coerce=terms.Majority,
         default=terms.Majority.SIMPLE,
     )
@@ -340,7 +337,7 @@ class BallotForm(ActForm):
     candidates = FieldList(FormField(CandidateRow), max_entries=_MOST)
     casting = RadioField(
         "Ordförandens utslagsröst",
-        choices={sent: CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
+        choices={sent: ballots.CHOICE_WORDS[_CHOICES[sent]] for sent in ("ja", "nej")},
         validate_choice=False,  # asked for only at a tie, and then by the page once more
     )
     lot_fell_on = SelectField("Lotten föll på", validate_choice=False)
@@ -487,20 +484,20 @@ class OutcomeForm(Form):
         """Return the form with what is offered (rule F13) and the days of the coming meetings."""
         planned = list(days)
         until = paragraph.tabled_until
-        about = matters(paragraph.clauses)
+        about = outcomes.matters(paragraph.clauses)
         form = cls(
             data={
                 "outcome": chosen or str(paragraph.outcome),
-                "part": put_off_already(about),
+                "part": outcomes.put_off_already(about),
                 "meeting": until if until in planned else None,
                 "until": None if until in planned else until,
                 "reason": paragraph.outcome_reason,
                 "paragraph": paragraph.id,
             }
         )
-        offered = {*outcomes_offered(quorum=quorum), paragraph.outcome}
+        offered = {*outcomes.outcomes_offered(quorum=quorum), paragraph.outcome}
         form.outcome.choices = {
-            str(one): word for one, word in OUTCOME_WORDS.items() if one in offered
+            str(one): word for one, word in outcomes.OUTCOME_WORDS.items() if one in offered
         }
         form.part.choices = {_on_one_line(text): f"att {text}" for text in about}
         form.meeting.choices = {_NEXT: "Nästa sammanträde"} | {

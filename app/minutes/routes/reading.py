@@ -13,8 +13,8 @@ from markupsafe import Markup
 
 from app.association import queries as association
 from app.association.domain import Charter
+from app.documents import domain
 from app.documents import services as documents
-from app.documents.domain import DOCX
 from app.earlier import queries as earlier
 from app.kernel import clock, db, ui
 from app.kernel.authz import acting, requires, way
@@ -24,9 +24,8 @@ from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import policies, queries, services
 from app.minutes.documents import Context, dates_of, minutes_context, signed_context
-from app.minutes.domain import terms
+from app.minutes.domain import outcomes, terms
 from app.minutes.domain.freezing import UnlistedNumber, gaps, signers
-from app.minutes.domain.outcomes import OWN_DOCUMENT
 from app.minutes.domain.terms import ParagraphNote, Weight, label
 from app.minutes.forms.editor import ExtractForm, FreezeForm
 from app.minutes.queries import DecisionRow
@@ -89,7 +88,7 @@ def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
 def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
     """Return the numbers of the §§ that the minutes refer to and that are kept here (rule IMM)."""
     rows = cast("list[dict[str, Any]]", context["paragrafer"])
-    said = {row["tal"] for row in rows if OWN_DOCUMENT in row[_IMMEDIATE]}
+    said = {row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE]}
     kept = queries.immediate_versions(db.session(), meeting.id) if said else ()
     return [
         n for one in kept if (n := (one.file_version.data or {})["paragrafer"][0]["tal"]) in said
@@ -104,9 +103,9 @@ def word(day: date) -> Answer:
     session = db.session()
     if version := queries.current_version(session, meeting.id):
         file = services.file_to_read(session, version)
-        return download(documents.content(file), filename=file.filename, media_type=DOCX)
+        return download(documents.content(file), filename=file.filename, media_type=domain.DOCX)
     made = services.render_minutes(session, meeting.day, None)
-    return download(made.rendered.content, filename=made.filename, media_type=DOCX)
+    return download(made.rendered.content, filename=made.filename, media_type=domain.DOCX)
 
 
 @pages.get("/beslut")

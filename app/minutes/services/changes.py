@@ -12,8 +12,7 @@ from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.minutes import queries
-from app.minutes.domain import terms
-from app.minutes.domain.attending import places_away
+from app.minutes.domain import attending, terms
 from app.minutes.domain.facts import MinutesFacts, question_words
 from app.minutes.domain.presence import Attendee, Change, offered
 from app.minutes.domain.terms import Capacity, ChangeKind, RecusalGround, Ruling
@@ -103,7 +102,7 @@ def _check_duty(
     facts = queries.minutes_whole(session, meeting.id)
     person, change = attendee_of(facts, row.id), placed(facts, made)
     does = _DOES[made.kind]
-    away = places_away(facts.table, person, change)
+    away = attending.places_away(facts.table, person, change)
     if away:
         span = facts.spans(terms.runs(away))
         raise DomainError(

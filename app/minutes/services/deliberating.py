@@ -18,8 +18,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import clock_words, listed
 from app.minutes import models
-from app.minutes.domain import ballots
-from app.minutes.domain.acts import in_time, may_dissent
+from app.minutes.domain import acts, ballots, motions
 from app.minutes.domain.facts import (
     ActKind,
     BallotFacts,
@@ -30,7 +29,6 @@ from app.minutes.domain.facts import (
     PropositionFacts,
     StatementFacts,
 )
-from app.minutes.domain.motions import NEEDS_TEXT, may_move, put_before, voted_before
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import BallotKind, Majority
 from app.minutes.services.access import own_attendance
@@ -154,10 +152,10 @@ def save_motion(
 def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
     if not motion.movers:
         raise DomainError("motion.mover_missing", field="movers")
-    if motion.kind in NEEDS_TEXT and not motion.text:
+    if motion.kind in motions.NEEDS_TEXT and not motion.text:
         raise DomainError("motion.text_missing", field="text")
     if not motion.withdrawn:
-        may = may_move(facts.table, place)
+        may = motions.may_move(facts.table, place)
         _refuse_outsiders("motion.mover_not_serving", "movers", facts, motion.movers, may)
 
 
@@ -202,7 +200,7 @@ def save_proposition(
     if held.same(ActKind.PROPOSITION, mine, version, texts):
         return row
     if held.stored(ActKind.PROPOSITION, proposition.id) is None:
-        earlier = voted_before(held.facts, held.place, asked)
+        earlier = motions.voted_before(held.facts, held.place, asked)
         held.keep_turns(session)
         for ballot_id in earlier:
             session.get_one(models.Ballot, ballot_id).put_before = 0
@@ -242,7 +240,7 @@ def save_ballot(
     if held.same(ActKind.BALLOT, mine, version, texts):
         return row
     if held.stored(ActKind.BALLOT, ballot.id) is None:
-        row.put_before = put_before(held.facts, held.place, mine)
+        row.put_before = motions.put_before(held.facts, held.place, mine)
     for name in _PLAIN:
         setattr(row, name, getattr(mine, name))
     _write_votes(row, mine)
@@ -365,12 +363,12 @@ def save_dissent(
 
 def _check_dissent(held: LockedParagraph, dissent: DissentFacts) -> None:
     facts, happened = held.facts, held.facts.at(held.place).deliberation
-    may = may_dissent(facts, held.place)
+    may = acts.may_dissent(facts, held.place)
     _refuse_outsiders("dissent.not_taking_part", "person", facts, [dissent.attendee_id], may)
     others = [one.attendee_id for one in happened.dissents if one.id != dissent.id]
     if dissent.attendee_id in others:
         raise DomainError("dissent.twice", field="person")
-    if not in_time(facts, dissent.notified_at):
+    if not acts.in_time(facts, dissent.notified_at):
         when = f"från kl. {clock_words(facts.opened_at or facts.starts_at)}"
         if facts.closed_at:
             when = f"{when.removeprefix('från ')}–{clock_words(facts.closed_at)}"

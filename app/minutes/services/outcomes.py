@@ -16,10 +16,9 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import WaitingReason
 from app.minutes import queries
-from app.minutes.domain import outcomes
+from app.minutes.domain import leading, outcomes
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
-from app.minutes.domain.leading import restores_what_fell
 from app.minutes.domain.outcomes import Ending, Returning
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
@@ -299,7 +298,7 @@ def word_decision(session: Session, actor: Actor, case_id: int, clauses: Sequenc
     for row in rows:
         facts = queries.minutes_whole(session, row.meeting_id)
         one = facts.by_id(row.id)
-        if restores_what_fell(facts, one.place, clauses):
+        if leading.restores_what_fell(facts, one.place, clauses):
             raise DomainError("minutes.proposal_fell", paragraph=one.label)
         save_paragraph(
             session,

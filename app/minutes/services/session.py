@@ -19,9 +19,8 @@ from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
 from app.meetings.domain import Hours, ItemKind, MeetingEvent, Standing, agenda
 from app.minutes import queries
-from app.minutes.domain import sentences
+from app.minutes.domain import outcomes, sentences
 from app.minutes.domain.facts import Break
-from app.minutes.domain.outcomes import break_fault, break_words
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
 from app.minutes.services.access import name_of, open_paragraph, protect_immediate, writable
@@ -326,7 +325,7 @@ def adjourn(
 
 def _check(session: Session, meeting: Meeting, minutes: Minutes, made: Adjournment) -> None:
     present = queries.adjournments(session, minutes.meeting_id)
-    fault = break_fault(
+    fault = outcomes.break_fault(
         meeting.hours.as_it_was(minutes.opened_at, minutes.closed_at, minutes.closed_on),
         _break(made),
         ended=minutes.closed_at is not None,
@@ -346,7 +345,7 @@ def _break(row: Adjournment) -> Break:
 
 
 def _words(row: Adjournment) -> str:
-    return break_words(_break(row))
+    return outcomes.break_words(_break(row))
 
 
 def remove_adjournment(

@@ -5,8 +5,7 @@ from contextlib import suppress
 from datetime import date
 from itertools import product
 
-from app.kernel import reading
-from app.kernel.texts import one_line
+from app.kernel import reading, texts
 from app.moving_in.domain.rows import day_of
 from app.moving_in.domain.source import Cell
 from app.registry.domain import read_others_number
@@ -25,7 +24,7 @@ def case_number_in(cell: Cell) -> str:
     """Return a cell's case number; Excel makes the first of a month of one such as 2025-02."""
     if isinstance(cell.value, date) and cell.value.day == 1:
         return f"{cell.value:%Y-%m}"
-    text = re.sub(r"^(?i:dnr)[.:]?\s*|^[-–]$", "", one_line(cell.text)).replace("–", "-")
+    text = re.sub(r"^(?i:dnr)[.:]?\s*|^[-–]$", "", texts.one_line(cell.text)).replace("–", "-")
     month = _AS_A_MONTH.fullmatch(text)
     if month or _AS_A_FIRST.fullmatch(text) or is_a_lost_day(text):
         with suppress(reading.UnreadableError):

@@ -6,8 +6,7 @@ from dataclasses import replace
 from itertools import groupby, pairwise
 from typing import NamedTuple
 
-from app.moving_in.domain import grant_facts, times
-from app.moving_in.domain.case_numbers import case_number_in
+from app.moving_in.domain import case_numbers, grant_facts, times
 from app.moving_in.domain.grant_facts import Amount, Facts
 from app.moving_in.domain.rows import day_of
 from app.moving_in.domain.source import (
@@ -259,7 +258,7 @@ class _Sheet:
         decided = re.sub(r", (\d{1,3})$", r" § \1", decided)
         number = f"§ {number}" if re.fullmatch(r"\d{1,3}(?:/\d{4})?", number) else number
         grant_facts.take_day(facts, grant_facts.take_decision(facts, f"{decided} ; {number}"))
-        facts.case = case_number_in(self.head.cell(line, "case")) or facts.case
+        facts.case = case_numbers.case_number_in(self.head.cell(line, "case")) or facts.case
 
     def _amounts(self, line: Line, facts: Facts) -> Iterator[Amount]:
         for column, name, year, unit in self.years:

@@ -5,9 +5,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from app.figures.domain import Gender
+from app.figures.domain import Gender, showing
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit, Weight, count_cell
-from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE
 from app.kernel.words import day_words, listed
 from app.social_accounts.domain.goals import NOTHING, Reading
@@ -53,7 +52,7 @@ class Mean:
     @property
     def tenths(self) -> int:
         """Return the share in tenths of a per cent."""
-        return percent(10 * self.count, self.inhabitants)
+        return showing.percent(10 * self.count, self.inhabitants)
 
     @property
     def monthly(self) -> tuple[int, int]:
@@ -203,7 +202,7 @@ def reading(figures: Figures, places: Collection[str], year: int) -> Reading:
     now, before = (mean(figures, ours, one, months) for one in (year, year - 1))
     if not (now and before):
         return NOTHING
-    count, inhabitants = map(number, now.monthly)
+    count, inhabitants = map(showing.number, now.monthly)
     where = f" i {listed(ours)}" if len(ours) < len(places) else ""
     return Reading(
         f"{count} av {inhabitants} invånare{where} ({_share(now).text}) "

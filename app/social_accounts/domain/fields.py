@@ -2,10 +2,9 @@
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from app.figures.domain import Gender
+from app.figures.domain import Gender, showing
 from app.figures.domain.goals import Outcome
 from app.figures.domain.prose import Field
-from app.figures.domain.showing import number
 from app.social_accounts.domain import chapters, gender
 from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import NOTHING
@@ -33,7 +32,7 @@ def fields(
         yield Field("ar", "Året", str(year))
         for name, (cell, explanation) in _COUNTED.items():
             shown = participants.shown[cell] if participants else None
-            yield Field(name, explanation, None if shown is None else number(shown))
+            yield Field(name, explanation, None if shown is None else showing.number(shown))
         index = gender.index(measures)
         yield Field("index", "Jämställdhetsindex", None if index is NOTHING else index.words)
         yield Field("mal", "Hur många mål som är uppnådda", chapters.summary([*goals.values()]))

@@ -15,8 +15,7 @@ from app.books.domain.outcome import whole_kronor
 from app.budget import queries as budget
 from app.budget.domain.plan import is_contribution
 from app.figures import queries as figures
-from app.figures.domain import Gender
-from app.figures.domain.showing import number, share
+from app.figures.domain import Gender, showing
 from app.indicators import queries as indicators
 from app.indicators.domain import KeyFigure
 from app.kernel import clock, db
@@ -166,7 +165,7 @@ class Sources:
             if found is None:
                 return replace(goals.TOO_FEW, of=asked)
             numbers = found.part, found.whole
-            return Reading(share(*numbers, "svarande"), *numbers, of=asked)
+            return Reading(showing.share(*numbers, "svarande"), *numbers, of=asked)
 
         return {key: read(one) for key, one in self.key_figures.items()}
 
@@ -180,7 +179,7 @@ class Sources:
             part, whole = whole_kronor(part), whole_kronor(whole)
             if whole <= 0:
                 return goals.NOTHING
-            return Reading(share(part, whole, f"kr i {what}"), part, whole)
+            return Reading(showing.share(part, whole, f"kr i {what}"), part, whole)
 
         individual = lines.get(INDIVIDUAL, 0)
         contributed = sum(ore for key, ore in lines.items() if is_contribution(key))
@@ -192,7 +191,7 @@ class Sources:
         plan = budget.plan(self.session, self.year)
         if plan and plan.adopted:
             used, allowed = whole_kronor(costs), whole_kronor(sum(map(plan.total, _SPENT)))
-            words = f"{number(used)} kr mot budgetens {number(allowed)} kr"
+            words = f"{showing.number(used)} kr mot budgetens {showing.number(allowed)} kr"
             found["budget"] = Reading(words, int(used <= allowed))
         return {key: replace(one, early=not booked.whole_year) for key, one in found.items()}
 

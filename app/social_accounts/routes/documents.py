@@ -15,11 +15,10 @@ from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
 from app.kernel.web import Answer, download
-from app.social_accounts import queries
+from app.social_accounts import queries, routes
 from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
 from app.social_accounts.models import GoalYear
 from app.social_accounts.queries.sources import Sources
-from app.social_accounts.routes import NUMBER, YEAR, begun, frame, remarks_on
 
 pages = Blueprint("social_documents", __name__)
 _NAME = f"<any({', '.join(repr(one.value) for one in Document)}):name>"
@@ -40,16 +39,16 @@ def _is_public(plan: GoalYear | None, document: Document) -> bool:
     return indicators.is_public(db.session(), plan.year, _key(plan, document))
 
 
-@pages.get(f"{YEAR}/{_NAME}")
+@pages.get(f"{routes.YEAR}/{_NAME}")
 @requires(SEE_GOALS)
 def page(year: int, name: str) -> Answer:
     """Show a document."""
     session, document = db.session(), Document(name)
     plan, remarks = queries.plan(session, year), []
-    values = frame(year, plan)
+    values = routes.frame(year, plan)
     if plan and values["may_edit"] and document is Document.ACCOUNTS:
         sources = Sources(session, plan)
-        remarks = remarks_on(sources, queries.live_areas(sources))
+        remarks = routes.remarks_on(sources, queries.live_areas(sources))
     return render_template(
         "social_accounts/document.html",
         name=name,
@@ -61,7 +60,7 @@ def page(year: int, name: str) -> Answer:
     )
 
 
-@pages.get(f"{YEAR}/{_NAME}.docx")
+@pages.get(f"{routes.YEAR}/{_NAME}.docx")
 @requires(SEE_GOALS)
 def word(year: int, name: str) -> Answer:
     """Answer with a document in Word."""
@@ -70,7 +69,7 @@ def word(year: int, name: str) -> Answer:
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
 
-@pages.get(f"{YEAR}/{_NAME}.xlsx")
+@pages.get(f"{routes.YEAR}/{_NAME}.xlsx")
 @requires(SEE_GOALS)
 def excel(year: int, name: str) -> Answer:
     """Answer with a document's tables."""
@@ -79,11 +78,11 @@ def excel(year: int, name: str) -> Answer:
     return download(content, filename=f"{paper.title}.xlsx", media_type=spreadsheets.XLSX)
 
 
-@pages.get(f"/resultat/{NUMBER}/{_NAME}.docx")
+@pages.get(f"/resultat/{routes.NUMBER}/{_NAME}.docx")
 @requires(PUBLIC)
 def public_word(year: int, name: str) -> Answer:
     """Give everybody a final document that the association has chosen to show."""
-    if not _is_public(begun(year), Document(name)):
+    if not _is_public(routes.begun(year), Document(name)):
         raise NotFound
     return word(year, name)
 

@@ -11,15 +11,14 @@ from app.kernel.authz import acting, authorize, requires
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.web import Answer, see_done
-from app.social_accounts import forms, queries
+from app.social_accounts import forms, queries, routes
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
 from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
 from app.social_accounts.queries.sources import places
-from app.social_accounts.routes import BOTH, YEAR, frame, version_of
 from app.social_accounts.services import examples as services
 
 pages = Blueprint("good_examples", __name__)
-_LIST = f"{YEAR}/goda-exempel"
+_LIST = f"{routes.YEAR}/goda-exempel"
 _ONE = f"{_LIST}/<int:example_id>"
 
 
@@ -33,17 +32,17 @@ def index(year: int) -> Answer:
         rows=[one for one in every if acting().may(READ_EXAMPLE, one.access)],
         passed=[chapters.example(one.texts) for one in every if one.state is ExampleState.PASSED],
         words=examples.STATE_WORDS,
-        **frame(year, queries.plan(db.session(), year)),
+        **routes.frame(year, queries.plan(db.session(), year)),
     )
 
 
-@pages.route(f"{_LIST}/nytt", methods=BOTH)
-@pages.route(f"{_ONE}/andra", methods=BOTH)
+@pages.route(f"{_LIST}/nytt", methods=routes.BOTH)
+@pages.route(f"{_ONE}/andra", methods=routes.BOTH)
 @requires(EDIT_GOALS)
 def write(year: int, example_id: int | None = None) -> Answer:
     """Write or change an example."""
     row = None if example_id is None else queries.example(db.session(), year, example_id)
-    form = forms.ExampleForm(obj=row, **version_of(row))
+    form = forms.ExampleForm(obj=row, **routes.version_of(row))
     if form.validate_on_submit() and (
         made := form.makes(
             services.write,
@@ -58,14 +57,14 @@ def write(year: int, example_id: int | None = None) -> Answer:
     return form.rendered("social_accounts/write_example.html", year=year, example=row)
 
 
-@pages.route(_ONE, methods=BOTH)
+@pages.route(_ONE, methods=routes.BOTH)
 @requires(READ_EXAMPLE)
 def example(year: int, example_id: int) -> Answer:
     """Show an example with what may point somebody out, and take the second person's answer."""
     session, actor = db.session(), acting()
     row = queries.example(session, year, example_id)
     authorize(READ_EXAMPLE, row.access)
-    form = forms.AnswerForm(**version_of(row))
+    form = forms.AnswerForm(**routes.version_of(row))
     if form.validate_on_submit() and form.does(
         services.answer,
         actor=actor,
@@ -104,7 +103,7 @@ def ask(year: int, example_id: int) -> Answer:
     return see_done(said, ".example", year=year, example_id=example_id)
 
 
-@pages.route(f"{_ONE}/ta-bort", methods=BOTH)
+@pages.route(f"{_ONE}/ta-bort", methods=routes.BOTH)
 @requires(EDIT_GOALS)
 def remove(year: int, example_id: int) -> Answer:
     """Ask, and remove an example."""

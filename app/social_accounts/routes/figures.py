@@ -7,15 +7,14 @@ from app.figures.domain.exhibits import Chapter, tables_in
 from app.kernel import db, spreadsheets
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, download, see_done, see_other
-from app.social_accounts import forms, queries, services
+from app.social_accounts import forms, queries, routes, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
 from app.social_accounts.domain.goals import Yardstick
 from app.social_accounts.queries import sources
-from app.social_accounts.routes import BOTH, YEAR, begun, frame, one_of, version_of
 from app.social_accounts.services import equivalents as files
 
 pages = Blueprint("social_figures", __name__)
-_INDEX, _SCB = f"{YEAR}/jamstalldhet", f"{YEAR}/helarsekvivalenter"
+_INDEX, _SCB = f"{routes.YEAR}/jamstalldhet", f"{routes.YEAR}/helarsekvivalenter"
 
 
 @pages.get(_INDEX)
@@ -28,18 +27,18 @@ def index(year: int) -> Answer:
         "social_accounts/index.html",
         measures=gender.table(measures),
         index=gender.index(measures),
-        **frame(year, plan),
+        **routes.frame(year, plan),
     )
 
 
-@pages.route(f"{_INDEX}/nytt", methods=BOTH)
-@pages.route(f"{_INDEX}/<int:measure_id>", methods=BOTH)
+@pages.route(f"{_INDEX}/nytt", methods=routes.BOTH)
+@pages.route(f"{_INDEX}/<int:measure_id>", methods=routes.BOTH)
 @requires(EDIT_GOALS)
 def measure(year: int, measure_id: int | None = None) -> Answer:
     """Add or change a measure."""
-    plan = begun(year)
-    row = None if measure_id is None else one_of(plan.measures, measure_id)
-    form = forms.MeasureForm(obj=row, **version_of(row))
+    plan = routes.begun(year)
+    row = None if measure_id is None else routes.one_of(plan.measures, measure_id)
+    form = forms.MeasureForm(obj=row, **routes.version_of(row))
     offered = gender.SOURCES | sources.questions(db.session(), year, by_gender=True)
     if row and row.source not in offered:
         offered[row.source] = Yardstick(row.source, row.name, goals.SURVEYS)
@@ -63,8 +62,8 @@ def measure(year: int, measure_id: int | None = None) -> Answer:
 def remove_measure(year: int, measure_id: int) -> Answer:
     """Remove a measure."""
     with db.transaction() as session:
-        plan = begun(year)
-        row = one_of(plan.measures, measure_id)
+        plan = routes.begun(year)
+        row = routes.one_of(plan.measures, measure_id)
         services.remove_measure(session, actor=acting(), plan=plan, measure=row)
     return see_done("Måttet är borttaget.", ".index", year=year)
 
@@ -82,7 +81,7 @@ def scb(year: int) -> Answer:
         months=equivalents.by_month(found, year),
         known=equivalents.years_in(found),
         files=[*saved, *queries.unsaved_files(session)],
-        **frame(year, queries.plan(session, year)),
+        **routes.frame(year, queries.plan(session, year)),
     )
 
 
@@ -100,7 +99,7 @@ def scb_excel(year: int) -> Answer:
     return download(content, filename=f"{title}.xlsx", media_type=spreadsheets.XLSX)
 
 
-@pages.route(f"{_SCB}/las-in", methods=BOTH)
+@pages.route(f"{_SCB}/las-in", methods=routes.BOTH)
 @requires(EDIT_GOALS)
 def read_file(year: int) -> Answer:
     """Take a file from SCB."""

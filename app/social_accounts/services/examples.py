@@ -7,12 +7,10 @@ from sqlalchemy.orm import Session
 from app.kernel import editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.social_accounts import notifications, queries
-from app.social_accounts.domain import check_texts
+from app.social_accounts import domain, notifications, queries, services
 from app.social_accounts.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
 from app.social_accounts.models import GoodExample
 from app.social_accounts.queries.sources import places
-from app.social_accounts.services import hold_open, refuse_twice
 
 _note = history.Noting("example")
 
@@ -35,7 +33,7 @@ def _refuse_frozen(session: Session, example: GoodExample) -> None:
     """Refuse to take back what a final socialt bokslut would go on showing."""
     plan = queries.plan(session, example.year)
     if plan and example.state is ExampleState.PASSED:
-        hold_open(session, plan)
+        services.hold_open(session, plan)
 
 
 def write(
@@ -48,9 +46,9 @@ def write(
     version: int = 0,
 ) -> GoodExample:
     """Save an example; whatever is changed in one has to be passed anew."""
-    check_texts(**texts)
+    domain.check_texts(**texts)
     others = (one.heading for one in queries.examples(session, year) if one is not example)
-    refuse_twice(texts["heading"], others, "heading")
+    services.refuse_twice(texts["heading"], others, "heading")
     if example is None:
         me = actor.person_id
         example = GoodExample(year=year, written_by_id=me, changed_by_id=me, **texts)
@@ -90,7 +88,7 @@ def answer(
     """Answer "Kan någon kännas igen?" about the very text that was read (rule ANON)."""
     if version != example.version_id:
         raise DomainError("example.changed")
-    check_texts(remark=remark)
+    domain.check_texts(remark=remark)
     if recognisable and not remark:
         raise DomainError("example.say_what", field="remark")
     if not remark and pointed_out(example.texts, places(session)):

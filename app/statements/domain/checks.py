@@ -1,7 +1,5 @@
 """Stämmer det? The checks read the cells of the tables, so any figure in them is tried. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import product
@@ -16,8 +14,7 @@ from app.figures.domain.exhibits import Table, Weight
 from app.figures.domain.showing import number, percent
 from app.kernel.money import HARD_SPACE, kronor
 from app.kernel.words import listed
-from app.statements.domain import Fault, Frozen
-from app.statements.domain.operations import DEVIATION
+from app.statements.domain import Fault, Frozen, operations
 
 _HALF_A_KRONA = 50
 OVERTAKEN = "LAST:frozen"
@@ -193,7 +190,7 @@ def with_rounding(table: Table) -> Table:
 
 
 def _deviations(cells: Cells, table: Table) -> Iterator[Fault]:
-    place, budget = cells.column(table.key, DEVIATION), cells.column(table.key, "Budget")
+    place, budget = cells.column(table.key, operations.DEVIATION), cells.column(table.key, "Budget")
     if place is None or budget is None:
         return
     outcome = cells.column(table.key, "Prognos") or 0

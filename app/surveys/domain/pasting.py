@@ -8,8 +8,7 @@ from collections.abc import Sequence
 
 from app.kernel import reading
 from app.kernel.errors import DomainError
-from app.surveys.domain import Question
-from app.surveys.domain.counting import SHEETS
+from app.surveys.domain import Question, counting
 
 SHEETS_WORD = "Antal blanketter"
 _NUMBERED = re.compile(r"(?:fråga|f)? ?(\d+)\b[.:)]? ?(.*)")
@@ -43,14 +42,14 @@ def read_counts(text: str, questions: Sequence[Question]) -> dict[str, list[int]
         if label in _BESIDE or not any(re.search(r"\d", one) for one in rest):
             continue  # a title, a sum, or a question that nobody has answered
         if label in {_folded(SHEETS_WORD), "blanketter", "antal enkäter"}:
-            key, row = SHEETS, [_number(next(filter(None, rest)))]
+            key, row = counting.SHEETS, [_number(next(filter(None, rest)))]
         else:
             question = _question(cells[at], questions)
             key, row = question.key, _row(cells, at + 1, heading, question)
         if key in found:
             raise DomainError("paste.twice", row=cells[at])
         found[key] = row
-    found |= _in_order(bare, questions, alone=set(found) <= {SHEETS})
+    found |= _in_order(bare, questions, alone=set(found) <= {counting.SHEETS})
     if not found:
         raise DomainError("paste.nothing")
     return found

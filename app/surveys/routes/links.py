@@ -14,17 +14,13 @@ from app.documents.kinds.surveys import ENKAT
 from app.figures.domain import GENDERS
 from app.followup import queries as followup
 from app.followup.domain import InitiativePanel
-from app.kernel import clock, db
+from app.kernel import clock, db, notation, settings, spreadsheets
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.notation import keys_for
-from app.kernel.settings import full_address
-from app.kernel.spreadsheets import XLSX, as_xlsx
 from app.kernel.web import Answer, download
-from app.surveys import documents, domain, forms, queries, services
+from app.surveys import documents, domain, forms, queries, routes, services
 from app.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, counting, wording
-from app.surveys.routes import BOTH, SURVEY, back, found, pages
 from app.surveys.routes.answering import shown
 from app.surveys.services import answering
 
@@ -32,12 +28,12 @@ if TYPE_CHECKING:
     from app.followup.models import Initiative
     from app.surveys.models import SurveyBundle, SurveyInvitation
 
-_LINK = f"{SURVEY}/lank/<int:link_id>"
+_LINK = f"{routes.SURVEY}/lank/<int:link_id>"
 
 
 def _link(year: int, survey_id: int, link_id: int) -> SurveyInvitation:
     """Return a link for the office, or for its initiative's owner once the survey has opened."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     link = db.required(next((one for one in survey.invitations if one.id == link_id), None))
     if not acting().may(HANDLE_SURVEYS):
         if link.initiative_id is None or survey.state is SurveyState.DRAFT:
@@ -54,11 +50,11 @@ def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativeP
     return None
 
 
-@pages.route(f"{SURVEY}/lank/ny", methods=BOTH)
+@routes.pages.route(f"{routes.SURVEY}/lank/ny", methods=routes.BOTH)
 @requires(HANDLE_SURVEYS)
 def new_link(year: int, survey_id: int) -> Answer:
     """Give a group one more link."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     asked = {one.group for one in survey.questions}
     form = forms.LinkForm(initiative_id=request.args.get("insats", 0))
     form.group.choices = {key: one.name for key, one in survey.groups.items() if key in asked}
@@ -73,11 +69,11 @@ def new_link(year: int, survey_id: int) -> Answer:
         name=form.name.data or "",
         asked=form.asked.data,
     ):
-        return back("Länken är skapad.", survey)
+        return routes.back("Länken är skapad.", survey)
     return form.rendered("surveys/new_link.html", survey=survey)
 
 
-@pages.route(_LINK, methods=BOTH)
+@routes.pages.route(_LINK, methods=routes.BOTH)
 @requires(HAND_OUT)
 def link(year: int, survey_id: int, link_id: int) -> Answer:
     """Show a link as a sheet to print, and take the number that have been asked."""
@@ -88,8 +84,8 @@ def link(year: int, survey_id: int, link_id: int) -> Answer:
     if form.validate_on_submit() and form.does(
         services.set_asked, actor=acting(), link=one, asked=form.asked.data
     ):
-        return back("Antalet tillfrågade är sparat.", survey, "link", link_id=link_id)
-    target = full_address(url_for("answering.form", code=one.code))
+        return routes.back("Antalet tillfrågade är sparat.", survey, "link", link_id=link_id)
+    target = settings.full_address(url_for("answering.form", code=one.code))
     return form.rendered(
         "surveys/link.html",
         survey=survey,
@@ -102,17 +98,17 @@ def link(year: int, survey_id: int, link_id: int) -> Answer:
     )
 
 
-@pages.post(f"{_LINK}/ta-bort")
+@routes.pages.post(f"{_LINK}/ta-bort")
 @requires(HANDLE_SURVEYS)
 def remove_link(year: int, survey_id: int, link_id: int) -> Answer:
     """Remove a link."""
     one = _link(year, survey_id, link_id)
     with db.transaction() as session:
         services.remove_link(session, actor=acting(), link=one)
-    return back("Länken är borttagen.", found(year, survey_id))
+    return routes.back("Länken är borttagen.", routes.found(year, survey_id))
 
 
-@pages.get(f"{_LINK}/blankett.docx")
+@routes.pages.get(f"{_LINK}/blankett.docx")
 @requires(HAND_OUT)
 def paper(year: int, survey_id: int, link_id: int) -> Answer:
     """Give the paper form, in one of the link's languages."""
@@ -130,23 +126,23 @@ def paper(year: int, survey_id: int, link_id: int) -> Answer:
     language = page["say"].language
     name = f"Enkät {year} {one.label} {'' if language is wording.SWEDISH else language.name}"
     content = files.fill(session, ENKAT, context).content
-    return download(content, filename=f"{keys_for([name])[0]}.docx", media_type=DOCX)
+    return download(content, filename=f"{notation.keys_for([name])[0]}.docx", media_type=DOCX)
 
 
-@pages.get(f"{_LINK}/rakneblad.xlsx")
+@routes.pages.get(f"{_LINK}/rakneblad.xlsx")
 @requires(HANDLE_SURVEYS)
 def tally_sheet(year: int, survey_id: int, link_id: int) -> Answer:
     """Give an empty sheet to count paper forms on."""
     one = _link(year, survey_id, link_id)
     rows = documents.counting_rows(domain.questions_to(one.group, one.survey.questions))
     head = [one.label, *[""] * (max(map(len, rows)) - 1)]
-    content = as_xlsx("Räkneblad", head, rows, made_on=clock.today())
-    name = keys_for([f"Räkneblad {year} {one.label}"])[0]
-    return download(content, filename=f"{name}.xlsx", media_type=XLSX)
+    content = spreadsheets.as_xlsx("Räkneblad", head, rows, made_on=clock.today())
+    name = notation.keys_for([f"Räkneblad {year} {one.label}"])[0]
+    return download(content, filename=f"{name}.xlsx", media_type=spreadsheets.XLSX)
 
 
-@pages.route(f"{_LINK}/bunt/ny", methods=BOTH, defaults={"number": None})
-@pages.route(f"{_LINK}/bunt/<int:number>", methods=BOTH)
+@routes.pages.route(f"{_LINK}/bunt/ny", methods=routes.BOTH, defaults={"number": None})
+@routes.pages.route(f"{_LINK}/bunt/<int:number>", methods=routes.BOTH)
 @requires(HANDLE_SURVEYS)
 def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> Answer:
     """Type in a bundle of paper forms, correct it, or remove it."""
@@ -166,7 +162,7 @@ def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> Answe
     elif not pasted and form.validate_on_submit() and form.adds_up():
         done = _save(form, one, kept)
     if done:
-        return back(done, survey, "link", link_id=link_id)
+        return routes.back(done, survey, "link", link_id=link_id)
     return form.rendered(
         "surveys/bundle.html", survey=survey, link=one, bundle=kept, pasted=pasted, names=GENDERS
     )

@@ -1,36 +1,25 @@
 """The pages of a survey's groups, questions and languages."""
 
-from __future__ import annotations
-
 from flask import render_template, request
 
 from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer, see_other
 from app.kernel.words import listed
-from app.surveys import domain, forms, queries
-from app.surveys.domain import (
-    HANDLE_SURVEYS,
-    SEE_SURVEYS,
-    Group,
-    Question,
-    SurveyState,
-    catalogue,
-    wording,
-)
-from app.surveys.routes import BOTH, SURVEY, back, found, pages
-from app.surveys.routes.answering import shown
+from app.surveys import domain, forms, queries, routes
+from app.surveys.domain import Group, Question, SurveyState, catalogue, wording
+from app.surveys.routes import answering
 from app.surveys.services import designing
 
-_GROUP = f"{SURVEY}/grupp/<key>"
+_GROUP = f"{routes.SURVEY}/grupp/<key>"
 _NEW = "ny"
 
 
-@pages.get(_GROUP)
-@requires(SEE_SURVEYS)
+@routes.pages.get(_GROUP)
+@requires(domain.SEE_SURVEYS)
 def group(year: int, survey_id: int, key: str) -> Answer:
     """List a group's questions, and say which of them are the national ones."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     asked = domain.questions_to(key, survey.questions)
     national = domain.questions_to(key, catalogue.QUESTIONS)
     return render_template(
@@ -43,38 +32,38 @@ def group(year: int, survey_id: int, key: str) -> Answer:
     )
 
 
-@pages.get(f"{_GROUP}/prova")
-@requires(SEE_SURVEYS)
+@routes.pages.get(f"{_GROUP}/prova")
+@requires(domain.SEE_SURVEYS)
 def preview(year: int, survey_id: int, key: str) -> Answer:
     """Show the page as the group gets it, with nothing to send it by."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     db.required(survey.groups.get(key))
-    values = shown(survey, queries.questionnaire(db.session(), survey_id, key))
+    values = answering.shown(survey, queries.questionnaire(db.session(), survey_id, key))
     return render_template("surveys/answer.html", survey=survey, preview=True, **values)
 
 
-@pages.route(f"{_GROUP}/andra", methods=BOTH)
-@requires(HANDLE_SURVEYS)
+@routes.pages.route(f"{_GROUP}/andra", methods=routes.BOTH)
+@requires(domain.HANDLE_SURVEYS)
 def edit_group(year: int, survey_id: int, key: str) -> Answer:
     """Add, change or remove a group."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     before = Group("", "") if key == _NEW else db.required(survey.groups.get(key))
     form, actor = forms.GroupForm(obj=before), acting()
     if request.form.get("do") == "remove":
         if form.does(designing.remove_group, actor=actor, survey=survey, key=key):
-            return back("Gruppen är borttagen.", survey)
+            return routes.back("Gruppen är borttagen.", survey)
     elif form.validate_on_submit():
         typed = Group(before.key, form.name.data or "", form.asks_gender.data)
         if saved := form.makes(designing.save_group, actor=actor, survey=survey, group=typed):
-            return back("Gruppen är sparad.", survey, "group", key=saved.key)
+            return routes.back("Gruppen är sparad.", survey, "group", key=saved.key)
     return form.rendered("surveys/edit_group.html", survey=survey, group=before)
 
 
-@pages.post(f"{_GROUP}/ordning")
-@requires(HANDLE_SURVEYS)
+@routes.pages.post(f"{_GROUP}/ordning")
+@requires(domain.HANDLE_SURVEYS)
 def order(year: int, survey_id: int, key: str) -> Answer:
     """Move a question up or down, or take the order that they were dragged into."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     keys = [one.key for one in domain.questions_to(key, survey.questions)]
     way, _, moved = request.form.get("do", "").partition(":")
     if moved in keys:
@@ -87,11 +76,11 @@ def order(year: int, survey_id: int, key: str) -> Answer:
     return see_other("surveys.group", year=year, survey_id=survey_id, key=key)
 
 
-@pages.route(f"{_GROUP}/fraga/<name>", methods=BOTH)
-@requires(HANDLE_SURVEYS)
+@routes.pages.route(f"{_GROUP}/fraga/<name>", methods=routes.BOTH)
+@requires(domain.HANDLE_SURVEYS)
 def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     """Add, change or remove a question, or put the national one back."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     asked = db.required(survey.groups.get(key))
     quoted = {one.key: one for one in domain.questions_to(key, catalogue.QUESTIONS)}
     own = {one.key: one for one in domain.questions_to(key, survey.questions)}
@@ -102,7 +91,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     actor, do = acting(), request.form.get("do")
     if do == "remove":
         if form.does(designing.remove_question, actor=actor, survey=survey, key=name):
-            return back("Frågan är borttagen.", survey, "group", key=key)
+            return routes.back("Frågan är borttagen.", survey, "group", key=key)
     elif do == "national" or form.validate_on_submit():
         restores = do == "national"
         typed = db.required(quoted.get(name)) if restores else form.question(before)
@@ -115,7 +104,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
         ):
             counted = listed(f"”{one}”" for one in typed.highest) if typed.positive else ""
             told = f"Nyckeltalet räknar {counted}." if counted else "Den har inget nyckeltal."
-            return back(f"Frågan är sparad. {told}", survey, "group", key=key)
+            return routes.back(f"Frågan är sparad. {told}", survey, "group", key=key)
     return form.rendered(
         "surveys/question.html",
         survey=survey,
@@ -128,11 +117,11 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     )
 
 
-@pages.route(f"{SURVEY}/sprak", methods=BOTH)
-@requires(HANDLE_SURVEYS)
+@routes.pages.route(f"{routes.SURVEY}/sprak", methods=routes.BOTH)
+@requires(domain.HANDLE_SURVEYS)
 def language(year: int, survey_id: int) -> Answer:
     """Choose a language, and translate what people read into it."""
-    survey = found(year, survey_id)
+    survey = routes.found(year, survey_id)
     chosen = wording.LANGUAGES.get(request.args.get("sprak", ""))
     if chosen is None:
         return render_template("surveys/languages.html", survey=survey, languages=wording.LANGUAGES)
@@ -158,7 +147,7 @@ def language(year: int, survey_id: int) -> Answer:
         },
         version=form.version.data,
     ):
-        return back(f"Översättningen till {chosen.name} är sparad.", survey)
+        return routes.back(f"Översättningen till {chosen.name} är sparad.", survey)
     page: Answer = form.rendered(
         "surveys/language.html", survey=survey, language=chosen, parts=parts
     )

@@ -1,7 +1,5 @@
 """The life of a survey: made, described, given links, opened, closed and published."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable
 from dataclasses import asdict

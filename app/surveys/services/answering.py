@@ -1,7 +1,5 @@
 """Counting answers: one person's at a time, or a bundle of paper forms (rule ANON)."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """What a survey asks and whom: changed while it is a draft, translated until it is published."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, replace

@@ -1,7 +1,5 @@
 """A year's values for a national tool, from the books, the budget and the reports."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

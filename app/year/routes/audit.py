@@ -10,20 +10,17 @@ from app.annual_report.domain.life import DocumentState
 from app.books import queries as books
 from app.budget.queries import known_year
 from app.figures.services import as_workbook
-from app.kernel import db
+from app.kernel import db, spreadsheets
 from app.kernel.authz import acting, requires, way
 from app.kernel.errors import NotFound
-from app.kernel.spreadsheets import XLSX
 from app.kernel.web import Answer, download
 from app.kernel.words import day_words
 from app.minutes.domain.terms import ATTESTED
 from app.registry.services import places_of
 from app.statements import queries as statements
 from app.statements.domain import Kind
-from app.year import queries
-from app.year.domain import AUDIT_YEAR
-from app.year.domain.audit import balances
-from app.year.routes import document_link, other_years
+from app.year import domain, queries, routes
+from app.year.domain import audit
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
 
@@ -38,7 +35,7 @@ def _minutes(year: int, adopted_on: date | None) -> Iterator[tuple[date, str, st
 
 
 @pages.get("")
-@requires(AUDIT_YEAR)
+@requires(domain.AUDIT_YEAR)
 def show(year: int) -> Answer:
     """Show the frozen report, the balances, the payments with both persons, and the minutes."""
     session = db.session()
@@ -51,12 +48,12 @@ def show(year: int) -> Answer:
     return render_template(
         "year/audit.html",
         year=year,
-        years=other_years("audit.show", year),
+        years=routes.other_years("audit.show", year),
         report=report,
         withdrawn=documents.withdrawn(session, written.get(Kind.ANNUAL)),
-        papers=[document_link(frozen[kind]) for kind in Kind if kind in frozen],
+        papers=[routes.document_link(frozen[kind]) for kind in Kind if kind in frozen],
         found=statements.closing(session, year, overview=False) if booked else None,
-        balances=balances(booked) if booked else None,
+        balances=audit.balances(booked) if booked else None,
         payments=payments,
         places={key: places.get(one, "") for key, one in cited.items()},
         minutes=[
@@ -67,12 +64,12 @@ def show(year: int) -> Answer:
 
 
 @pages.get("/saldon.xlsx")
-@requires(AUDIT_YEAR)
+@requires(domain.AUDIT_YEAR)
 def workbook(year: int) -> Answer:
     """Give the balances."""
     booked = books.outcome(db.session(), known_year(year))
     if booked is None:
         raise NotFound(f"Bokföringen för {year} är inte inläst.")
-    table = balances(booked)
+    table = audit.balances(booked)
     content = as_workbook(table.caption, [table])
-    return download(content, filename=f"saldon-{year}.xlsx", media_type=XLSX)
+    return download(content, filename=f"saldon-{year}.xlsx", media_type=spreadsheets.XLSX)
