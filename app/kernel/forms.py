@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from flask import render_template, request
+from flask import flash, render_template, request
 from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
 from wtforms import Field, FieldList, PasswordField, StringField, TextAreaField
@@ -139,6 +139,11 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         """Show the form's page; what was sent with faults is told to programs as well (422)."""
         refused = request.method == "POST" and self.summary_errors
         return render_template(template, form=self, **values), 422 if refused else 200
+
+    def flash_refusals(self) -> None:
+        """Have the next page say what was refused, for a form that has no page of its own."""
+        for _, text in self.summary_errors:
+            flash(text, "error")
 
     def refuse(self, error: DomainError) -> None:
         """Put the error's sentences beside its field, or in the summary when it has none."""
@@ -371,6 +376,17 @@ class Version(Field):
     def _value(self) -> str:
         """Write the number."""
         return str(self.data or 0)
+
+
+class VersionForm(Form):
+    """A form, or just a button, that acts on what its page showed."""
+
+    version = Version()
+
+    @property
+    def seen(self) -> int:
+        """Return the version that the page showed."""
+        return self.version.data or 0
 
 
 class Whole(_Typed, Field):

@@ -35,12 +35,14 @@ from app.kernel.conditions import worker
 from app.kernel.errors import DomainError, EditConflict, NotFound, sentences
 from app.kernel.health import stopped
 from app.kernel.settings import settings
+from app.kernel.spreadsheets import XLSX
 from app.kernel.storage import storage
 
 log = logging.getLogger(__name__)
 
 Answer = Response | str | tuple[str | Response, int]
 View = Callable[..., Answer]
+BOTH = ("GET", "POST")  # the methods of a page with a form
 
 _YEAR = 365 * 24 * 3600
 _CSP = (
@@ -176,6 +178,11 @@ class Stored(Protocol):
 def download_stored(file: Stored) -> Response:
     """Answer with a stored file, byte by byte and under its own name."""
     return download(storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
+
+
+def download_xlsx(content: bytes, name: str) -> Response:
+    """Answer with a workbook; the name gets its ending here."""
+    return download(content, filename=f"{name}.xlsx", media_type=XLSX)
 
 
 def download(content: bytes, *, filename: str, media_type: str) -> Response:
