@@ -307,6 +307,8 @@ class _Typed:
         self.data = None
         if text:
             self.data = self.read(text)
+        else:
+            self.raw_data = [""] * len(valuelist)  # or spaces would pass for what is required
 
     def _value(self) -> str:
         if self.raw_data:

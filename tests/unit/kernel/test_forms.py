@@ -66,6 +66,10 @@ def test_good_values_are_read():
     assert form.body.data == "rad\nrad"
 
 
+def test_spaces_are_no_answer_to_what_is_required():
+    assert only_error(filled(on="  "), "on") == "Ange datum."
+
+
 def test_a_date_that_does_not_exist_is_refused_and_shown_again():
     form = filled(on="2017-06-31")
 
