@@ -4,7 +4,7 @@ import datetime as dt
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
 from flask_wtf import FlaskForm
@@ -74,6 +74,17 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         super().__init__(*args, **kwargs)
         self.refusal_sentences: list[str] = []
         self.left: list[Wrong] = []  # what autosave did not store
+
+    @classmethod
+    def with_fields(cls, fields: dict[str, Any], /, *args: Any, **data: Any) -> Self:
+        """Return a form with more fields than its class has."""
+        made: type[Self] = type(cls.__name__, (cls,), fields)
+        return made(*args, **data)
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in by name, for a service that calls it as the form does."""
+        return {one.short_name: _given(one) for one in self if one.short_name != "csrf_token"}
 
     def validate_on_submit(self, extra_validators: Any = None) -> bool:
         """Say whether what was sent can be stored; autosave stores what is right of it."""
@@ -152,6 +163,13 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
             self.refusal_sentences += sentences(error)
         else:
             field.errors = [*field.errors, *sentences(error)]
+
+
+def _given(field: Field) -> Any:
+    """Return what a field holds; a text that was not sent is empty, and a version the oldest."""
+    if isinstance(field, Version):
+        return field.data or 0
+    return field.data or "" if isinstance(field, StringField) else field.data
 
 
 def _flat(errors: Any) -> list[str]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
 from itertools import takewhile
-from typing import Any, Protocol, TypeVar, cast
+from typing import Any, Generic, Protocol, TypeVar, cast
 
 from sqlalchemy import Index, Table, select
 from sqlalchemy.orm import Mapped, Session, mapped_column
@@ -162,6 +162,27 @@ def advance(
     action = f"{machine.name}.{event}"
     note(session, actor=actor, action=action, subject=subject, sentence=sentence, **details)
     return target
+
+
+@dataclass(frozen=True, slots=True)
+class Stepping(Generic[S, E, F]):
+    """Takes the steps of one machine; ``facts`` are given where it has guards."""
+
+    machine: Machine[S, E, F]
+
+    def __call__(
+        self,
+        session: Session,
+        actor: Actor | None,
+        subject: HasState,
+        event: E,
+        sentence: str,
+        facts: F | None = None,
+        **details: Any,
+    ) -> None:
+        """Take one step, as :func:`advance` does."""
+        step = {"machine": self.machine, "event": event, "facts": facts, **details}
+        advance(session, actor=actor, subject=subject, sentence=sentence, **step)
 
 
 def events(session: Session, subject: HasIdentity, *, limit: int = 100) -> Sequence[AuditEntry]:

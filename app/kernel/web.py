@@ -3,7 +3,7 @@
 import logging
 import re
 import unicodedata
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import cache, partial
 from http import HTTPStatus
 from typing import Any, Protocol, cast
@@ -134,6 +134,16 @@ def see_done(sentence: str, endpoint: str, /, **values: Any) -> Response:
     """Send the browser on after a POST, where the sentence stands above the page."""
     flash(sentence, "success")
     return see_other(endpoint, **values)
+
+
+def year_tabs(
+    years: Iterable[int], shown: int, endpoint: str, by: str = "year", /, **values: Any
+) -> list[dict[str, Any]]:
+    """Return one page of several years, as ``section_nav`` wants; ``by`` is the address's name."""
+    return [
+        {"label": one, "href": url_for(endpoint, **values | {by: one}), "current": one == shown}
+        for one in years
+    ]
 
 
 def wants_json() -> bool:

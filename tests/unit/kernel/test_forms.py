@@ -70,6 +70,13 @@ def test_spaces_are_no_answer_to_what_is_required():
     assert only_error(filled(on="  "), "on") == "Ange datum."
 
 
+def test_what_is_given_has_a_text_and_a_version_also_when_none_was_sent():
+    given = Letter.with_fields({"more": Text("Mer")}, MultiDict(GOOD)).given
+
+    assert (given["on"], given["amount"]) == (date(2017, 2, 24), None)
+    assert (given["heading"], given["more"], given["version"]) == ("Kallelse", "", 0)
+
+
 def test_a_date_that_does_not_exist_is_refused_and_shown_again():
     form = filled(on="2017-06-31")
 
