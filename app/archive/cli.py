@@ -6,8 +6,8 @@ import click
 from flask import Flask
 from flask.cli import AppGroup
 
-from app.archive.services import exporting
-from app.archive.services.exporting import Exported
+from app.archive import services
+from app.archive.services import Exported
 from app.config import data_home
 from app.kernel import db
 from app.kernel.errors import DomainError, sentence
@@ -26,16 +26,16 @@ commands = AppGroup("archive", help="Archive packages of attested documents.")
 @click.option("--incomplete", is_flag=True, help="Make it although PDFs are missing; it says so.")
 def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- click gives it so
     """Write the package of YEAR; PDFs that nobody has made are made first."""
-    made = exporting.prepare(year)
+    made = services.prepare(year)
     if made:
         click.echo(f"Gjorde {made} arkivexemplar.")
     try:
         with db.new_session(read_only=True) as session:
-            exported = exporting.export(session, year=year, out=out, incomplete=incomplete)
+            exported = services.export(session, year=year, out=out, incomplete=incomplete)
     except DomainError as error:
         raise click.ClickException(sentence(error)) from error
     with db.new_session() as session, db.committing(session):
-        exporting.note_export(session, actor=None, exported=exported)
+        services.note_export(session, actor=None, exported=exported)
     _print_exported(exported)
 
 
@@ -57,8 +57,8 @@ def verify(path: Path) -> None:
 
     PATH may also be the directory that packages were put in: each of them is verified.
     """
-    packages = exporting.packages_in(path)
-    found = [(one, fault) for one in packages for fault in exporting.verify_package(one)]
+    packages = services.packages_in(path)
+    found = [(one, fault) for one in packages for fault in services.verify_package(one)]
     for one, fault in found:
         click.echo(f"FEL {fault}" if len(packages) == 1 else f"FEL {one.name}: {fault}")
     if found:

@@ -18,7 +18,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook
 from app.publication import queries as publication
 from app.publication.domain import DecisionLine
-from app.publication.services import board_address
+from app.publication.services.proving import board_address
 
 PATH = "/beslut/med-e-post/{key}"
 

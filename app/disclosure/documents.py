@@ -7,7 +7,7 @@ from io import BytesIO
 from typing import Any
 from xml.sax.saxutils import escape
 
-from app.disclosure.domain import reasons_for_masks
+from app.disclosure.domain.masking import reasons_for_masks
 from app.documents.engine import Properties, Value
 from app.kernel.words import day_words
 

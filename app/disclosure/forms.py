@@ -93,7 +93,3 @@ class UnpublishForm(Form):
         limit=_LIMIT,
         description="Skälet står i loggen och visas inte för allmänheten.",
     )
-
-
-class ActForm(Form):
-    """An act that is done by its button alone."""

@@ -22,14 +22,13 @@ from sqlalchemy.orm import Session
 
 from app.association.domain import whose
 from app.disclosure import domain, queries, services
-from app.disclosure.domain import Decision, Finding, Kind, Verdict
-from app.disclosure.forms import ActForm, HandForm, PublishForm, UnpublishForm, VerdictForm
+from app.disclosure.domain import Decision, Finding, Kind, Verdict, masking
+from app.disclosure.forms import HandForm, PublishForm, UnpublishForm, VerdictForm
 from app.disclosure.models import PublishedVersion
-from app.disclosure.policies import PUBLISH_MINUTES
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import clock, db, history, lemmas, searching, texts, ui
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, office, permission
 from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
@@ -47,6 +46,10 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
     from app.registry.models import Case
 
+# Decide what is masked, preview, publish and take away.
+PUBLISH_MINUTES = permission("disclosure.publish", office)
+
+
 public = Blueprint("published", __name__, url_prefix="/protokoll")
 pages = Blueprint("disclosure", __name__, url_prefix="/sammantraden/<day:day>/publicering")
 
@@ -56,7 +59,7 @@ _MASK = re.compile(r"\[maskat: [^\]<>]+\]")
 def minutes_markup(data: Mapping[str, Any]) -> Markup:
     """Return the masked minutes as HTML; what is masked is marked, and says why in words."""
     template = current_app.jinja_env.get_template("disclosure/_minutes.html")
-    text = template.render(d=data, anchor=domain.anchor, reasons=domain.reasons_for_masks(data))
+    text = template.render(d=data, anchor=domain.anchor, reasons=masking.reasons_for_masks(data))
     marked = _MASK.sub(lambda found: f'<span class="masked">{found[0]}</span>', text)
     return Markup(marked)  # noqa: S704 -- the template escapes
 
@@ -311,7 +314,7 @@ def undo(day: date, mark: str) -> Answer:
     key = next((key for key in held if domain.mark_of(key) == mark), None)
     if key is None:
         raise NotFound
-    form = ActForm()
+    form = Form()
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             services.undo(session, actor=acting(), meeting_id=meeting.id, key=key)

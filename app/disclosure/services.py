@@ -14,8 +14,8 @@ from app.association import queries as association
 from app.correction import queries as correction
 from app.disclosure import domain, queries
 from app.disclosure.documents import bare_properties, title_of, without_metadata, word_context
-from app.disclosure.domain import Decision, Finding, Kind, Passage, Verdict, masked
-from app.disclosure.domain.terms import Data
+from app.disclosure.domain import Data, Decision, Finding, Kind, Passage, Verdict, masking
+from app.disclosure.domain.masking import masked
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents import services as documents
 from app.documents.domain import DOCX
@@ -56,12 +56,12 @@ class Treatment:
     @cached_property
     def sha256(self) -> str:
         """The SHA-256 of what the public would read now."""
-        return domain.snapshot_sha256(self.masked)
+        return masking.snapshot_sha256(self.masked)
 
     @property
     def left(self) -> list[Finding]:
         """The findings that nobody has decided about."""
-        return domain.undecided(self.found, self.held)
+        return masking.undecided(self.found, self.held)
 
     @property
     def by_hand(self) -> list[Decision]:
@@ -91,8 +91,8 @@ def gather(session: Session, meeting_id: int) -> Treatment:
         frozen, signed=_signed(version), corrections=_corrections(session, meeting_id)
     )
     marks = queries.marks(session, [data["dnr"], *(one["dnr"] for one in data["paragrafer"])])
-    held = domain.in_force(queries.decisions(session, version.id))
-    return Treatment(version, data, domain.findings(data, marks), held)
+    held = masking.in_force(queries.decisions(session, version.id))
+    return Treatment(version, data, masking.findings(data, marks), held)
 
 
 def _signed(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
@@ -148,7 +148,7 @@ def decide(
     """
     treatment = _locked(session, meeting_id)
     finding = treatment.finding(key)
-    domain.check_verdict(finding, verdict, reason=reason, provision=provision)
+    masking.check_verdict(finding, verdict, reason=reason, provision=provision)
     made = Decision(key, finding.kind, verdict, finding.passage, provision.strip(), reason.strip())
     _write(session, actor, treatment, made, finding.where)
 
@@ -174,10 +174,10 @@ def mask_by_hand(
             ``provision`` when what is secret lacks one, and what :func:`check_words` raises.
     """
     treatment = _locked(session, meeting_id)
-    found = domain.occurrences(treatment.data, place=place, part=part, text=text)
+    found = masking.occurrences(treatment.data, place=place, part=part, text=text)
     if kind is Kind.CONFIDENTIALITY:
-        domain.check_provision(provision)
-    domain.check_words(text.strip(), reason=reason, provision=provision)
+        masking.check_provision(provision)
+    masking.check_words(text.strip(), reason=reason, provision=provision)
     for passage in found:
         key = f"hand:{passage.path}:{passage.start}-{passage.end}"
         made = Decision(key, kind, Verdict.MASK, passage, provision.strip(), reason.strip())
@@ -265,7 +265,7 @@ def publish(
     """
     meetings.lock_meeting(session, meeting_id)
     treatment = gather(session, meeting_id)
-    domain.check_publishable(treatment.masked, treatment.found, treatment.held)
+    masking.check_publishable(treatment.masked, treatment.found, treatment.held)
     if treatment.sha256 != sha256:
         raise DomainError("disclosure.changed")
     if unpublish_on is not None and unpublish_on <= clock.today():
@@ -275,7 +275,7 @@ def publish(
         raise DomainError("disclosure.same")
     made = _make(session, actor, treatment, earlier, unpublish_on)
     for one in earlier:
-        if one.unpublished_at is None and domain.hides_more(one.data, made.data):
+        if one.unpublished_at is None and masking.hides_more(one.data, made.data):
             _take_away(one, actor, REPLACED.format(number=made.number))
     return made
 
@@ -427,7 +427,7 @@ def _place(one: PublishedVersion) -> str:
 
 
 def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> Iterator[str]:
-    own = domain.snapshot_sha256(one.data)
+    own = masking.snapshot_sha256(one.data)
     if own != one.sha256:
         yield "Texten har ändrats sedan den publicerades."
     if one.id not in logged:
@@ -437,10 +437,10 @@ def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> 
     shown = {row.anchor: row.text for row in one.published_paragraphs}
     if shown != _searched(one):
         yield "Det som sökningen letar i är något annat än det som publicerades."
-    if domain.numbers_left(one.data):
+    if masking.numbers_left(one.data):
         ever = queries.decisions(session, one.minutes_version_id)
         stood = {row.key: row for row in ever if row.verdict is Verdict.STAND}
-        for place in domain.numbers_left(one.data, stood.values()):
+        for place in masking.numbers_left(one.data, stood.values()):
             yield f"Något som liknar ett personnummer står i {place}."
 
 

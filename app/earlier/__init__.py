@@ -5,7 +5,7 @@ from flask import Flask
 from app.earlier import domain, queries, routes
 from app.kernel import errors
 from app.meetings.services import held_earlier
-from app.meetings.services.copying import earlier_headings
+from app.meetings.services.waiting import earlier_headings
 from app.registry.services import case_panels, decisions_read, meeting_cases
 
 

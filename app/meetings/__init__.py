@@ -4,46 +4,35 @@ from flask import Flask
 
 from app.association.services import seat_used
 from app.documents.services import register_renderer
-from app.kernel import errors, menu, worker
-from app.kernel.hooks import tasks
+from app.kernel import errors, hooks, menu, worker
 from app.meetings import domain, policies, queries, routes, services
-from app.meetings.domain import by_link, replying
 from app.meetings.queries.meetings import own_cases
-from app.meetings.routes.agenda import author_tasks
-from app.meetings.routes.tasks import reply_tasks, summons_tasks
-from app.meetings.routes.workspace import meeting_panel
-from app.meetings.services import agenda, waiting
-from app.meetings.services.replying import ask_after_lost_seats
-from app.meetings.services.summoning import remind_unopened
-from app.registry.services import (
-    case_panels,
-    matter_meetings,
-    matter_placed,
-    matter_taken_off,
-    meeting_cases,
-    meetings_ahead,
-)
+from app.meetings.routes import agenda, by_link, planning, summons, tasks, workspace  # add pages
+from app.meetings.services import replying, summoning, waiting
+from app.registry import services as registry
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    errors.add_sentences(replying.SENTENCES)
-    errors.add_sentences(by_link.SENTENCES)
-    routes.init_app(app)
+    app.url_map.converters["day"] = routes.DayConverter
+    app.register_blueprint(routes.pages)
+    app.register_blueprint(by_link.pages)
+    app.add_template_global(routes.tabs_of, "meeting_tabs")
+    app.register_error_handler(queries.MovedMeeting, routes.lead_on)
     register_renderer("kallelse", services.render_summons)
-    case_panels.subscribe(meeting_panel)
-    meeting_cases.subscribe(own_cases)
-    meetings_ahead.subscribe(waiting.ahead)
-    matter_meetings.subscribe(waiting.meetings_of)
-    matter_placed.subscribe(waiting.place)
-    matter_taken_off.subscribe(waiting.take_off)
+    registry.case_panels.subscribe(workspace.meeting_panel)
+    registry.meeting_cases.subscribe(own_cases)
+    registry.meetings_ahead.subscribe(waiting.ahead)
+    registry.matter_meetings.subscribe(waiting.meetings_of)
+    registry.matter_placed.subscribe(waiting.place)
+    registry.matter_taken_off.subscribe(waiting.take_off)
     seat_used.subscribe(queries.called_by_seat)
-    tasks.subscribe(summons_tasks)
-    tasks.subscribe(author_tasks)
-    tasks.subscribe(reply_tasks)
-    worker.now_and_then.subscribe(remind_unopened)
-    worker.now_and_then.subscribe(worker.seldom(ask_after_lost_seats))
+    hooks.tasks.subscribe(tasks.summons_tasks)
+    hooks.tasks.subscribe(agenda.author_tasks)
+    hooks.tasks.subscribe(tasks.reply_tasks)
+    worker.now_and_then.subscribe(summoning.remind_unopened)
+    worker.now_and_then.subscribe(worker.seldom(replying.ask_after_lost_seats))
     menu.add_place(
         app,
         "Möten",

@@ -13,8 +13,9 @@ from sqlalchemy.orm import Session
 from app.association import queries as association_queries
 from app.association.domain import BodyKind, in_text, letterhead, whose
 from app.kernel import clock
-from app.meetings import domain, queries
-from app.meetings.domain import ItemKind, MeetingState
+from app.meetings import queries
+from app.meetings.domain import ItemKind, MeetingState, changes
+from app.meetings.domain.agenda import starting_times
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import AnnexRow, Convened, Convenee, ItemRow
 from app.meetings.queries.sent import time_and_place
@@ -63,11 +64,11 @@ def summons_context(session: Session, meeting: Meeting, before: Summons | None) 
     }
     earlier = before.data if before else {}
     if earlier:
-        marks = domain.mark_changes(earlier, context)
+        marks = changes.mark_changes(earlier, context)
         for item in context["arenden"]:
             item["andrad"] = marks.get(item["id"], "")
         context["reviderad"] = f"Reviderad {today}"
-        context["andringar"] = domain.change_sentences(earlier, context)
+        context["andringar"] = changes.change_sentences(earlier, context)
         if meeting.state is MeetingState.DRAFTING:  # it was cancelled after the earlier summons
             context["andringar"].insert(0, HELD_AFTER_ALL)
     return context
@@ -137,12 +138,12 @@ def _since(data: str, items: tuple[ItemRow, ...], starts_at: time) -> SinceSent:
     sent, now = json.loads(data), {"arenden": _items(items, "", starts_at)}
     left = {item.id for item in items}
     gone = tuple(item["rubrik"] for item in sent["arenden"] if item["id"] not in left)
-    marks = {item_id: _AFTER[mark] for item_id, mark in domain.mark_changes(sent, now).items()}
+    marks = {item_id: _AFTER[mark] for item_id, mark in changes.mark_changes(sent, now).items()}
     return SinceSent(marks, gone)
 
 
 def _items(items: Sequence[ItemRow], lead: str, starts_at: time) -> list[Context]:
-    times = domain.starting_times(starts_at, [item.details.planned_minutes for item in items])
+    times = starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [_item(item, lead, at) for item, at in zip(items, times, strict=True)]
 
 

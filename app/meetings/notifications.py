@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association.domain import in_text, whose
 from app.kernel import clock, occasion
 from app.kernel.outbox import OutboxMessage, queue_mail
-from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind, states
+from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind, day_in_words
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import Convenee
 
@@ -226,7 +226,7 @@ def _heading(meeting: Meeting, letter: Letter) -> str:
 def _known_day(meeting: Meeting, letter: Letter) -> str:
     """Return the day as those know it who were called before the meeting was moved."""
     known = str(letter.earlier.get("tid", {}).get("dag", ""))
-    return meeting.day.text if known in {"", states.day_in_words(meeting.held_on)} else known
+    return meeting.day.text if known in {"", day_in_words(meeting.held_on)} else known
 
 
 def _text(meeting: Meeting, letter: Letter, person: Convenee, reply_link: str) -> str:

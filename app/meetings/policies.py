@@ -1,7 +1,8 @@
 """Who may do what with meetings: each permission is an OR of ANDs."""
 
 from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission, signed_in
-from app.meetings.domain import ItemAccess, agenda_is_shared
+from app.meetings.domain import agenda_is_shared
+from app.meetings.domain.agenda import ItemAccess
 from app.meetings.models import Meeting
 
 chair = has_role(Role.CHAIR)

@@ -20,7 +20,8 @@ from app.kernel.hooks import Task, in_order, tasks
 from app.kernel.settings import settings
 from app.kernel.spreadsheets import XLSX, as_xlsx
 from app.kernel.web import Answer, download, see_other
-from app.meetings.domain import STATE_WORDS, UNSENT, can_be_led
+from app.meetings.domain import STATE_WORDS, UNSENT
+from app.meetings.domain.journey import can_be_led
 from app.meetings.domain.replying import answer_words
 from app.meetings.policies import READ_AGENDA
 from app.meetings.queries.replies import replies_ahead

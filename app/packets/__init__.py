@@ -5,8 +5,7 @@ from flask import Flask
 from app.kernel import errors, worker
 from app.meetings.services import paper_panels
 from app.meetings.services.by_link import packet_wanted
-from app.packets import domain, routes
-from app.packets.services import asking
+from app.packets import domain, routes, services
 
 
 def init_app(app: Flask) -> None:
@@ -15,7 +14,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     worker.long_work.subscribe(make_packets)
     worker.long_work.subscribe(copy_annexes)
-    packet_wanted.subscribe(asking.for_letters)
+    packet_wanted.subscribe(services.for_letters)
     paper_panels.subscribe(routes.paper_panel)
 
 
@@ -29,6 +28,6 @@ def make_packets() -> None:
 
 def copy_annexes() -> None:
     """Make the next office file of a summons into PDF, if any lacks it."""
-    from app.packets.services.copying import copy_next  # noqa: PLC0415 -- as above
+    from app.packets.services.making import copy_next  # noqa: PLC0415 -- as above
 
     copy_next()

@@ -12,7 +12,7 @@ from werkzeug.wsgi import wrap_file
 from app.documents import services as documents
 from app.documents.domain import PDF, size_words
 from app.kernel import db, ui
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, office, permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
@@ -20,14 +20,17 @@ from app.kernel.machine import UNDER_WAY, JobState
 from app.kernel.web import Answer, download, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import PaperPanel
-from app.meetings.policies import READ_MEETINGS
+from app.meetings.policies import READ_AGENDA, READ_MEETINGS
 from app.packets import queries, services
 from app.packets.domain import progress_words
 from app.packets.models import Packet
-from app.packets.policies import MAKE_PACKETS, READ_PACKETS
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
+
+READ_PACKETS = permission("packets.read", *READ_AGENDA.grants)
+MAKE_PACKETS = permission("packets.make", office)
+
 
 pages = Blueprint("packets", __name__, url_prefix="/sammantraden")
 _PACKET = "/<day:day>/handlingspaket"
@@ -93,7 +96,7 @@ def packet_file(day: date) -> Answer:
     meeting = _meeting(day)
     drafts = acting().may(MAKE_PACKETS, meeting)
     found = queries.newest(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
-    file = meetings.there(found.file_version if found else None)
+    file = db.required(found.file_version if found else None)
     answer = download(b"", filename=file.filename, media_type=PDF)
     answer.response = wrap_file(request.environ, documents.open_content(file))
     answer.content_length = file.size

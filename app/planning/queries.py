@@ -56,7 +56,7 @@ def days(
 
 def planned(plan: MeetingPlan, day_id: int) -> PlannedMeeting:
     """Return one day of a plan; raises NotFound for another plan's."""
-    return meetings.there(next((day for day in plan.days if day.id == day_id), None))
+    return db.required(next((day for day in plan.days if day.id == day_id), None))
 
 
 def become_meetings(session: Session, day_ids: Sequence[int]) -> Sequence[date]:
@@ -123,7 +123,7 @@ def feed_owner(session: Session, token: str) -> int:
 
     A calendar ends with the login.
     """
-    return meetings.there(
+    return db.required(
         session.scalar(
             select(CalendarFeed.person_id)
             .join(User, User.person_id == CalendarFeed.person_id)

@@ -20,7 +20,6 @@ from app.kernel.hooks import Task
 from app.kernel.web import Answer, download, see_done, see_other
 from app.kernel.words import counted, day_words
 from app.meetings.domain import STATE_WORDS, MeetingState
-from app.meetings.queries import there
 from app.planning import domain, notifications, queries, services
 from app.planning.domain import Duty, DutyKind, PlanState, deadlines
 from app.planning.forms import DayForm, DutyForm
@@ -47,7 +46,7 @@ def _plan(session: Session, year: int) -> MeetingPlan | None:
 
 
 def _opened(session: Session, year: int) -> MeetingPlan:
-    return there(_plan(session, year))
+    return db.required(_plan(session, year))
 
 
 @pages.get("/sammantraden/plan")
@@ -221,7 +220,7 @@ _DUTY = f"{YEAR}/uppgift/<kind>"
 
 def _one_asked(year: int, kind: str) -> Duty:
     asked = queries.asked(db.session(), year)
-    return there(next((one for one in asked if one.kind == kind), None))
+    return db.required(next((one for one in asked if one.kind == kind), None))
 
 
 @pages.route(_DUTY, methods=BOTH)

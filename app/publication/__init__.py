@@ -10,28 +10,27 @@ from app.meetings.services import workspace_panels
 from app.minutes.services import attested, attested_immediately, notice_sentence
 from app.publication import domain, routes, services
 from app.publication.routes import public
-from app.publication.routes.meeting import notice_panel, notice_tasks
-from app.publication.services.posting import verify_postings
+from app.publication.services import proving
 from app.registry.services import appeal_ends
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    app.register_blueprint(routes.site)
-    app.register_blueprint(routes.notices)
+    app.register_blueprint(public.site)
+    app.register_blueprint(public.notices)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.announce)
     attested_immediately.subscribe(services.announce)
     notice_sentence.subscribe(services.announced_sentence)
     appeal_ends.subscribe(services.appeal_ends)
     worker.now_and_then.subscribe(services.take_down_due)
-    worker.now_and_then.subscribe(services.queue_warning_when_unseen)
+    worker.now_and_then.subscribe(proving.queue_warning_when_unseen)
     public.init_app(app)
-    register_renderer("anslagsbevis", services.render_proof)
-    workspace_panels.subscribe(notice_panel)
-    tasks.subscribe(notice_tasks)
-    audit.verifications.subscribe(verify_postings)
+    register_renderer("anslagsbevis", proving.render_proof)
+    workspace_panels.subscribe(routes.notice_panel)
+    tasks.subscribe(routes.notice_tasks)
+    audit.verifications.subscribe(services.verify_postings)
     menu.add_place(
         app,
         menu.PUBLIC_PAGES,

@@ -347,7 +347,7 @@ def paper_as_pdf(day: date, number: int) -> Answer:
     """Give an office file to read in the browser, as the PDF that it became for a packet."""
     meeting, session = _meeting(day), db.session()
     found = _annex(meeting, number)
-    copy = meetings.there(packets.copy_of(session, found.sha256))
+    copy = db.required(packets.copy_of(session, found.sha256))
     name = f"{found.filename.rpartition('.')[0]}.pdf"
     return web.in_place(web.download(storage().get(copy), filename=name, media_type=PDF))
 
@@ -358,7 +358,7 @@ def paper_page(day: date, number: int, page: int) -> Answer:
     """Give one page of an annex as a picture."""
     found = _annex(_meeting(day), number)
     pdf = found.sha256 if found.media_type == PDF else packets.copy_of(db.session(), found.sha256)
-    drawn = meetings.there(_picture(pdf, page) if pdf and _sizes(pdf) else None)
+    drawn = db.required(_picture(pdf, page) if pdf and _sizes(pdf) else None)
     answer = Response(drawn, content_type="image/webp")
     answer.headers["Cache-Control"] = f"private, max-age={_YEAR}, immutable"
     return answer

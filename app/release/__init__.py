@@ -3,12 +3,15 @@
 from flask import Flask
 
 from app.kernel import errors, worker
-from app.release import domain
+
+SENTENCES = {
+    "release.holds_number": "Skriv inget personnummer här. Texten visas i loggen.",
+}
 
 
 def init_app(_app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
+    errors.add_sentences(SENTENCES)
     worker.long_work.subscribe(look_through)
 
 

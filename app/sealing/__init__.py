@@ -5,7 +5,7 @@ from flask import Flask
 from app.kernel import audit, errors, health, worker
 from app.kernel.hooks import tasks
 from app.sealing import cli, domain, routes
-from app.sealing.services.asking import seal, verify_pdfs
+from app.sealing.services import seal, verify_pdfs
 
 
 def init_app(app: Flask) -> None:

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from datetime import date, timedelta
 
 from flask import Blueprint, render_template, request, url_for
+from flask_wtf.file import FileField, FileRequired
 from sqlalchemy.orm import Session
 from werkzeug.wsgi import wrap_file
 
@@ -14,14 +15,26 @@ from app.kernel import clock, db, machine
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import DomainError, NotFound
+from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.settings import settings
 from app.kernel.web import Answer, download, see_other
 from app.kernel.words import counted
 from app.sealing import queries, services
 from app.sealing.domain import FOLLOW_PDF, MAKE_PDF_AGAIN, SealCheck
-from app.sealing.forms import CheckForm
 from app.sealing.models import PdfExport
+
+
+class CheckForm(Form):
+    """A PDF whose seal somebody wants checked."""
+
+    file = FileField(
+        "PDF-filen",
+        [FileRequired("Välj den PDF som du vill kontrollera.")],
+        description="Högst 25 MB. Filen sparas inte.",
+        render_kw={"accept": ".pdf,application/pdf"},
+    )
+
 
 pages = Blueprint("sealing", __name__)
 _PDF = "/pdf/<int:export_id>"

@@ -20,7 +20,8 @@ from app.decisions.routes.lines import (
     lines,
 )
 from app.disclosure import queries as disclosure
-from app.disclosure.domain import anchor, reasons_for_masks
+from app.disclosure.domain import anchor
+from app.disclosure.domain.masking import reasons_for_masks
 from app.disclosure.queries import NewestRow
 from app.kernel import clock, db
 from app.kernel.authz import PUBLIC, current_actor, requires

@@ -10,8 +10,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from app.disclosure.domain import terms
-from app.disclosure.domain.terms import Data, Decision, Finding, Kind, Passage, Verdict
+from app.disclosure import domain
+from app.disclosure.domain import Data, Decision, Finding, Kind, Passage, Verdict
 from app.kernel.errors import DomainError
 from app.kernel.finding import personal_number_spans
 
@@ -42,7 +42,7 @@ def findings(data: Mapping[str, Any], marks: Marks | None = None) -> list[Findin
     ``data`` is what :func:`public_data` gave. A confidential § comes first of its own findings.
     """
     found = [*_numbers(data), *_confidential(data, marks or {})]
-    order = {path: at for at, (path, _) in enumerate(terms.texts(data))}
+    order = {path: at for at, (path, _) in enumerate(domain.texts(data))}
     return sorted(
         found,
         key=lambda one: (
@@ -65,20 +65,20 @@ def numbers_left(data: Mapping[str, Any], held: Iterable[Decision] = ()) -> list
         if one.kind is Kind.PERSONAL_NUMBER and one.verdict is Verdict.STAND
     )
     return [
-        terms.where(data, path)
-        for path, text in terms.texts(data)
+        domain.where(data, path)
+        for path, text in domain.texts(data)
         if len(personal_number_spans(text)) > no_numbers[path]
     ]
 
 
 def _numbers(data: Mapping[str, Any]) -> Iterator[Finding]:
-    for path, text in terms.texts(data):
+    for path, text in domain.texts(data):
         for kind, (start, end) in spans(text):
             yield Finding(
                 f"{kind}:{path}:{start}-{end}",
                 kind,
                 Passage(path, start, end),
-                terms.where(data, path),
+                domain.where(data, path),
                 ("…" if start > _CONTEXT else "") + text[max(0, start - _CONTEXT) : start],
                 text[start:end],
                 text[end : end + _CONTEXT] + ("…" if end + _CONTEXT < len(text) else ""),
@@ -121,7 +121,7 @@ def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[Finding]:
         if grounds:
             provisions = marks.get(one["dnr"], ())
             path = f"paragrafer.{place}"
-            yield _confidentiality(path, terms.where(data, path), grounds, provisions)
+            yield _confidentiality(path, domain.where(data, path), grounds, provisions)
 
 
 def _confidentiality(
@@ -155,13 +155,13 @@ def _secrecy_grounds(one: Mapping[str, Any]) -> Iterator[str]:
 
 
 def _grounds_in(one: Mapping[str, Any]) -> Iterator[str]:
-    for path, text in terms.texts(one):
+    for path, text in domain.texts(one):
         if _CLOSED.search(text):
             yield "Ärendet behandlades inom stängda dörrar."
         secret = _SECRET.search(text)
         if secret:
-            part = terms.part_of(f"paragrafer.0.{path}")
-            yield f"Texten nämner ”{secret[0]}” ({terms.FIELD_WORDS[part].lower()})."
+            part = domain.part_of(f"paragrafer.0.{path}")
+            yield f"Texten nämner ”{secret[0]}” ({domain.FIELD_WORDS[part].lower()})."
 
 
 _NO_REASON = {
@@ -233,8 +233,8 @@ def occurrences(
         raise DomainError("disclosure.too_short", field="text")
     found = [
         Passage(path, start, start + len(wanted))
-        for path, whole in terms.texts(data)
-        if Passage(path).place == place and part in {"", terms.part_of(path)}
+        for path, whole in domain.texts(data)
+        if Passage(path).place == place and part in {"", domain.part_of(path)}
         for start in _starts(whole, wanted)
     ]
     if not found:
@@ -287,7 +287,7 @@ def _masks(decisions: Sequence[Decision]) -> list[tuple[int, int, str]]:
         if masks and start < masks[-1][1]:
             masks[-1] = (masks[-1][0], max(masks[-1][1], end), masks[-1][2])
         else:
-            masks.append((start, end, terms.mask_word(one.kind, one.provision)))
+            masks.append((start, end, domain.mask_word(one.kind, one.provision)))
     return masks
 
 
@@ -308,9 +308,9 @@ def _look_beside(masks: Sequence[tuple[int, int, str]], look: Data) -> Data:
 
 def _mask_paragraph(one: Data, decision: Decision) -> None:
     """Leave number and case of a § that is secret as a whole."""
-    word = terms.mask_word(decision.kind, decision.provision)
-    one.update(dict.fromkeys(terms.PARAGRAPH_WORDS, ""))
-    one.update({name: [] for name in terms.PARAGRAPH_LISTS})
+    word = domain.mask_word(decision.kind, decision.provision)
+    one.update(dict.fromkeys(domain.PARAGRAPH_WORDS, ""))
+    one.update({name: [] for name in domain.PARAGRAPH_LISTS})
     one.update(rubrik=word, bakgrund=[{"stycke": word}])
 
 
@@ -326,7 +326,7 @@ def check_publishable(
     """
     left = undecided(found, held)
     if left:
-        told = ", ".join(f"{terms.KIND_WORDS[one.kind]} i {one.where}" for one in left[:5])
+        told = ", ".join(f"{domain.KIND_WORDS[one.kind]} i {one.where}" for one in left[:5])
         more = f" och {len(left) - 5} till" if len(left) > 5 else ""  # noqa: PLR2004
         raise DomainError("disclosure.undecided", left=f"avgör först {told}{more}.")
     places = numbers_left(data, held.values())
@@ -336,8 +336,8 @@ def check_publishable(
 
 def reasons_for_masks(data: Mapping[str, Any]) -> list[str]:
     """Return why things are masked, each explanation once, in the order they come."""
-    seen = dict.fromkeys(why for _, text in terms.texts(data) for why in terms.MASK.findall(text))
-    return list(dict.fromkeys(terms.explanation(why) for why in seen))
+    seen = dict.fromkeys(why for _, text in domain.texts(data) for why in domain.MASK.findall(text))
+    return list(dict.fromkeys(domain.explanation(why) for why in seen))
 
 
 def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
@@ -345,11 +345,11 @@ def hides_more(earlier: Mapping[str, Any], later: Mapping[str, Any]) -> bool:
 
     Then the earlier one cannot stay at its address.
     """
-    before = dict(terms.texts(earlier))
+    before = dict(domain.texts(earlier))
     return any(
-        terms.MASK.search(text) and before.get(path, "") != text
-        for path, text in terms.texts(later)
-        if path in before or terms.part_of(path) != "rattelser"
+        domain.MASK.search(text) and before.get(path, "") != text
+        for path, text in domain.texts(later)
+        if path in before or domain.part_of(path) != "rattelser"
     )
 
 

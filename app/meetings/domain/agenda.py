@@ -269,18 +269,3 @@ WAITING_WORDS = {
     WaitingReason.NOTIFICATION: "Att anmäla",
     WaitingReason.COMMISSION: "Uppdrag att redovisa",
 }
-
-
-class Answer(StrEnum):
-    """What somebody answers to a summons."""
-
-    ATTENDS = "attends"
-    DISTANCE = "distance"
-    ABSENT = "absent"
-
-
-ANSWER_WORDS = {
-    Answer.ATTENDS: "Kommer",
-    Answer.DISTANCE: "Deltar på distans",
-    Answer.ABSENT: "Kan inte komma",
-}

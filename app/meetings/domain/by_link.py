@@ -11,15 +11,6 @@ LASTS = timedelta(days=30)  # after the meeting
 LARGEST_PACKET = 10_000_000  # bytes; a third more in a letter, which most mail servers take
 PACKET_WAIT = timedelta(minutes=15)  # after that the letters go without it
 
-SENTENCES = {
-    "summons.packet_secret": (
-        "Handlingspaketet kan inte bifogas, eftersom något i handlingarna är sekretessmarkerat "
-        "eller behöver prövas innan det går med vanlig e-post."
-    ),
-    "summons.packet_large": (
-        "Handlingspaketet kan inte bifogas. Bilagorna är {size}, och gränsen är 10 MB."
-    ),
-}
 
 _CLOSED = "läses efter inloggning"
 _SHOWN_OF_ALL = ("id", "nr", "tid")

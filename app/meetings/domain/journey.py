@@ -7,11 +7,10 @@ from datetime import date, time
 from typing import Any
 
 from app.kernel.finding import Find, in_data, marked
-from app.kernel.hooks import PanelLink
 from app.kernel.words import counted
-from app.meetings.domain import states
+from app.meetings import domain
+from app.meetings.domain import MeetingEvent, MeetingState
 from app.meetings.domain.agenda import ItemKind
-from app.meetings.domain.states import MeetingEvent, MeetingState
 
 _S, _E = MeetingState, MeetingEvent
 
@@ -69,7 +68,7 @@ def steps(
         day = known.get(label) or (taken.get(event) if event else None)
         late_day = label == "Kallelse" and day is None and summons_days is not None
         if late_day and summons_days is not None:
-            day = states.last_summons_day(held_on, summons_days)
+            day = domain.last_summons_day(held_on, summons_days)
         shown = day if place == "done" or late_day or label in known or state is _S.POSTED else None
         made.append(Step(label, place, shown, at_latest=late_day))
     return tuple(made)
@@ -224,7 +223,7 @@ class AgendaFacts:
 
 def lacks(facts: AgendaFacts) -> tuple[Lack, ...]:
     """Return what is missing before the meeting, the most pressing first; nothing once it began."""
-    if facts.state not in states.AGENDA_OPEN:
+    if facts.state not in domain.AGENDA_OPEN:
         return ()
     late = () if facts.state is _S.SUMMONED else _late(facts, "summons", "")
     return (*late, *_regulars(facts), *_on_paper(facts), *_items(facts), *_changed(facts))
@@ -246,8 +245,8 @@ def before_sending(facts: AgendaFacts) -> tuple[Lack, ...]:
 def _late(facts: AgendaFacts, place: str, more: str) -> Iterator[Lack]:
     """Say that the summons is late (rule SUM)."""
     days = facts.summons_days
-    if days is not None and states.summons_is_late(facts.held_on, facts.today, days):
-        day = states.last_summons_day(facts.held_on, days).isoformat()
+    if days is not None and domain.summons_is_late(facts.held_on, facts.today, days):
+        day = domain.last_summons_day(facts.held_on, days).isoformat()
         yield Lack(f"Kallelsen skulle ha skickats senast {day}{more}", place, "late")
 
 
@@ -289,41 +288,6 @@ def _changed(facts: AgendaFacts) -> Iterator[Lack]:
     elif facts.changed_since:
         text = "Något har ändrats sedan kallelsen skickades. Skicka en reviderad kallelse"
         yield Lack(text, "summons")
-
-
-@dataclass(frozen=True, slots=True)
-class PanelLack:
-    """One thing that another capability misses; ``kind`` is missing, warning or late."""
-
-    text: str
-    href: str
-    kind: str = "missing"
-
-
-@dataclass(frozen=True, slots=True)
-class Panel:
-    """What another capability shows on the meeting's page.
-
-    ``next_label`` and ``next_text`` take the place of what the button of the next step says, and
-    of the sentence beside it, when they are not empty.
-    """
-
-    heading: str = ""
-    links: tuple[PanelLink, ...] = ()
-    lacks: tuple[PanelLack, ...] = ()
-    next_text: str = ""
-    next_label: str = ""
-    own: tuple[PanelLink, ...] = ()  # what the reader still has to do when her seat has ended
-
-
-@dataclass(frozen=True, slots=True)
-class PaperPanel:
-    """What another capability shows beside the summons: links, and one thing that can be done."""
-
-    heading: str
-    links: tuple[PanelLink, ...] = ()
-    act_label: str = ""
-    act_href: str = ""  # where the act is posted
 
 
 _NAMES_AN_ANNEX = re.compile(

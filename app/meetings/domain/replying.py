@@ -4,8 +4,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
-from app.meetings.domain.agenda import ANSWER_WORDS, Answer
-from app.meetings.domain.states import MeetingState
+from app.meetings.domain import ANSWER_WORDS, Answer, MeetingState
 
 COMING = frozenset({Answer.ATTENDS, Answer.DISTANCE})
 NEAR = timedelta(days=7)  # from then on a missing quorum is something for the office to see to
@@ -159,19 +158,3 @@ def worries(found: Forecast, held_on: date, today: date) -> bool:
 def may_answer(state: MeetingState, held_on: date, today: date) -> bool:
     """Say whether answers are taken: from the summons until the meeting opens or its day ends."""
     return state is MeetingState.SUMMONED and today <= held_on
-
-
-SENTENCES = {
-    "reply.closed": "Det går inte längre att svara på kallelsen. Kontakta kansliet i stället.",
-    "reply.moved": (
-        "Sammanträdet flyttas till en annan dag. Vänta på den nya kallelsen och svara på den."
-    ),
-    "reply.not_called": (
-        "Du är inte längre kallad till sammanträdet. Hör av dig till kansliet om det är fel."
-    ),
-    "reply.unknown": (
-        "Länken gäller inte. Öppna den i det senaste brevet om sammanträdet, eller logga in och "
-        "svara där."
-    ),
-    "reply.too_many": "Det har blivit för många försök. Vänta en kvart och öppna länken igen.",
-}

@@ -58,7 +58,6 @@ from app.meetings.queries.meetings import (
     meetings_that_day,
     meetings_to_summon,
     moves,
-    there,
     year_and_next,
     years,
 )

@@ -12,7 +12,8 @@ from app.documents.models import FileVersion
 from app.kernel import db, history
 from app.kernel.db import Statement, ask, prepared
 from app.kernel.history import AuditEntry
-from app.meetings.domain import AGENDA_OPEN, ItemDetails, MeetingState, item_labels
+from app.meetings.domain import AGENDA_OPEN, ItemDetails, MeetingState
+from app.meetings.domain.agenda import item_labels
 from app.meetings.models import (
     AgendaItem,
     Annex,
@@ -21,7 +22,7 @@ from app.meetings.models import (
     ProposalClause,
     WaitingMatter,
 )
-from app.meetings.queries.meetings import AnnexRow, ItemRow, meetings, there
+from app.meetings.queries.meetings import AnnexRow, ItemRow, meetings
 from app.registry.domain import CaseState
 from app.registry.models import Case
 
@@ -57,7 +58,7 @@ def _annexes(*, meeting_id: int) -> Statement:
 
 def annex_by_number(session: Session, *, meeting_id: int, number: int) -> AnnexRow:
     """Return one annex of the meeting; raises NotFound."""
-    return there(numbered(annexes(session, meeting_id), number))
+    return db.required(numbered(annexes(session, meeting_id), number))
 
 
 def numbered(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
@@ -68,7 +69,7 @@ def numbered(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
 def annex(session: Session, *, meeting_id: int, number: int) -> Annex:
     """Return one annex as a row that can be changed; raises NotFound."""
     wanted = select(Annex).where(Annex.meeting_id == meeting_id, Annex.number == number)
-    return there(session.scalar(wanted))
+    return db.required(session.scalar(wanted))
 
 
 def annex_entities(session: Session, meeting_id: int) -> Sequence[Annex]:
@@ -154,13 +155,13 @@ def agenda(
 def item(session: Session, *, meeting_id: int, item_id: int) -> AgendaItem:
     """Return one item of this very meeting with its proposal; raises NotFound."""
     own = AgendaItem.meeting_id == meeting_id
-    return there(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
+    return db.required(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
 
 
 def item_of_body(session: Session, *, body_id: int, item_id: int) -> AgendaItem:
     """Return an item of any meeting of a body; raises NotFound."""
     own = Meeting.body_id == body_id
-    return there(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
+    return db.required(next(iter(_found(session, AgendaItem.id == item_id, own)), None))
 
 
 def _found(session: Session, *wanted: ColumnElement[bool]) -> Sequence[AgendaItem]:
@@ -306,7 +307,7 @@ def _waiting(*, body_id: int, day: date) -> Statement:
 def waiting_matter(session: Session, waiting_id: int) -> WaitingMatter:
     """Return one matter, held for this transaction, whatever became of it; raises NotFound."""
     wanted = select(WaitingMatter).where(WaitingMatter.id == waiting_id).with_for_update()
-    return there(session.scalar(wanted))
+    return db.required(session.scalar(wanted))
 
 
 def matter_from(session: Session, source: str) -> WaitingMatter | None:

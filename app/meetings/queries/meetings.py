@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time
 from itertools import chain, count
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload
@@ -23,6 +23,7 @@ from app.kernel.history import AuditEntry
 from app.kernel.mail_states import Told, letter_state
 from app.kernel.occasion import Occasion, address_of
 from app.meetings import domain
+from app.meetings.domain.agenda import election_words
 from app.meetings.models import Meeting
 
 
@@ -116,7 +117,7 @@ class ItemRow(NamedTuple):
             return self.details.election_of
         if self.kind is not domain.ItemKind.ELECTION:
             return ""
-        return domain.election_words(self.details)
+        return election_words(self.details)
 
 
 class Convenee(NamedTuple):
@@ -245,20 +246,10 @@ class MeetingWhole:
     story: Story
 
 
-T = TypeVar("T")
-
-
-def there(found: T | None) -> T:
-    """Return what was found; raises NotFound when it was nothing."""
-    if found is None:
-        raise NotFound
-    return found
-
-
 def meeting(session: Session, meeting_id: int) -> Meeting:
     """Return one meeting with its body, case and convener; raises NotFound."""
     options = (joinedload(Meeting.body), joinedload(Meeting.case), joinedload(Meeting.convener))
-    return there(session.get(Meeting, meeting_id, options=options))
+    return db.required(session.get(Meeting, meeting_id, options=options))
 
 
 def meetings(session: Session, *wanted: ColumnElement[bool]) -> Sequence[Meeting]:

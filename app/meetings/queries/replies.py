@@ -18,7 +18,7 @@ from app.kernel.actor import Role
 from app.meetings.domain import Answer, InviteePart, MeetingState
 from app.meetings.domain.replying import Called
 from app.meetings.models import Invitee, Meeting, Reply
-from app.meetings.queries.meetings import Convened, there
+from app.meetings.queries.meetings import Convened
 
 
 class ReplyRow(NamedTuple):
@@ -99,7 +99,7 @@ def reply_by_token(session: Session, token_hash: str) -> Reply | None:
 def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
     """Return one person's reply; raises NotFound for somebody not asked."""
     own = Reply.person_id == person_id
-    return there(_reply(session, Reply.meeting_id == meeting_id, own))
+    return db.required(_reply(session, Reply.meeting_id == meeting_id, own))
 
 
 def _reply(session: Session, *wanted: ColumnElement[bool]) -> Reply | None:

@@ -52,7 +52,6 @@ from app.meetings.queries.meetings import (
     StoryRow,
     SummonsRow,
     meetings,
-    there,
 )
 from app.meetings.queries.sent import papers
 
@@ -210,7 +209,7 @@ def last_document(session: Session, meeting_id: int) -> Summons | None:
 def summons(session: Session, *, meeting_id: int, version: int) -> Summons:
     """Return one sending of the meeting with its document; raises NotFound for a cancellation."""
     found = last_summons(session, meeting_id, Summons.version == version)
-    return there(found if found and found.file_version else None)
+    return db.required(found if found and found.file_version else None)
 
 
 @prepared

@@ -13,7 +13,8 @@ from sqlalchemy import Select, Text, cast, select
 from sqlalchemy.orm import Session, aliased
 
 from app.documents.models import FileVersion
-from app.meetings.domain import AGENDA_OPEN, UNSENT, ItemDetails, ItemKind, Standing, states
+from app.kernel import db
+from app.meetings.domain import AGENDA_OPEN, UNSENT, ItemDetails, ItemKind, Standing, day_in_words
 from app.meetings.domain.agenda import standing_of
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries.agenda import agenda, annexes, numbered
@@ -24,7 +25,6 @@ from app.meetings.queries.meetings import (
     ItemRow,
     Papers,
     SentPapers,
-    there,
 )
 from app.registry.models import Record, RecordFile
 
@@ -35,7 +35,7 @@ _REMEMBERED = 64  # sendings, some 50 kB each
 def time_and_place(meeting: Meeting) -> dict[str, str]:
     """Return the part ``tid`` of a summons; pages show the same words."""
     return {
-        "dag": states.day_in_words(meeting.held_on),
+        "dag": day_in_words(meeting.held_on),
         "klockslag": meeting.hours.text,
         "plats": meeting.place,
         "detaljer": meeting.details,
@@ -45,7 +45,7 @@ def time_and_place(meeting: Meeting) -> dict[str, str]:
 
 def is_moved(meeting: Meeting, sent: Summons) -> bool:
     """Say whether the meeting has got another day than the summons names."""
-    return bool(sent.data["tid"]["dag"] != states.day_in_words(meeting.held_on))
+    return bool(sent.data["tid"]["dag"] != day_in_words(meeting.held_on))
 
 
 def papers(session: Session, meeting: Meeting, *, written: bool) -> Papers:
@@ -96,7 +96,7 @@ def annex_read(
         if found is not None:
             return found
     sent = sent_papers(session, meeting, version)
-    return there(numbered(sent.annexes, number) if sent else None)
+    return db.required(numbered(sent.annexes, number) if sent else None)
 
 
 def sent_data(session: Session, meeting_id: int) -> str | None:

@@ -16,14 +16,15 @@ from app.kernel.hooks import Task
 from app.kernel.web import Answer
 from app.kernel.words import counted
 from app.meetings import domain, forms, queries, services
-from app.meetings.domain import ItemAccess, MeetingState, Standing
+from app.meetings.domain import MeetingState, Standing
+from app.meetings.domain.agenda import ItemAccess, planned_beyond, starting_times
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
-from app.meetings.routes.day import BOTH, meeting_for, pages
+from app.meetings.routes import BOTH, meeting_for, pages
 from app.meetings.routes.parts import times_of
 from app.meetings.routes.planning import waiting_part
-from app.meetings.services import copying
+from app.meetings.services import waiting
 from app.registry import services as registry
 
 _AGENDA = "/<day:day>/dagordning"
@@ -33,7 +34,7 @@ _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 def _notes(meeting: Meeting, items: Sequence[ItemRow]) -> dict[int, str]:
     """Return by item id when it comes up, if that is planned, and what it holds."""
-    times = domain.starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
+    times = starting_times(meeting.starts_at, [row.details.planned_minutes for row in items])
     return {row.id: ", ".join(_note(row, at)) for row, at in zip(items, times, strict=True)}
 
 
@@ -69,7 +70,7 @@ def agenda(day: date) -> Answer:
         meeting=meeting,
         items=items,
         times=times_of(items, meeting.starts_at),
-        beyond=domain.planned_beyond(meeting.hours.minutes, minutes),
+        beyond=planned_beyond(meeting.hours.minutes, minutes),
         marks=since.marks if since else {},
         gone=since.gone if since else (),
         waiting=waiting_part(session, meeting) if may_write else [],
@@ -208,7 +209,7 @@ def remove_item(day: date, item_id: int) -> Answer:
 
 def _row(meeting: Meeting, item_id: int) -> ItemRow:
     rows = queries.agenda(db.session(), meeting.id)
-    return queries.there(next((row for row in rows if row.id == item_id), None))
+    return db.required(next((row for row in rows if row.id == item_id), None))
 
 
 @pages.route(f"{_ITEM}/bilagor", methods=BOTH)
@@ -437,11 +438,11 @@ def copy_agenda(day: date) -> Answer:
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)
     if source is None:
         return _from_earlier_minutes(meeting)
-    rows = copying.missing(session, meeting, source)
+    rows = waiting.missing(session, meeting, source)
     form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
     if form.validate_on_submit() and form.does(
-        copying.copy_agenda,
+        waiting.copy_agenda,
         actor=acting(),
         meeting=meeting,
         source=source,
@@ -454,11 +455,11 @@ def copy_agenda(day: date) -> Answer:
 
 def _from_earlier_minutes(meeting: Meeting) -> Answer:
     """Offer the headings of the last minutes that were moved in."""
-    held_on, headings = copying.missing_from_earlier(db.session(), meeting)
+    held_on, headings = waiting.missing_from_earlier(db.session(), meeting)
     form = forms.CopyAgendaForm(data={"items": list(headings)})
     form.items.choices = {str(number): heading for number, heading in headings.items()}
     if form.validate_on_submit() and form.does(
-        copying.copy_earlier, actor=acting(), meeting=meeting, numbers=form.items.data or ()
+        waiting.copy_earlier, actor=acting(), meeting=meeting, numbers=form.items.data or ()
     ):
         said = "Ärendena är inlagda. Läs igenom dem."
         return web.see_done(said, "meetings.agenda", day=meeting.day)

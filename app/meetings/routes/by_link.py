@@ -58,7 +58,7 @@ def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
 def _annexes(meeting: Meeting, sent: Summons) -> list[AnnexRow]:
     session = db.session()
     closed = withheld(session, meeting, sent.data).files
-    papers = queries.there(queries.sent_papers(session, meeting, sent.version))
+    papers = db.required(queries.sent_papers(session, meeting, sent.version))
     return [one for one in papers.annexes if one.sha256 not in closed]
 
 

@@ -17,11 +17,12 @@ from app.kernel.forms import Form
 from app.kernel.web import Answer, see_done, see_other
 from app.meetings import domain, queries, services
 from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason
+from app.meetings.domain.agenda import WAITING_WORDS
 from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
-from app.meetings.routes.day import BOTH, meeting_for, pages
-from app.meetings.routes.words import listed, listed_meetings
+from app.meetings.routes import BOTH, meeting_for, pages
+from app.meetings.routes.parts import listed, listed_meetings
 from app.registry import services as registry
 
 _ONE = "/<day:day>"
@@ -196,7 +197,7 @@ def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
         "act": f"take:{matter.id}",
         "id": matter.id,
         "heading": matter.heading,
-        "word": domain.WAITING_WORDS[matter.reason],
+        "word": WAITING_WORDS[matter.reason],
         "mark": "draft" if matter.reason is WaitingReason.WISHED else "warning",
         "notes": filter(None, (put_off, matter.told, number)),
         "due": until is not None and until <= day,

@@ -25,7 +25,7 @@ from app.meetings.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.queries import Convened, Convenee, MeetingWhole, ReplyRow
 from app.meetings.queries import replies as meetings_replies
 from app.meetings.queries.replies import called_by_column, is_called, reply_of
-from app.meetings.routes.day import BOTH, meeting_for, pages
+from app.meetings.routes import BOTH, meeting_for, pages
 from app.meetings.services import replying
 
 _COLUMNS = (

@@ -26,9 +26,8 @@ from app.meetings.models import Meeting, Summons
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.queries import Convenee, RecipientRow, sending
 from app.meetings.queries.by_link import can_log_in, readers
-from app.meetings.routes.day import meeting_for, pages
-from app.meetings.routes.parts import sendings_part
-from app.meetings.routes.words import facts_of, put_right
+from app.meetings.routes import meeting_for, pages
+from app.meetings.routes.parts import facts_of, put_right, sendings_part
 from app.meetings.services import by_link, summoning
 from app.meetings.services.replying import reply_link
 from app.release import queries as release
@@ -271,5 +270,5 @@ def summons_file(day: date, version: int) -> Answer:
     meeting = meeting_for(day, READ_AGENDA)
     found = queries.summons(db.session(), meeting_id=meeting.id, version=version)
     opened(found.id)
-    file = queries.there(found.file_version)
+    file = db.required(found.file_version)
     return download_stored(file)

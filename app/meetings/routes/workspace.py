@@ -17,7 +17,7 @@ from app.kernel.hooks import PanelLink
 from app.kernel.mail_states import REFUSED
 from app.kernel.ui import short_date
 from app.kernel.web import Answer, see_other
-from app.meetings import domain, queries, services
+from app.meetings import queries, services
 from app.meetings.domain import (
     AGENDA_OPEN,
     NOT_OVER,
@@ -27,6 +27,7 @@ from app.meetings.domain import (
     MeetingState,
     Panel,
     PanelLack,
+    journey,
 )
 from app.meetings.models import Meeting
 from app.meetings.policies import (
@@ -41,17 +42,20 @@ from app.meetings.queries import (
     MeetingWhole,
     StoryRow,
 )
-from app.meetings.routes.day import may_open, meeting_for, pages
-from app.meetings.routes.parts import agenda_part, events_part, people_part, steps_part
-from app.meetings.routes.replying import replies_part, way_to_answer
-from app.meetings.routes.summons import opened
-from app.meetings.routes.words import (
+from app.meetings.routes import may_open, meeting_for, pages
+from app.meetings.routes.parts import (
     _AGENDA_ACTS,
     STATE_MARKS,
     _since_sent,
+    agenda_part,
+    events_part,
     facts_of,
+    people_part,
     put_right,
+    steps_part,
 )
+from app.meetings.routes.replying import replies_part, way_to_answer
+from app.meetings.routes.summons import opened
 from app.meetings.services import by_link
 from app.registry.domain import READ_REGISTER, CasePanel
 
@@ -183,10 +187,10 @@ def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
 
 def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[str, Any] | None:
     called_off = meeting.calendar_sequence > 0
-    found = domain.next_step(meeting.state, office=office, called_off=called_off)
-    begins = domain.can_be_led(meeting.state, meeting.held_on, clock.today())
+    found = journey.next_step(meeting.state, office=office, called_off=called_off)
+    begins = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
     if begins and chairs_its_body(acting(), meeting):
-        found = domain.LEAD
+        found = journey.LEAD
     if found is None or not may_open(found.endpoint, meeting):
         return None
     text = next((panel.next_text for panel in panels if panel.next_text), found.text)
@@ -211,7 +215,7 @@ def _missing(
     others = [lack for panel in panels for lack in panel.lacks]
     if not office:
         return others
-    own = put_right(whole.meeting, domain.lacks(facts_of(whole, days)))
+    own = put_right(whole.meeting, journey.lacks(facts_of(whole, days)))
     return [*_unreached(whole), *own, *others]
 
 

@@ -20,7 +20,15 @@ from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
 from app.kernel.texts import att_clauses
 from app.meetings import domain, models, queries
-from app.meetings.domain.agenda import StandingItem, follow_previous, named
+from app.meetings.domain.agenda import (
+    StandingItem,
+    clean_heading,
+    follow_previous,
+    moved,
+    named,
+    place_of_new,
+    standing_items,
+)
 from app.registry import services as registry
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
@@ -76,7 +84,7 @@ def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting
     """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
     items = queries.items(session, meeting.id)
     charter = association_queries.charter(session)
-    fixed = domain.standing_items(charter.fixed_items, now)
+    fixed = standing_items(charter.fixed_items, now)
     place = next(
         (n for n, x in enumerate(fixed) if x.standing is domain.Standing.PREVIOUS_MINUTES), None
     )
@@ -184,7 +192,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     """
     charter = association_queries.charter(session)
     before = previous(session, meeting.body_id)[meeting]
-    fixed_items = domain.standing_items(charter.fixed_items, before)
+    fixed_items = standing_items(charter.fixed_items, before)
     if not before and meeting.body.kind is not BodyKind.BOARD:
         fixed_items = tuple(
             x for x in fixed_items if x.standing is not domain.Standing.PREVIOUS_MINUTES
@@ -245,7 +253,7 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
     for name, value in found.items():
         if type(value) is str:  # and not a kind
             found[name] = value.strip()
-    return found | {"heading": domain.clean_heading(found["heading"])}
+    return found | {"heading": clean_heading(found["heading"])}
 
 
 def details_of(item: models.AgendaItem) -> domain.ItemDetails:
@@ -268,7 +276,7 @@ def _place(
     present = list(queries.items(session, meeting.id))
     charter = association_queries.charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
-    at = len(present) if last else domain.place_of_new([i.heading for i in present], closing)
+    at = len(present) if last else place_of_new([i.heading for i in present], closing)
     session.add(item)
     session.flush()
     order = [other.id for other in present]
@@ -394,7 +402,7 @@ def move_item(
     order = [item.id for item in queries.items(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
-    order_items(session, actor=actor, meeting=meeting, order=domain.moved(order, item_id, step))
+    order_items(session, actor=actor, meeting=meeting, order=moved(order, item_id, step))
 
 
 def order_items(

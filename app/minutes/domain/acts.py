@@ -7,7 +7,7 @@ from datetime import time
 from typing import Any
 
 from app.kernel.words import listed
-from app.meetings.domain.states import minutes_after
+from app.meetings.domain import minutes_after
 from app.minutes.domain import leading, motions, outcomes
 from app.minutes.domain.ballots import (
     abstention_sentences,

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
 from app.kernel.words import clock_words, day_words, listed
-from app.meetings.domain import Hours, states
+from app.meetings.domain import Hours, minutes_after
 from app.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
 from app.minutes.domain.terms import Outcome, Place, Problem, Weight
 
@@ -333,7 +333,7 @@ def break_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return the adjournments that came at a §."""
     told = [one for one in facts.breaks if one.place == place]
     if not facts.hours.several_days:
-        told.sort(key=lambda one: states.minutes_after(facts.hours.starts_at, one.starts_at) or 0)
+        told.sort(key=lambda one: minutes_after(facts.hours.starts_at, one.starts_at) or 0)
     return [f"Sammanträdet ajourneras {break_words(one)}." for one in told]
 
 
@@ -423,8 +423,8 @@ def break_fault(hours: Hours, one: Break, *, ended: bool, others: Sequence[Break
 
 def _span(hours: Hours, one: Break) -> tuple[int, int] | None:
     """Return how long after the opening an adjournment began and ended; None when before it."""
-    first = states.minutes_after(hours.starts_at, one.starts_at)
-    last = states.minutes_after(hours.starts_at, one.ends_at)
+    first = minutes_after(hours.starts_at, one.starts_at)
+    last = minutes_after(hours.starts_at, one.ends_at)
     return None if first is None or last is None else (first, last)
 
 

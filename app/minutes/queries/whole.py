@@ -12,7 +12,7 @@ from app.association.domain import BodyKind, Charter
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
 from app.kernel import counters, db, history
-from app.meetings.domain import item_labels
+from app.meetings.domain.agenda import item_labels
 from app.meetings.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.minutes import models
 from app.minutes.domain import facts

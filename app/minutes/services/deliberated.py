@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import EditConflict
-from app.meetings.domain import moved
+from app.meetings.domain.agenda import moved
 from app.minutes import queries
 from app.minutes.domain.acts import ACT_WORDS, act_words, kind_of
 from app.minutes.domain.facts import ActKind, MinutesFacts

@@ -19,7 +19,8 @@ from app.kernel.errors import DomainError
 from app.kernel.history import AuditEntry
 from app.kernel.texts import att_clauses
 from app.meetings import services as meetings
-from app.meetings.domain import ItemKind, Standing, clean_heading, moved
+from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain.agenda import clean_heading, moved
 from app.minutes import queries
 from app.minutes.domain.sentences import additions, agenda_clause
 from app.minutes.models import DecisionClause, Paragraph, UnsavedText

@@ -14,8 +14,8 @@ from reportlab.pdfgen.canvas import Canvas
 
 from app.kernel import clock
 from app.kernel.words import day_words
+from app.packets.documents import BODY, BOLD, MARGIN, block, canvas_on, shown
 from app.packets.documents.joining import About, Joiner, Link, Source, opened
-from app.packets.documents.sheets import BODY, BOLD, MARGIN, block, canvas_on, shown
 from app.packets.domain import Chapter, Contents, Mark, first_pages, marks
 
 _WIDTH, _HEIGHT = A4

@@ -19,7 +19,7 @@ from pypdf.generic import (
     StreamObject,
 )
 
-from app.packets.documents.sheets import FONT, FONT_NAME, stamp_over
+from app.packets.documents import FONT, FONT_NAME, stamp_over
 from app.packets.domain import Mark
 
 _CATALOG, _PAGES, _INFO, _FONT, _SAVE, _OUTLINE, _FIRST_PAGE = range(1, 8)

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import logging
+import math
+import time
 from datetime import date
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -28,10 +30,12 @@ from app.meetings.queries.by_link import waiting_for_packet
 from app.meetings.services import by_link
 from app.packets import documents as pdf
 from app.packets import queries
-from app.packets.documents import PaperPdf, Unreadable
-from app.packets.domain import Contents, Paper, Way, way_of
+from app.packets.documents import binding, joining
+from app.packets.documents.binding import PaperPdf
+from app.packets.documents.joining import Unreadable
+from app.packets.domain import OFFICE, Contents, Paper, Way, way_of
 from app.packets.models import Packet, PdfCopy
-from app.packets.services.asking import ask, contents_of, summons_as_word
+from app.packets.services import ask, contents_of, summons_as_word
 from app.release.services.files import look_at_next
 
 if TYPE_CHECKING:
@@ -83,7 +87,7 @@ class _CannotShow(Exception):  # noqa: N818 -- an answer: the Swedish reason on 
 
 
 def _part(content: bytes, stamp: str, path: Path, *, left_out: bool = False) -> PaperPdf:
-    pages = len(pdf.opened(content).pages)
+    pages = len(joining.opened(content).pages)
     path.write_bytes(content)
     return PaperPdf(stamp, path, pages, left_out)
 
@@ -153,7 +157,7 @@ def _make(turn: Turn) -> None:
             _save_progress(turn, done)
             parts.append(part_of(paper, contents.held_on, folder))
         _save_progress(turn, 1 + len(parts))
-        pages = pdf.bind(file, contents, summons=summons, parts=parts, made_at=clock.now())
+        pages = binding.bind(file, contents, summons=summons, parts=parts, made_at=clock.now())
         _finish(turn, contents, file, pages=pages, left_out=sum(p.left_out for p in parts))
 
 
@@ -194,3 +198,24 @@ def _give_to_letters(session: Session, packet: Packet, file: FileVersion) -> Non
         by_link.attach(session, meeting, file)
     else:
         ask(session, actor=None, meeting=meeting)
+
+
+_AGAIN = 600.0  # seconds, when the machine is at fault and not the file
+_left_alone: dict[str, float] = {}  # SHA-256: until when; the file itself can be had all the while
+
+
+def copy_next() -> None:
+    """Make one office file that readers wait for into PDF."""
+    now = time.monotonic()
+    but = [sha256 for sha256, until in _left_alone.items() if until > now]
+    with db.new_session(read_only=True) as session:
+        found = queries.not_copied(session, OFFICE, but, clock.today())
+        if found is None:
+            return
+        sha256, suffix = found.sha256, f".{extension_of(found.filename)}"
+        content = documents.content(found)
+    try:
+        office_pdf(content, suffix)
+    except PdfUnavailable as error:
+        _left_alone[sha256] = now + _AGAIN if isinstance(error, PdfLater) else math.inf
+        log.warning("En bilaga kan inte visas bland handlingarna. %s", errors.sentence(error))

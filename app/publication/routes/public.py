@@ -37,7 +37,8 @@ from app.kernel.hooks import PanelLink
 from app.kernel.web import Answer
 from app.publication import domain, queries, services
 from app.publication.queries import MeetingNotice, NoticeRow
-from app.publication.services import Window
+from app.publication.services import proving
+from app.publication.services.proving import Window
 
 if TYPE_CHECKING:
     from app.association.models import Association
@@ -217,7 +218,7 @@ def _go_on(app: Flask, listening: socket.socket | None) -> None:
     while True:
         try:
             with app.app_context():
-                services.keep_watch(window(), listening)
+                proving.keep_watch(window(), listening)
         except SQLAlchemyError as error:
             reason = causes.told(error, cast("Settings", app.extensions["settings"]))
             log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
@@ -237,7 +238,7 @@ def index() -> Answer:
         association.charter(session).how_to_appeal,
     )
     page = render_template("publication/notice_board.html", board=board)
-    if notices and request.user_agent.string != services.OURSELVES:
+    if notices and request.user_agent.string != proving.OURSELVES:
         shown_to_somebody()
     return page
 

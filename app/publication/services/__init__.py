@@ -1,27 +1,507 @@
-"""Everything that can be done with notices; the digital board goes by itself."""
+"""Notices put up and taken down, and the days that follow from it (rules K19, K20, F7).
 
-from app.publication.services.posting import (
-    announce,
-    announced_sentence,
-    answer,
-    appeal_ends,
-    decided_at,
-    mark_broken,
-    missing_boards,
-    post_anew,
-    read_at,
-    register_posting,
-    register_taken_down,
-    take_down_due,
-    unanswered,
-)
-from app.publication.services.proving import (
-    OURSELVES,
-    Window,
-    board_address,
-    keep_watch,
-    note_seen,
-    queue_warning_when_unseen,
-    render_proof,
-    shown,
-)
+A posting date cannot be changed alone: the log, the proof of posting and the arithmetic of rule
+K20 each say what it was.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Any
+
+from sqlalchemy import inspect
+from sqlalchemy.orm import Session
+
+from app.association import queries as association
+from app.kernel import clock, history, pace
+from app.kernel.actor import Actor
+from app.kernel.audit import Finding, Verified
+from app.kernel.errors import DomainError
+from app.kernel.hooks import Hook, PanelLink
+from app.kernel.words import day_words
+from app.meetings import queries as meetings
+from app.meetings import services as meeting_services
+from app.meetings.domain import MeetingEvent, MeetingState
+from app.minutes import queries as minutes_queries
+from app.minutes import services as minutes_services
+from app.minutes.domain.freezing import AttestedMinutes
+from app.publication import domain, queries
+from app.publication.domain import DecisionLine, Pause
+from app.publication.models import Posting
+from app.publication.services.proving import attested_behind, prove_closing, prove_posting
+
+if TYPE_CHECKING:
+    from app.association.models import NoticeBoard
+
+
+def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
+    """Put the notice up on every digital board the day that the last one signs (rule K19).
+
+    The system does that by itself, whoever it was that signed last. A § attested at once has a
+    notice of its own, which does not take the meeting further (rule IMM).
+    """
+    for board in association.notice_boards(session, clock.today()):
+        if board.digital:
+            _put_up(session, None, minutes, board, clock.today())
+    _step_when_on_every_board(session, actor, minutes)
+
+
+def attested_of(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> AttestedMinutes:
+    """Return the whole minutes that everybody has signed, or one § attested at once (rule IMM).
+
+    Raises:
+        DomainError: ``attest.not_done`` before that.
+    """
+    found = queries.attested_versions(session, meeting_id)
+    version = next((one for one in found if one.paragraph_id == paragraph_id), None)
+    if version is None:
+        raise DomainError("attest.not_done")
+    return minutes_services.attested_version(session, version)
+
+
+def register_posting(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    board_id: int,
+    posted_on: date,
+    paragraph_id: int | None = None,
+) -> Posting:
+    """Register that the notice has been put up on a physical board (rules K19, F7).
+
+    ``paragraph_id`` is the § when the notice is about one attested at once (rule IMM).
+
+    Raises:
+        DomainError: on ``posted_on``; ``posting.already_up``, ``posting.no_such_board``,
+            ``attest.not_done``.
+    """
+    meetings.lock_meeting(session, meeting_id)
+    minutes = attested_of(session, meeting_id, paragraph_id)
+    board = _board(session, board_id)
+    posted = queries.postings_about(session, meeting_id, paragraph_id)
+    if any(one.notice_board_id == board.id for one in posted):
+        raise DomainError("posting.already_up", board=board.name)
+    _check_day(minutes, board, posted_on)
+    made = _put_up(session, actor, minutes, board, posted_on)
+    _step_when_on_every_board(session, actor, minutes)
+    return made
+
+
+def post_anew(
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, posted_on: date
+) -> Posting:
+    """Put a broken notice up anew: a new posting with a new appeal period (rule K20).
+
+    Raises:
+        DomainError: ``posting.not_broken``; on ``posted_on`` as :func:`register_posting`.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    meetings.lock_meeting(session, meeting_id)
+    broken = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(broken)
+    if broken.broken_at is None or broken.taken_down_at is not None:
+        raise DomainError("posting.not_broken")
+    minutes = attested_behind(session, broken)
+    _check_day(minutes, broken.notice_board, posted_on)
+    broken.taken_down_at = clock.now()
+    prove_closing(session, actor, broken, minutes, down_on=clock.today())
+    return _put_up(session, actor, minutes, broken.notice_board, posted_on, replaces=broken)
+
+
+def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
+    """Note that a notice was not shown for the whole time, so that it is posted anew (K20).
+
+    Raises:
+        DomainError: ``posting.already_down``.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    meetings.lock_meeting(session, meeting_id)
+    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(found)
+    if found.taken_down_at is not None:
+        raise DomainError("posting.already_down")
+    found.broken_at = found.broken_at or clock.now()
+    history.note(
+        session,
+        actor=actor,
+        action="publication.broken",
+        subject=meetings.meeting(session, meeting_id),
+        sentence=f"noterade att anslaget på {found.notice_board.name} inte visades hela tiden",
+    )
+
+
+def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
+    """Let a notice that the program took for broken count as it was put up, with the same days.
+
+    What was set of a notice is never changed back, so another one with the same days follows it.
+    """
+    posting.taken_down_at = clock.now()
+    session.flush()
+    columns = (column.key for column in inspect(Posting).columns)
+    own = {"id", "broken_at", "taken_down_at"}
+    made = Posting(
+        **{name: getattr(posting, name) for name in columns if name not in own},
+        broken_at=None,
+        taken_down_at=None,
+    )
+    session.add(made)
+    session.flush()
+    history.note(
+        session,
+        actor=actor,
+        action="publication.posted",
+        subject=meetings.meeting(session, posting.minutes_version.meeting_id),
+        sentence=f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
+        f"för överklagande är {made.last_day.isoformat()}",
+        posting=made.id,
+    )
+    return made
+
+
+def missing_boards(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> list[NoticeBoard]:
+    """Return the boards in force that the notice has not been put up on (rule F7)."""
+    postings = queries.postings_about(session, meeting_id, paragraph_id)
+    posted = {one.notice_board_id for one in postings}
+    boards = association.notice_boards(session, clock.today())
+    return [board for board in boards if board.id not in posted]
+
+
+def announced_sentence(session: Session, version_id: int) -> str:
+    """Return a sentence on when the attestation was announced, for extracts; or nothing."""
+    postings = queries.postings_of_version(session, version_id)
+    if not postings:
+        return ""
+    first = min(one.posted_on for one in postings)
+    return f"Justeringen tillkännagavs på förbundets anslagstavla den {day_words(first)}."
+
+
+def appeal_ends(session: Session, record_id: int) -> date | None:
+    """Return the last day to appeal a decision, by its record; None before it is posted (K20)."""
+    version_id = minutes_queries.version_behind(session, record_id)
+    return queries.last_day(session, version_id) if version_id else None
+
+
+def _board(session: Session, board_id: int) -> NoticeBoard:
+    boards = association.notice_boards(session, clock.today())
+    found = next((board for board in boards if board.id == board_id), None)
+    if found is None:
+        raise DomainError("posting.no_such_board")
+    return found
+
+
+def _check_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
+    if posted_on < minutes.attested_on:
+        day = minutes.attested_on.isoformat()
+        raise DomainError("posting.before_attestation", field="posted_on", day=day)
+    if posted_on > clock.today():
+        raise DomainError("posting.in_future", field="posted_on")
+    if board.digital and posted_on != clock.today():
+        raise DomainError("posting.digital_today", field="posted_on")
+
+
+def _put_up(
+    session: Session,
+    actor: Actor | None,
+    minutes: AttestedMinutes,
+    board: NoticeBoard,
+    posted_on: date,
+    *,
+    replaces: Posting | None = None,
+) -> Posting:
+    days = domain.period(posted_on)
+    made = Posting(
+        notice_board_id=board.id,
+        minutes_version_id=minutes.version_id,
+        body_name=minutes.body_name,
+        meeting_on=minutes.meeting_on,
+        paragraphs=minutes.paragraphs,
+        attested_on=minutes.attested_on,
+        posted_on=days.posted_on,
+        posted_at=clock.now(),
+        posted_by=actor.name if actor else history.SYSTEM,
+        last_day=days.last_day,
+        take_down_on=days.take_down_on,
+        kept_at=minutes.kept_at,
+        taken_down_at=None,
+        broken_at=None,
+        proof_id=None,
+        closing_proof_id=None,
+    )
+    made.notice_board = board
+    session.add(made)
+    session.flush()
+    again = "på nytt " if replaces else ""
+    history.note(
+        session,
+        actor=actor,
+        action="publication.posted",
+        subject=meetings.meeting(session, minutes.meeting_id),
+        sentence=f"anslog justeringen {_of_what(minutes)}{again}på {board.name}, sista dag för "
+        f"överklagande är {days.last_day.isoformat()}",
+        posting=made.id,
+    )
+    prove_posting(session, actor, made, minutes, again=replaces is not None)
+    return made
+
+
+def _of_what(minutes: AttestedMinutes) -> str:
+    return f"av {minutes.paragraphs} " if minutes.paragraph_id is not None else ""
+
+
+def _step_when_on_every_board(
+    session: Session, actor: Actor | None, minutes: AttestedMinutes
+) -> None:
+    session.flush()
+    meeting = meetings.meeting(session, minutes.meeting_id)
+    postings = queries.postings_about(session, minutes.meeting_id)
+    if meeting.state is not MeetingState.ATTESTED or not postings:
+        return
+    if not missing_boards(session, minutes.meeting_id):
+        meeting_services.step(
+            session,
+            actor=actor,
+            meeting=meeting,
+            event=MeetingEvent.POST,
+            sentence="noterade att justeringen är anslagen på alla anslagstavlor",
+        )
+
+
+Pauses = tuple[Pause, ...]
+
+
+def unanswered(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
+    """Return {id: when nobody knows whether it was shown} for those that somebody must answer for.
+
+    Only digital notices that are up are asked about: whole ones, and those that an earlier release
+    took for broken without asking. Nothing is asked while the clock has just jumped.
+    """
+    up = [one for one in postings if one.notice_board.digital and one.taken_down_at is None]
+    broken = [one.id for one in up if one.broken_at is not None]
+    marked = queries.marked_by_machine(session, broken) if broken else set()
+    asked = [one for one in up if one.broken_at is None or one.id in marked]
+    if not asked or not pace.steady():
+        return {}
+    found = _unseen(session, asked)
+    for one in asked:
+        if one.broken_at is not None:
+            found.setdefault(one.id, (Pause(one.posted_at, one.broken_at),))
+    return found
+
+
+def _unseen(session: Session, postings: Sequence[Posting]) -> dict[int, Pauses]:
+    since = min(one.posted_at for one in postings)
+    tolerance = timedelta(hours=association.charter(session).board_shown_tolerance_hours)
+    spans, vouched = queries.spans(session, since), list[Pause]()
+
+    def pauses(one: Posting) -> Pauses:
+        until = min(clock.now(), domain.midnight(one.take_down_on))
+        return domain.unseen(
+            spans, vouched, posted_at=one.posted_at, until=until, tolerance=tolerance
+        )
+
+    if any(pauses(one) for one in postings):  # seldom: the log is not asked for nothing
+        vouched += [Pause(row.begins, row.ends) for row in queries.vouched(session, since)]
+    return {one.id: found for one in postings if (found := pauses(one))}
+
+
+def answer(
+    session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int, shown: bool
+) -> None:
+    """Answer for that a notice was shown all the time, or put it up anew (rule K20).
+
+    Raises:
+        DomainError: ``posting.not_asked`` when nobody needs to know.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    meetings.lock_meeting(session, meeting_id)
+    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(found)
+    pauses = unanswered(session, [found]).get(found.id)
+    if pauses is None:
+        raise DomainError("posting.not_asked")
+    if shown:
+        _vouch(session, actor, found, pauses)
+        if found.broken_at is not None:
+            count_after_all(session, actor=actor, posting=found)
+        return
+    if found.broken_at is None:
+        mark_broken(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id)
+    post_anew(
+        session,
+        actor=actor,
+        meeting_id=meeting_id,
+        posting_id=posting_id,
+        posted_on=clock.today(),
+    )
+
+
+def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Pauses) -> None:
+    """Keep the answer in the log; it counts for every notice that was up at the time."""
+    history.note(
+        session,
+        actor=actor,
+        action=queries.VOUCHED,
+        subject=meetings.meeting(session, posting.minutes_version.meeting_id),
+        sentence=f"intygade att anslaget på {posting.notice_board.name} visades "
+        f"{domain.between(pauses)}, då Klubba inte hade sett det",
+        posting=posting.id,
+        pauses=[[one.begins.isoformat(), one.ends.isoformat()] for one in pauses],
+    )
+
+
+def take_down_due(session: Session) -> None:
+    """Take down the digital notices whose appeal period is over, from midnight on (rule K20).
+
+    One that may not have been shown waits until somebody has answered; nothing is done while the
+    clock has just jumped.
+    """
+    today = clock.today()
+    due = [
+        one
+        for one in queries.still_up(session)
+        if one.notice_board.digital and one.broken_at is None and one.take_down_on <= today
+    ]
+    if not due or not pace.steady():
+        return
+    asked = unanswered(session, due)
+    for one in due:
+        if one.id in asked:
+            continue
+        one.taken_down_at = clock.now()
+        meeting_id = one.minutes_version.meeting_id
+        history.note(
+            session,
+            actor=None,
+            action="publication.taken_down",
+            subject=meetings.meeting(session, meeting_id),
+            sentence=f"tog ned anslaget på {one.notice_board.name}",
+            posting=one.id,
+        )
+        # The page itself shows it no more from midnight, whenever the worker comes to it.
+        behind = attested_behind(session, one)
+        prove_closing(session, None, one, behind, down_on=one.take_down_on)
+        finish_when_all_are_down(session, None, meeting_id)
+
+
+def register_taken_down(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting_id: int,
+    posting_id: int,
+    taken_down_on: date,
+) -> None:
+    """Register that somebody has taken the notice down from a physical board (rule K19).
+
+    Raises:
+        DomainError: on ``taken_down_on``; ``posting.is_digital``, ``posting.already_down``.
+        NotFound: when the posting is not about this meeting's minutes.
+    """
+    meetings.lock_meeting(session, meeting_id)
+    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(found)
+    if found.notice_board.digital:
+        raise DomainError("posting.is_digital")
+    if found.taken_down_at is not None:
+        raise DomainError("posting.already_down")
+    if taken_down_on < found.take_down_on:
+        last = found.last_day.isoformat()
+        raise DomainError("posting.down_too_early", field="taken_down_on", day=last)
+    if taken_down_on > clock.today():
+        raise DomainError("posting.in_future", field="taken_down_on")
+    found.taken_down_at = clock.now()
+    history.note(
+        session,
+        actor=actor,
+        action="publication.taken_down",
+        subject=meetings.meeting(session, meeting_id),
+        sentence=f"registrerade att anslaget på {found.notice_board.name} togs ned "
+        f"{taken_down_on.isoformat()}",
+    )
+    prove_closing(session, actor, found, attested_behind(session, found), down_on=taken_down_on)
+    finish_when_all_are_down(session, actor, meeting_id)
+
+
+def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: int) -> None:
+    """Take the meeting to its end when every notice is down after a whole appeal period.
+
+    The notices of the whole minutes decide; those of §§ attested at once have their own (IMM).
+    """
+    session.flush()
+    meeting = meetings.meeting(session, meeting_id)
+    postings = queries.postings_about(session, meeting_id)
+    newest = {one.notice_board_id: one for one in postings}.values()
+    if meeting.state is not MeetingState.POSTED or not newest:
+        return
+    if all(one.taken_down_at is not None and one.broken_at is None for one in newest):
+        meeting_services.step(
+            session,
+            actor=actor,
+            meeting=meeting,
+            event=MeetingEvent.FINISH,
+            sentence="avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget",
+        )
+
+
+read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook("publication.read_at")
+"""Asked with ids of postings: where everybody reads what they are about, of what is published."""
+
+decided_at: Hook[[Session, int], tuple[DecisionLine, ...]] = Hook("publication.decided_at")
+"""Asked with the id of a posting: the published decisions that it is about, a line each."""
+
+
+_PROVED = {
+    "anslaget_satts_upp": "posted_on",
+    "overklagande_sista_dag": "last_day",
+    "anslaget_tas_ned": "take_down_on",
+}
+
+
+def verify_postings(session: Session) -> list[Verified]:
+    """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
+    told = queries.told_of_postings(session)
+    postings = queries.every_posting(session)
+    findings = [
+        Finding(f"posting {one.id}", f"{_words(one)} {what}")
+        for one in postings
+        for what in _wrong(one, told.get(one.id))
+    ]
+    gone = sorted(set(told) - {one.id for one in postings})
+    findings += [
+        Finding(f"posting {number}", "Anslaget finns i loggen men har tagits bort.")
+        for number in gone
+    ]
+    return [Verified(f"{len(postings)} anslag", tuple(findings))]
+
+
+def _words(one: Posting) -> str:
+    return f"Anslaget om {one.paragraphs} från {one.meeting_on.isoformat()}:"
+
+
+def _wrong(one: Posting, told: str | None) -> Iterator[str]:
+    days = domain.period(one.posted_on)
+    if (one.last_day, one.take_down_on) != (days.last_day, days.take_down_on):
+        yield (
+            f"dagarna stämmer inte, anslaget den {one.posted_on.isoformat()} ska sitta till och "
+            f"med den {days.last_day.isoformat()}."
+        )
+    if one.posted_on > clock.day_of(one.posted_at):
+        yield "dagen för anslaget ligger efter den dag då det registrerades."
+    down = one.taken_down_at
+    if down and not one.broken_at and down < domain.midnight(one.take_down_on):
+        yield f"det togs ned före den {one.take_down_on.isoformat()}."
+    if told is None:
+        yield "det finns inte i loggen."
+    elif one.last_day.isoformat() not in told:
+        yield "loggen anger en annan sista dag för överklagande."
+    proof: dict[str, Any] = (one.proof.data if one.proof else None) or {}
+    for name, column in _PROVED.items():
+        day = getattr(one, column).isoformat()
+        if proof.get(name, day) != day:
+            yield f"beviset om anslag anger {proof[name]} i stället för {day}."

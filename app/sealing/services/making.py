@@ -23,8 +23,7 @@ from app.kernel.making import Jobs, Turn
 from app.kernel.settings import settings
 from app.sealing import queries
 from app.sealing.models import PdfExport
-from app.sealing.services import pades
-from app.sealing.services.asking import check_seal, name_of_association, sealed_now
+from app.sealing.services import check_seal, name_of_association, pades, sealed_now
 from app.sealing.services.keys import SealKey, seal_key
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from app.annual_report import notifications, queries, services
 from app.annual_report.domain import DocumentState, Kind
 from app.annual_report.services import adopting, auditing, signing
-from app.archive.services import exporting
+from app.archive import services as exporting
 from app.archive.services.papers import bundles
 from app.association.models import Seat
 from app.planning import queries as planning

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 from lxml import etree
 
-from app.archive.services import exporting
+from app.archive import services
 from app.archive.services.papers import bundles
 from app.association.models import Setting
 from app.correction import services as correction
@@ -107,9 +107,9 @@ def year(db_session, world):
 
 @pytest.mark.slow
 def test_everything_that_can_be_is_in_the_package(db_session, year, tmp_path):
-    made = exporting.export(db_session, year=2016, out=tmp_path)
+    made = services.export(db_session, year=2016, out=tmp_path)
 
-    assert exporting.verify_package(made.path) == []
+    assert services.verify_package(made.path) == []
     held, question = made.package.aggregations
     kinds = [str(one.kind) for one in held.records]
     assert kinds[:3] == ["Protokoll", "Omedelbart justerad paragraf", "Rättelse"]
@@ -184,7 +184,7 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
     monkeypatch.setenv("PATH", "")  # no LibreOffice
     db_session.commit()
 
-    exporting.prepare(2016)
+    services.prepare(2016)
 
     db_session.expire_all()
     assert signing.attested_document(db_session, version.id) is not None

@@ -11,7 +11,7 @@ import eark_validator
 import pytest
 from lxml import etree
 
-from app.archive.services import exporting
+from app.archive import services
 from app.archive.services.papers import bundles
 from app.kernel import history
 from app.kernel.errors import DomainError
@@ -33,7 +33,7 @@ def ready(db_session, year):
 
 
 def export(session, out, **values):
-    made = exporting.export(session, year=2016, out=out, **values)
+    made = services.export(session, year=2016, out=out, **values)
     session.commit()
     return made
 
@@ -85,7 +85,7 @@ def test_the_package_has_the_folders_of_a_sip_and_every_document(ready, year, tm
 def test_the_package_follows_its_own_schemas_and_the_whole_ones(ready, tmp_path, whole_mets):
     made = export(ready, tmp_path)
 
-    assert exporting.verify_package(made.path) == []
+    assert services.verify_package(made.path) == []
     for name in ("METS.xml", "representations/rep1/METS.xml"):
         document = etree.parse(str(made.path / name))
         whole_mets.validate(document)
@@ -217,7 +217,7 @@ def test_an_incomplete_package_says_so_in_its_name_and_everywhere(db_session, ye
     made = export(db_session, tmp_path, incomplete=True)
 
     assert made.path.name.endswith("-ofullstandigt")
-    assert exporting.verify_package(made.path) == []
+    assert services.verify_package(made.path) == []
     assert "Paketet är ofullständigt" in (made.path / "index.html").read_text()
     assert "OFULLSTÄNDIGT" in (made.path / "documentation/om-paketet.txt").read_text()
     root = etree.parse(str(made.path / "metadata/descriptive/erms.xml")).getroot()
@@ -226,7 +226,7 @@ def test_an_incomplete_package_says_so_in_its_name_and_everywhere(db_session, ye
 
 def test_a_year_without_documents_has_no_package(db_session, world, tmp_path):
     with pytest.raises(DomainError, match=r"archive\.nothing"):
-        exporting.export(db_session, year=2016, out=tmp_path)
+        services.export(db_session, year=2016, out=tmp_path)
 
 
 def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
@@ -242,7 +242,7 @@ def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
 
 
 def test_a_package_that_breaks_its_schema_is_not_kept(ready, tmp_path, monkeypatch):
-    monkeypatch.setattr(exporting, "erms", lambda _package: b"<erms/>")
+    monkeypatch.setattr(services, "erms", lambda _package: b"<erms/>")
 
     with pytest.raises(DomainError, match=r"archive\.faulty"):
         export(ready, tmp_path)
@@ -309,7 +309,7 @@ def test_a_package_that_was_harmed_says_where(ready, tmp_path, harm):
     change, words = HARM[harm]
     change(made.path)
 
-    assert any(words in fault for fault in exporting.verify_package(made.path))
+    assert any(words in fault for fault in services.verify_package(made.path))
 
 
 def test_the_index_is_a_page_that_reads_from_disk(ready, year, tmp_path):
@@ -366,6 +366,6 @@ def test_the_command_makes_the_pdfs_that_nobody_has_made(app, db_session, year, 
     assert done.exit_code == 0, done.output
     assert "Gjorde 3 arkivexemplar." in done.output
     [path] = [one for one in tmp_path.iterdir() if one.is_dir()]
-    assert exporting.verify_package(path) == []
+    assert services.verify_package(path) == []
     [minutes] = path.glob("representations/rep1/data/*/*/01-protokoll/arkivexemplar.pdf")
     assert check_seal(minutes.read_bytes()).valid

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from app.archive.services import exporting
+from app.archive import services
 from app.archive.services.papers import bundles
 from app.kernel import audit
 from app.kernel import clock as kernel_clock
@@ -46,8 +46,8 @@ def test_the_page_shows_the_check_the_seal_and_the_packages(office, db_session, 
     audit.seal(db_session)
     check(db_session)
     make_pdfs(db_session, bundles(db_session, 2016))
-    made = exporting.export(db_session, year=2016, out=tmp_path)
-    exporting.note_export(db_session, actor=None, exported=made)
+    made = services.export(db_session, year=2016, out=tmp_path)
+    services.note_export(db_session, actor=None, exported=made)
     db_session.commit()
     head = audit.head(db_session)
 

@@ -22,8 +22,9 @@ from app.meetings import queries, services
 from app.meetings.domain import ItemDetails
 from app.meetings.domain.by_link import LARGEST_PACKET
 from app.meetings.services import by_link, summoning
+from app.packets import services as packets
 from app.packets.models import Packet
-from app.packets.services import asking, making
+from app.packets.services import making
 from app.registry import services as registry
 from app.registry.domain import Confidentiality
 from app.release.services.files import look_at_next
@@ -216,8 +217,8 @@ def test_a_packet_that_was_begun_before_the_summons_is_made_anew_for_the_letters
     db_session, world, director, meeting, add, outbox
 ):
     add("budgeten")
-    begun = asking.ask(db_session, actor=director, meeting=meeting)
-    draft = asking.contents_of(db_session, meeting)
+    begun = packets.ask(db_session, actor=director, meeting=meeting)
+    draft = packets.contents_of(db_session, meeting)
     db_session.commit()
 
     def summons_goes_meanwhile(turn):

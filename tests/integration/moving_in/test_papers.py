@@ -9,7 +9,7 @@ import pytest
 from PIL import Image
 from sqlalchemy import select
 
-from app.archive.services import exporting as archive
+from app.archive import services as archive
 from app.association import queries as association
 from app.association.domain import BodyKind
 from app.earlier import queries as earlier

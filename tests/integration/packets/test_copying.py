@@ -10,7 +10,7 @@ from app.documents import services as documents
 from app.documents.kinds import KALLELSE
 from app.meetings import services
 from app.packets.models import PdfCopy
-from app.packets.services import copying
+from app.packets.services import making
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
@@ -33,13 +33,13 @@ def test_an_office_file_becomes_pdf_once_when_its_summons_is_sent(db_session, cl
             content=content,
         )
     db_session.commit()
-    copying.copy_next()
+    making.copy_next()
     assert made(db_session) == 0, "nobody has been sent it yet"
 
     make.send_summons(db_session, world, meeting)
     db_session.commit()
     for _ in range(2):
-        copying.copy_next()
+        making.copy_next()
         assert made(db_session) == 1
 
 

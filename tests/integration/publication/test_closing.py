@@ -10,6 +10,7 @@ from sqlalchemy import insert, select, update
 from app.documents import services as documents
 from app.publication import queries, services
 from app.publication.models import BoardWatch, Posting
+from app.publication.services import proving
 from app.registry.models import Record
 from tests.factories import cycle
 from tests.integration.publication.test_posting_kept import refused
@@ -210,7 +211,7 @@ def test_rule_k20_what_was_seen_of_the_board_only_grows(db_session, world, clock
 
 def test_rule_k20_the_longest_pause_between_two_looks_is_kept(db_session, world, clock):
     for minutes in (0, 5, 6, 15, 40):
-        services.note_seen(db_session, at=cycle.AFTERNOON + timedelta(minutes=minutes))
+        proving.note_seen(db_session, at=cycle.AFTERNOON + timedelta(minutes=minutes))
 
     rows = db_session.scalars(select(BoardWatch).order_by(BoardWatch.id)).all()
     assert [one.longest_pause for one in rows] == [600, 0]

@@ -11,6 +11,7 @@ from app.kernel import history
 from app.kernel.errors import DomainError, NotFound
 from app.meetings.domain import MeetingState
 from app.publication import queries, services
+from app.publication.services import proving
 from app.registry.models import Record
 from tests.factories import cycle
 from tests.factories.people import create_notice_board
@@ -91,12 +92,12 @@ def test_the_command_line_gives_the_newest_proof(db_session, world):
     draft = cycle.drafted(db_session, world, date(2016, 12, 9))
     db_session.flush()
 
-    made = services.render_proof(db_session, meeting.held_on, None)
+    made = proving.render_proof(db_session, meeting.held_on, None)
 
     assert made.filename == f"anslagsbevis-2016-11-18-{world.notice_board.id}.docx"
     assert made.rendered.content.startswith(b"PK")
     with pytest.raises(DomainError) as refused:
-        services.render_proof(db_session, draft.held_on, None)
+        proving.render_proof(db_session, draft.held_on, None)
     assert refused.value.code == "posting.nothing_posted"
 
 

@@ -13,9 +13,9 @@ from werkzeug.serving import make_server
 from werkzeug.wrappers import Response
 
 from app.kernel import db
-from app.publication import services
 from app.publication.models import BoardWatch
 from app.publication.routes.public import window
+from app.publication.services import proving
 from tests.factories import cycle
 from tests.factories.people import create_world
 
@@ -71,7 +71,7 @@ def test_rule_k20_a_look_at_the_public_page_is_noted_at_most_every_few_minutes(s
     with app.app_context():
         for minutes in (0, 1, 2, 2):
             clock.move(minutes=minutes)
-            services.keep_watch(window())
+            proving.keep_watch(window())
 
         assert spans() == [(begun, begun + timedelta(minutes=5))]
         assert window().out_of_reach_since is None
@@ -81,10 +81,10 @@ def test_rule_k20_a_server_that_cannot_reach_its_own_address_notes_what_it_shows
     with nobody() as address:
         app, listening = served(address)
         with app.app_context():
-            services.keep_watch(window())
+            proving.keep_watch(window())
             assert spans() == []
 
-            services.keep_watch(window(), listening)
+            proving.keep_watch(window(), listening)
             assert len(spans()) == 1
             assert window().out_of_reach_since is not None
     assert "visade inte sina anslag" in caplog.text
@@ -97,7 +97,7 @@ def test_rule_k20_somebody_elses_page_at_the_address_says_nothing_of_the_board(s
     with answering(answer) as other:
         app, listening = served(f"http://127.0.0.1:{other.server_port}")
         with app.app_context():
-            services.keep_watch(window(), listening)
+            proving.keep_watch(window(), listening)
             assert len(spans()) == 1
 
 
@@ -112,7 +112,7 @@ def test_rule_k20_an_address_that_keeps_the_board_from_the_public_is_not_noted(s
     with answering(answer) as proxy:
         app, listening = served(f"http://127.0.0.1:{proxy.server_port}")
         with app.app_context():
-            services.keep_watch(window(), listening)
+            proving.keep_watch(window(), listening)
             assert spans() == []
 
 
@@ -123,11 +123,11 @@ def test_rule_k20_what_somebody_got_to_read_is_noted_though_nobody_can_look(serv
         assert "är justerat" in app.test_client().get("/anslagstavla").text
         clock.move(minutes=2)
         with app.app_context():
-            services.keep_watch(window())
+            proving.keep_watch(window())
             assert spans() == [(read_at, read_at)]
 
             clock.move(minutes=5)
-            services.keep_watch(window())
+            proving.keep_watch(window())
             assert spans() == [(read_at, read_at)]
 
 
@@ -135,7 +135,7 @@ def test_an_empty_board_is_not_looked_at(app, db_session, clock):
     create_world(db_session)
     db_session.commit()
 
-    services.keep_watch(window())
+    proving.keep_watch(window())
 
     assert spans() == []
     assert window().out_of_reach_since is None
@@ -144,7 +144,7 @@ def test_an_empty_board_is_not_looked_at(app, db_session, clock):
 def test_looks_close_to_each_other_are_one_span_and_a_break_begins_another(db_session, clock):
     start = clock.stop(cycle.AFTERNOON)
     for minutes in (0, 10, 25, 60, 65):
-        services.note_seen(db_session, at=start + timedelta(minutes=minutes))
+        proving.note_seen(db_session, at=start + timedelta(minutes=minutes))
 
     at = [start + timedelta(minutes=m) for m in (0, 25, 60, 65)]
     assert spans(db_session) == [(at[0], at[1]), (at[2], at[3])]
@@ -153,7 +153,7 @@ def test_looks_close_to_each_other_are_one_span_and_a_break_begins_another(db_se
 def test_rule_k20_a_note_from_a_clock_that_was_ahead_does_not_stop_the_next_ones(db_session, clock):
     start = clock.stop(cycle.AFTERNOON)
     for minutes in (0, 14 * 60, 5, 10):
-        services.note_seen(db_session, at=start + timedelta(minutes=minutes))
+        proving.note_seen(db_session, at=start + timedelta(minutes=minutes))
 
     ahead = start + timedelta(hours=14)
     assert spans(db_session) == [(start, start + timedelta(minutes=10)), (ahead, ahead)]

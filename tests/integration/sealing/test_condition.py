@@ -10,7 +10,7 @@ from datetime import timedelta
 import pytest
 
 from app.kernel.health import State
-from app.sealing.services.asking import seal
+from app.sealing.services import seal
 from tests.integration.sealing.conftest import pem
 
 pytestmark = pytest.mark.slow

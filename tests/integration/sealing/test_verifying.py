@@ -16,8 +16,7 @@ from app.kernel import db
 from app.kernel.machine import JobState
 from app.sealing import services
 from app.sealing.models import PdfExport
-from app.sealing.services import keys, pades
-from app.sealing.services.asking import made_of, verify_pdfs
+from app.sealing.services import keys, made_of, pades, verify_pdfs
 
 pytestmark = pytest.mark.slow
 

@@ -6,7 +6,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.disclosure.domain import Kind, findings, numbers_left, spans
+from app.disclosure.domain import Kind
+from app.disclosure.domain.masking import findings, numbers_left, spans
 from app.kernel.finding import luhn, personal_number_spans, personal_numbers
 from tests.unit.disclosure.data import background, paragraph, public
 

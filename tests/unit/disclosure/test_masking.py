@@ -16,30 +16,32 @@ from app.disclosure.domain import (
     Passage,
     Verdict,
     anchor,
+    explanation,
+    highlighted,
+    last_day_default,
+    mark_of,
+    mask_word,
+    plain,
+    signed_sentence,
+    texts,
+    where,
+)
+from app.disclosure.domain.masking import (
     check_provision,
     check_publishable,
     check_verdict,
     check_words,
-    explanation,
     findings,
     hides_more,
-    highlighted,
     in_force,
-    last_day_default,
-    mark_of,
-    mask_word,
     masked,
     numbers_left,
     occurrences,
-    plain,
     reasons_for_masks,
     snapshot_sha256,
     spans,
-    texts,
     undecided,
-    where,
 )
-from app.disclosure.domain.terms import signed_sentence
 from app.documents.engine import prose
 from app.documents.engine.prose import pieces, table_of, words
 from app.kernel.errors import DomainError

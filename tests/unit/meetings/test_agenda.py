@@ -6,10 +6,8 @@ import pytest
 
 from app.association.domain import Charter
 from app.kernel.texts import att_clauses
-from app.meetings.domain import (
-    ItemDetails,
-    ItemKind,
-    Standing,
+from app.meetings.domain import ItemDetails, ItemKind, Standing
+from app.meetings.domain.agenda import (
     clean_heading,
     election_words,
     item_labels,

@@ -6,7 +6,7 @@ import copy
 
 import pytest
 
-from app.meetings.domain import change_sentences, mark_changes
+from app.meetings.domain.changes import change_sentences, mark_changes
 
 OLD = {
     "tid": {

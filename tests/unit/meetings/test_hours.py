@@ -7,8 +7,7 @@ from datetime import date, time
 import pytest
 
 from app.kernel.errors import DomainError
-from app.meetings.domain import Hours
-from app.meetings.domain.states import minutes_after
+from app.meetings.domain import Hours, minutes_after
 
 DAY, NEXT = date(2017, 2, 24), date(2017, 2, 25)
 

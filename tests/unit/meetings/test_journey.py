@@ -6,16 +6,8 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings.domain import (
-    AgendaFacts,
-    ItemFacts,
-    ItemKind,
-    MeetingEvent,
-    MeetingState,
-    lacks,
-    next_step,
-    steps,
-)
+from app.meetings.domain import ItemKind, MeetingEvent, MeetingState
+from app.meetings.domain.journey import AgendaFacts, ItemFacts, lacks, next_step, steps
 
 S, E = MeetingState, MeetingEvent
 LABELS = [

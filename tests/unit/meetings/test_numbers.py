@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from datetime import time
 
-from app.meetings.domain import item_labels, planned_beyond, starting_times
+from app.meetings.domain.agenda import item_labels, planned_beyond, starting_times
 
 FALSE = [False] * 9
 

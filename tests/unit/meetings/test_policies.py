@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from app.kernel.actor import Actor, Role
-from app.meetings.domain import ItemAccess, MeetingState
+from app.meetings.domain import MeetingState
+from app.meetings.domain.agenda import ItemAccess
 from app.meetings.models import Meeting
 from app.meetings.policies import (
     PLAN_MEETINGS,

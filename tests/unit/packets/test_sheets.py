@@ -9,9 +9,9 @@ import pypdf
 import pytest
 from PIL import Image
 
+from app.packets.documents import image_sheet, notice_sheet, text_sheets
 from app.packets.documents.binding import front, pages_of_items
 from app.packets.documents.joining import opened
-from app.packets.documents.sheets import image_sheet, notice_sheet, text_sheets
 from app.packets.domain import Chapter, Contents, Mark
 from tests.unit.packets.test_joining import drawn
 
