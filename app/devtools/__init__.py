@@ -1,12 +1,68 @@
 """Demonstration data, benchmarks and the style page; nobody imports it."""
 
+import click
 from flask import Flask
 
-from app.devtools import cli, style_guide
+from app.config import COMMAND
+from app.devtools import seed_people, style_guide
+from app.devtools.demo import people
+from app.kernel import db
+from app.kernel.settings import settings
+
+
+@click.command("demo")
+@click.option("--if-empty", is_flag=True, help="Do nothing when there is an association.")
+@click.option("--in-production", is_flag=True, help="Load it although everybody knows its logins.")
+def run_demo(*, if_empty: bool, in_production: bool) -> None:
+    """Load the demonstration association into an empty database."""
+    from app.devtools.demo import loading  # noqa: PLC0415 -- reads files that no worker needs
+
+    with db.new_session() as session:
+        if not people.is_empty(session):
+            if if_empty:
+                if people.is_demonstration(session):  # not a real association's
+                    _print_logins()
+                return
+            raise click.ClickException("Databasen är inte tom. Demonstrationen behöver en tom.")
+        if settings().production and not in_production:
+            raise click.ClickException(
+                "Demonstrationens lösenord är kända av alla, så den läses inte in i skarp drift. "
+                "Är det ett prov? Lägg till --in-production."
+            )
+        click.echo("Läser in demonstrationsförbundet. Det kan ta en minut.")
+        with db.committing(session):
+            loading.load(session)
+    click.echo("Demonstrationsförbundet är inläst.")
+    _print_logins()
+
+
+def _print_logins() -> None:
+    for email, name, role in people.logins():
+        click.echo(f"  {email:32} {name:20} {role}")
+    click.echo(f"Lösenordet är {seed_people.PASSWORD} för alla.")
+    click.echo(f"Koden vid underskrift visas av: {COMMAND} demo-code")
+
+
+@click.command("demo-code")
+def demo_code() -> None:
+    """Print the code that the demonstration's authenticator app shows now, the same for all."""
+    with db.new_session() as session:
+        if not people.is_demonstration(session):
+            raise click.ClickException("Databasen är inte demonstrationen.")
+    click.echo(seed_people.code_now())
+
+
+@click.command("bench")
+def run_bench() -> None:
+    """Measure pages and documents against their floors."""
+    from app.devtools import bench  # noqa: PLC0415 -- its tools take memory that no worker needs
+
+    bench.main()
 
 
 def init_app(app: Flask, *, developer: bool) -> None:
     """Register the developer's commands, and the style page in developer mode."""
-    cli.init_app(app)
+    for command in (run_demo, demo_code, run_bench):
+        app.cli.add_command(command)
     if developer:
         app.register_blueprint(style_guide.blueprint)

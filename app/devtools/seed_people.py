@@ -2,13 +2,21 @@
 
 from dataclasses import dataclass
 
+from app.accounts.domain import code_counter
+from app.accounts.services import strong
 from app.association.domain import PartyType
+from app.kernel import clock
 from app.kernel.actor import Role
 
 PASSWORD = "klubbslag-i-norr"  # noqa: S105 -- the demonstration logins' password, printed at start
 
 # The demonstration's authenticator app, the same for all: "flask demo-code" shows its code.
 APP_SECRET = "KLUBBADEMOAPPKLUBBADEMOAPPKLUB22"  # noqa: S105
+
+
+def code_now() -> str:
+    """Return the code that the demonstration's authenticator app shows."""
+    return strong.code_at(APP_SECRET, code_counter(clock.now()))
 
 
 @dataclass(frozen=True, slots=True)

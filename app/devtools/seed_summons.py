@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date, time
 from types import MappingProxyType
+from typing import Any
 
 from sqlalchemy.orm import Session
 
@@ -70,74 +71,31 @@ def plan(
         details=DETAILS,
         convener_id=convener_id,
     )
-    for item in ITEMS:
-        if not item.fixed:
-            _add(session, actor, meeting, item, cases)
-    _fill_fixed(session, actor, meeting)
-    _add_papers(session, actor, meeting)
-    return meeting
-
-
-def _add(
-    session: Session,
-    actor: Actor | None,
-    meeting: Meeting,
-    item: SeedItem,
-    cases: Mapping[str, int],
-) -> None:
-    case_id = cases.get(item.case)
-    if item.case and case_id is None:
-        case = registry.open_case(
-            session, actor=actor, heading=item.case, counterpart=item.counterpart
-        )
-        case_id = case.id
-    services.add_item(
-        session,
-        actor=actor,
-        meeting=meeting,
-        heading=item.heading,
-        kind=item.kind,
-        background=item.background,
-        presenter=item.presenter,
-        clauses=item.clauses,
-        case_id=case_id,
-    )
-
-
-def _by_heading(session: Session, meeting: Meeting) -> Mapping[str, queries.ItemRow]:
-    return {row.heading: row for row in queries.agenda(session, meeting.id)}
-
-
-def _fill_fixed(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    """Write what the fixed items say this time."""
-    rows = _by_heading(session, meeting)
-    for item in ITEMS:
-        if item.fixed and item.background:
-            row = rows[item.heading]
-            services.edit_item(
-                session,
-                actor=actor,
-                meeting=meeting,
-                item_id=row.id,
-                version=row.version,
-                heading=item.heading,
-                kind=item.kind,
-                background=item.background,
-                presenter=item.presenter,
-                clauses=item.clauses,
+    which: dict[str, Any] = {"session": session, "actor": actor, "meeting": meeting}
+    for item in (one for one in ITEMS if not one.fixed):
+        case_id = cases.get(item.case)
+        if item.case and case_id is None:
+            case = registry.open_case(
+                session, actor=actor, heading=item.case, counterpart=item.counterpart
             )
-
-
-def _add_papers(session: Session, actor: Actor | None, meeting: Meeting) -> None:
-    rows = _by_heading(session, meeting)
+            case_id = case.id
+        services.add_item(**which, **_texts(item), case_id=case_id)
+    rows = {row.heading: row for row in queries.agenda(session, meeting.id)}
+    for item in (one for one in ITEMS if one.fixed and one.background):
+        row = rows[item.heading]
+        services.edit_item(**which, **_texts(item), item_id=row.id, version=row.version)
     for item in ITEMS:
         for paper in item.papers:
             services.add_annex(
-                session,
-                actor=actor,
-                meeting=meeting,
+                **which,
                 item_id=rows[item.heading].id,
                 filename=paper.filename,
                 content=one_page_pdf(paper.title),
                 title=paper.title,
             )
+    return meeting
+
+
+def _texts(item: SeedItem) -> dict[str, Any]:
+    names = ("heading", "kind", "background", "presenter", "clauses")
+    return {name: getattr(item, name) for name in names}

@@ -11,7 +11,6 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.devtools import seed_summons
-from app.devtools.demo.applications import Desk
 from app.devtools.demo.people import load_association
 from app.devtools.demo.play import Player
 from app.kernel import clock as kernel_clock
@@ -41,7 +40,7 @@ def in_session(session: Session) -> None:
 def play(session: Session, *, opened: bool) -> None:
     """Load the meeting of 24 February 2017, summoned or opened."""
     cast = load_association(session)
-    player = Player(session, cast, Desk(session, cast))
+    player = Player(cast)
     meeting = seed_summons.plan(session, actor=cast.director, body_id=cast.board.id)
     player.summon(meeting)
     if opened:

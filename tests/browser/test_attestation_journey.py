@@ -17,7 +17,6 @@ from app.publication import services as publication
 from app.publication.models import BoardWatch
 from app.sealing.services.making import make_next
 from tests.browser import acts
-from tests.factories.minutes import players
 
 DAY = "2016-11-18"
 MEETING = "Styrelsen fredag 18 november 2016"
@@ -31,10 +30,10 @@ ADDED = "Förbundschefen svarar för uppföljningen."
 def closed(session):
     """Play the meeting until it is closed and its minutes are written."""
     cast = load_association(session)
-    meeting = seed_minutes_play.plan(session, players(cast))
-    seed_minutes_play.mark_summoned(session, players(cast), meeting)
-    seed_minutes_play.add_late_items(session, players(cast), meeting)
-    seed_minutes_play.hold(session, players(cast), meeting)
+    meeting = seed_minutes_play.plan(cast)
+    seed_minutes_play.mark_summoned(cast, meeting)
+    seed_minutes_play.add_late_items(cast, meeting)
+    seed_minutes_play.hold(cast, meeting)
 
 
 @pytest.mark.libreoffice

@@ -13,7 +13,6 @@ from app.accounts.models import Person
 from app.devtools import seed_minutes_play
 from app.minutes import queries, services
 from tests.browser.acts import SAVED
-from tests.factories.minutes import players
 
 PAGE = "/sammantraden/2016-11-18"
 WRITE = f"{PAGE}/protokoll/skriv"
@@ -24,12 +23,11 @@ def open_meeting(session: Session) -> None:
     from app.devtools.demo.people import load_association
 
     cast = load_association(session)
-    who = players(cast)
-    meeting = seed_minutes_play.plan(session, who)
-    seed_minutes_play.mark_summoned(session, who, meeting)
-    seed_minutes_play.add_late_items(session, who, meeting)
-    services.open_meeting(session, actor=who.actor, meeting=meeting)
-    seed_minutes_play.mark_attendance(session, who, meeting)
+    meeting = seed_minutes_play.plan(cast)
+    seed_minutes_play.mark_summoned(cast, meeting)
+    seed_minutes_play.add_late_items(cast, meeting)
+    services.open_meeting(session, actor=cast.director, meeting=meeting)
+    seed_minutes_play.mark_attendance(cast, meeting)
 
 
 def secretary(app: Any) -> Any:

@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 from app.accounts.models import User
 from app.devtools import seed_minutes, seed_minutes_play
 from app.devtools.demo.people import Cast, load_association
-from app.devtools.seed_minutes_play import Players
 from app.kernel.actor import Actor
 from app.meetings.models import Meeting
 from app.minutes import queries, services
@@ -54,12 +53,6 @@ class SeedMeeting:
         return self.facts.at(number - seed_minutes.CONTINUE_FROM).id
 
 
-def players(cast: Cast) -> Players:
-    """Return the demonstration's cast as players."""
-    people = {key: person.id for key, person in cast.people.items()}
-    return Players(cast.board.id, people, cast.director)
-
-
 @kept
 def seed_minutes_opened(session: Session) -> SeedMeeting:
     """Play the meeting up to its opening: roster and §§ as they come from seats and agenda."""
@@ -73,9 +66,9 @@ def seed_minutes_opened(session: Session) -> SeedMeeting:
 def seed_minutes_summoned(session: Session) -> SeedMeeting:
     """Play the meeting up to the sent summons."""
     cast = load_association(session)
-    meeting = seed_minutes_play.plan(session, players(cast))
-    seed_minutes_play.mark_summoned(session, players(cast), meeting)
-    seed_minutes_play.add_late_items(session, players(cast), meeting)
+    meeting = seed_minutes_play.plan(cast)
+    seed_minutes_play.mark_summoned(cast, meeting)
+    seed_minutes_play.add_late_items(cast, meeting)
     session.commit()
     return SeedMeeting(session, meeting, cast)
 
@@ -84,7 +77,7 @@ def seed_minutes_summoned(session: Session) -> SeedMeeting:
 def seed_minutes_closed(session: Session) -> SeedMeeting:
     """Play the whole meeting, written and closed."""
     made = seed_minutes_summoned(session)
-    seed_minutes_play.hold(session, players(made.cast), made.meeting)
+    seed_minutes_play.hold(made.cast, made.meeting)
     session.commit()
     return made
 

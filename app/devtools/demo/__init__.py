@@ -1,1 +1,46 @@
-"""The demonstration association: an invented förbund with a year of meetings in every state."""
+"""The demonstration association: an invented förbund with a year of meetings in every state.
+
+What many calls of services begin with is unpacked from a typed dictionary, so mypy checks them all.
+"""
+
+from contextlib import AbstractContextManager
+from datetime import UTC, date, datetime, timedelta
+from typing import TypedDict
+
+from sqlalchemy.orm import Session
+
+from app.kernel import clock, occasion
+from app.kernel.actor import Actor
+from app.meetings.models import Meeting
+
+
+class By(TypedDict):
+    """Where and by whom something is done."""
+
+    session: Session
+    actor: Actor
+
+
+class OnMeeting(By):
+    """The same, about a meeting."""
+
+    meeting: Meeting
+
+
+class OnApplication(By):
+    """The same, about an application."""
+
+    application_id: int
+
+
+def workday(day: date) -> date:
+    """Return the day, or the last working day before a weekend or a holiday."""
+    while occasion.is_day_off(day):
+        day -= timedelta(days=1)
+    return day
+
+
+def at(day: date, hour: int = 11) -> AbstractContextManager[None]:
+    """Stop the clock on an office day inside the block, never later than now."""
+    wanted = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
+    return clock.stopped_at(min(wanted, clock.now()))

@@ -7,13 +7,14 @@ from typing import Any
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.domain import code_counter
-from app.accounts.services import strong
 from app.applications.services import lettering
 from app.correction import services as correction
 from app.correction.domain import Wanted
 from app.devtools import seed_people
-from app.devtools.demo.plans import ITEMS, at, workday
+from app.devtools.demo import at, workday
+from app.devtools.demo.happening import paragraph_of
+from app.devtools.demo.people import acting
+from app.devtools.demo.plans import ITEMS
 from app.devtools.demo.play import Player
 from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind
@@ -21,14 +22,13 @@ from app.dispatch import queries as dispatch_queries
 from app.dispatch import services as dispatch
 from app.dispatch.domain import Way
 from app.dispatch.services import Choice
-from app.kernel import clock
-from app.kernel.actor import Actor
+from app.kernel import clock, db
+from app.kernel.actor import Role
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
-from app.minutes.models import MinutesVersion, Paragraph
-from app.publication import services as publication
+from app.minutes.models import Paragraph
 from app.review import services as review
 
 _S = MeetingState
@@ -63,12 +63,13 @@ def happen_afterwards(player: Player) -> None:
 
     Minutes that were attested lately are left for whoever looks at the demonstration.
     """
-    session, cast, today = player.session, player.cast, player.today
+    session = player.session
     done = select(Meeting).where(Meeting.state.in_([_S.POSTED, _S.FINAL]))
     for meeting in session.scalars(done.order_by(Meeting.held_on)).all():
-        _publish(session, cast.director, meeting, today)
-    _mask(session, cast.director, today)
-    _correct(session, cast.director, today)
+        with _office_day(player, meeting, _PUBLISHED_AFTER):
+            _show(player, meeting)
+    _mask(player)
+    _correct(player)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.ATTESTED)):
         _send(player, meeting)
     for meeting in session.scalars(select(Meeting).where(Meeting.state == _S.FROZEN)):
@@ -76,38 +77,24 @@ def happen_afterwards(player: Player) -> None:
     _attest_at_once(player)
 
 
-def _version(session: Session, meeting: Meeting) -> MinutesVersion:
-    version = minutes.current_version(session, meeting.id)
-    if version is None:
-        raise RuntimeError("nothing is frozen")
-    return version
+def _attested_on(player: Player, meeting: Meeting) -> date:
+    return max(one.attested_on for one in player.version(meeting).attestations)
 
 
-def _attested_on(session: Session, meeting: Meeting) -> date:
-    return max(one.attested_on for one in _version(session, meeting).attestations)
+def _office_day(player: Player, meeting: Meeting, after: timedelta) -> AbstractContextManager[None]:
+    """Stop the clock on an office day so long after the last signature."""
+    return at(workday(_attested_on(player, meeting) + after))
 
 
-def _office_day(
-    session: Session, meeting: Meeting, after: timedelta
-) -> AbstractContextManager[None]:
-    """Hold the clock on an office day so long after the last signature."""
-    return at(workday(_attested_on(session, meeting) + after))
-
-
-def _publish(session: Session, actor: Actor, meeting: Meeting, today: date) -> None:
-    with _office_day(session, meeting, _PUBLISHED_AFTER):
-        _show(session, actor, meeting, today)
-
-
-def _show(session: Session, actor: Actor, meeting: Meeting, today: date) -> None:
+def _show(player: Player, meeting: Meeting) -> None:
     """Publish minutes as they read now; old ones stay until somebody takes them away."""
+    session = player.session
     end = disclosure.default_end(session)
     disclosure.publish(
-        session,
-        actor=actor,
+        **player.cast.office,
         meeting_id=meeting.id,
         sha256=disclosure.gather(session, meeting.id).sha256,
-        unpublish_on=end if end is not None and end > today else None,
+        unpublish_on=end if end is not None and end > player.today else None,
     )
     session.flush()
 
@@ -120,19 +107,15 @@ def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeti
         .where(Paragraph.heading == heading, Meeting.state.in_(states))
         .order_by(Meeting.held_on, Paragraph.position)
     )
-    meeting, paragraph = session.execute(rows).first() or (None, None)
-    if meeting is None or paragraph is None:
-        raise RuntimeError(f"the demonstration has no § about {heading}")
-    return meeting, paragraph
+    return db.required(session.execute(rows).tuples().first())
 
 
-def _mask(session: Session, actor: Actor, today: date) -> None:
+def _mask(player: Player) -> None:
     """Mask what can be read as somebody's illness, and publish the minutes once more."""
-    meeting, paragraph = _found(session, _EXTENSION, _S.FINAL)
-    with _office_day(session, meeting, _MASKED_AFTER):
+    meeting, paragraph = _found(player.session, _EXTENSION, _S.FINAL)
+    with _office_day(player, meeting, _MASKED_AFTER):
         disclosure.mask_by_hand(
-            session,
-            actor=actor,
+            **player.cast.office,
             meeting_id=meeting.id,
             place=paragraph.position - 1,
             part="bakgrund",
@@ -140,44 +123,32 @@ def _mask(session: Session, actor: Actor, today: date) -> None:
             kind=Kind.PERSONAL_DATA,
             reason="Insatserna har så få anställda att det går att förstå vem som avses.",
         )
-        session.flush()
-        _show(session, actor, meeting, today)
+        player.session.flush()
+        _show(player, meeting)
 
 
-def _correct(session: Session, actor: Actor, today: date) -> None:
+def _correct(player: Player) -> None:
     """Correct two figures that changed places, and publish the minutes with the rättelse."""
-    meeting, paragraph = _found(session, ITEMS["annual_report"].heading, _S.FINAL)
-    with _office_day(session, meeting, _CORRECTED_AFTER):
-        made = correction.prepare(
-            session, actor=actor, meeting=meeting, number=paragraph.number or 0, wanted=_ERROR
-        )
-        correction.correct(
-            session,
-            actor=actor,
-            meeting=meeting,
-            number=paragraph.number or 0,
-            wanted=_ERROR,
-            sha256=made.sha256,
-            strong={
-                "password": seed_people.PASSWORD,
-                "code": strong.code_at(seed_people.APP_SECRET, code_counter(clock.now())),
-            },
-        )
-        _show(session, actor, meeting, today)
+    meeting, paragraph = _found(player.session, ITEMS["annual_report"].heading, _S.FINAL)
+    with _office_day(player, meeting, _CORRECTED_AFTER):
+        which: dict[str, Any] = {"number": paragraph.number, "wanted": _ERROR}
+        made = correction.prepare(**player.cast.on(meeting), **which)
+        proof = {"password": seed_people.PASSWORD, "code": seed_people.code_now()}
+        correction.correct(**player.cast.on(meeting), **which, sha256=made.sha256, strong=proof)
+        _show(player, meeting)
 
 
 def _send(player: Player, meeting: Meeting) -> None:
     """Send the plan of meetings by mail and as letters; one letter is posted, one lies printed."""
-    session, actor = player.session, player.cast.director
+    session = player.session
     numbers = [
         row.number
         for row in minutes.paragraphs_of(session, meeting.id)
         if row.number is not None and row.heading == ITEMS["meeting_plan"].heading
     ]
-    with at(_attested_on(session, meeting), 13):
+    with at(_attested_on(player, meeting), 13):
         dispatch.send(
-            session,
-            actor=actor,
+            **player.cast.office,
             meeting_id=meeting.id,
             numbers=numbers,
             choices=[
@@ -190,8 +161,7 @@ def _send(player: Player, meeting: Meeting) -> None:
         for line in dispatch_queries.recipients(session, meeting.id):
             if line.name == _POSTED and line.dispatch_id is not None:
                 dispatch.register_posted(
-                    session,
-                    actor=actor,
+                    **player.cast.office,
                     meeting_id=meeting.id,
                     dispatch_id=line.dispatch_id,
                     posted_on=clock.today(),
@@ -200,10 +170,9 @@ def _send(player: Player, meeting: Meeting) -> None:
 
 def _read(player: Player, meeting: Meeting) -> None:
     """Let everybody who signs read: the chair is ready, the attester asks for more."""
-    session, people = player.session, player.cast.people
-    version = _version(session, meeting)
-    rows = {row.heading: row.id for row in minutes.paragraphs_of(session, meeting.id)}
-    ingrid, karin = (player.actor(people[key].id) for key in ("ingrid", "karin"))
+    session, cast = player.session, player.cast
+    version = player.version(meeting)
+    ingrid, karin = (acting(cast.people[key], Role.REGULAR) for key in ("ingrid", "karin"))
     with at(meeting.held_on + _READ_AFTER, 9):
         review.note_reading(session, version=version, person_id=player.cast.director.person_id)
     with at(meeting.held_on + _READ_AFTER, 12):
@@ -212,7 +181,7 @@ def _read(player: Player, meeting: Meeting) -> None:
             session,
             actor=ingrid,
             version_id=version.id,
-            paragraph_id=rows[ITEMS["competence"].heading],
+            paragraph_id=paragraph_of(cast, meeting, "competence").id,
             text="Det här stämmer med vad vi kom fram till. Jag har inget att tillägga.",
         )
         session.flush()
@@ -224,7 +193,7 @@ def _read(player: Player, meeting: Meeting) -> None:
             session,
             actor=karin,
             version_id=version.id,
-            paragraph_id=rows[ITEMS["follow_up"].heading],
+            paragraph_id=paragraph_of(cast, meeting, "follow_up").id,
             text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
             "vi sade före årsskiftet.",
         )
@@ -233,32 +202,19 @@ def _read(player: Player, meeting: Meeting) -> None:
 
 def _attest_at_once(player: Player) -> None:
     """Let the decision that an applicant waits for be signed at once, posted and sent by itself."""
-    session, actor = player.session, player.cast.director
+    session = player.session
     meeting, paragraph = _found(
         session, f"Ansökan om medfinansiering, {ITEMS['vaxtplats'].heading}", _S.MINUTES_DRAFTING
     )
     with at(meeting.held_on, 14):
-        about: dict[str, Any] = {
-            "actor": actor,
-            "meeting": meeting,
-            "paragraph_id": paragraph.id,
-        }
-        minutes_services.declare_immediate(session, **about)
+        about: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
+        minutes_services.declare_immediate(**about)
         session.flush()
-        version = minutes_services.freeze_immediate(session, **about)
+        version = minutes_services.freeze_immediate(**about)
         session.flush()
         for signer in version.signers:
             player.sign(version, signer.person_id)
     with at(meeting.held_on + timedelta(days=1)):
-        for board in publication.missing_boards(session, meeting.id, paragraph.id):
-            publication.register_posting(
-                session,
-                actor=actor,
-                meeting_id=meeting.id,
-                board_id=board.id,
-                posted_on=clock.today(),
-                paragraph_id=paragraph.id,
-            )
-        application_id = player.desk.made["vaxtplats"].id
-        lettering.send_letter(session, actor=actor, application_id=application_id)
+        player.post(meeting, paragraph.id)
+        lettering.send_letter(**player.cast.about(player.desk.made["vaxtplats"]))
         player.mail_has_left()

@@ -11,12 +11,11 @@ from app.annual_report import queries, services
 from app.annual_report.domain import Kind, outline
 from app.annual_report.models import YearDocument
 from app.association import queries as association
-from app.devtools.demo import earlier_years, plans
-from app.devtools.demo.play import ENDS, STARTS, Player
+from app.devtools.demo import at, earlier_years
+from app.devtools.demo.play import Player
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.documents import domain
 from app.documents import services as documents
-from app.meetings import services as meetings
 
 YEAR = earlier_years.YEARS[-1]
 ADOPTED_ON = date(YEAR + 1, 3, 21)
@@ -33,17 +32,17 @@ def account_for_the_year(player: Player) -> None:
     if not earlier_years.are_over():
         return
     session, office = player.session, player.cast.director
-    with plans.at(ADOPTED_ON - timedelta(days=14)):
+    with at(ADOPTED_ON - timedelta(days=14)):
         documents.take_stationery(session, actor=office, files={domain.LOGOTYPE: _logotype()})
         found = services.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
-        which: dict[str, Any] = {"actor": office, "document_id": found.id}
-        _write(player, found, which)
-        services.freeze(session, **which)
+        which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
+        _write(found, which)
+        services.freeze(**which)
     _adopt(player, which)
-    with plans.at(_SIGNED_ON):
+    with at(_SIGNED_ON):
         board = [one.person_id for one in queries.awaited(session, found)]
         scan = _letter("Underskrifter")
-        services.sign_on_paper(session, person_ids=board, day=_SIGNED_ON, scan=scan, **which)
+        services.sign_on_paper(person_ids=board, day=_SIGNED_ON, scan=scan, **which)
     _audit(player, which)
 
 
@@ -63,38 +62,28 @@ def _letter(title: str) -> services.Upload:
     return services.Upload(f"{title} {YEAR}.pdf", one_page_pdf(f"{title} {YEAR}"))
 
 
-def _write(player: Player, found: YearDocument, which: dict[str, Any]) -> None:
+def _write(found: YearDocument, which: dict[str, Any]) -> None:
     for section in found.sections:
         if text := earlier_years.WRITTEN["sections"].get(section.key):
             services.write(
-                player.session,
                 section_id=section.id,
                 version=section.version_id,
                 heading=section.heading,
                 text=text,
                 **which,
             )
-    services.choose_annexes(player.session, annexes=outline.ANNEXES[Kind.ANNUAL], **which)
+    services.choose_annexes(annexes=outline.ANNEXES[Kind.ANNUAL], **which)
 
 
 def _adopt(player: Player, which: dict[str, Any]) -> None:
     """Hold a meeting about it, as far as minutes that nobody can appeal any more."""
-    with plans.at(ADOPTED_ON - timedelta(days=11)):
-        meeting = meetings.create_meeting(
-            player.session,
-            actor=player.cast.director,
-            body_id=player.cast.board.id,
-            held_on=ADOPTED_ON,
-            starts_at=STARTS,
-            ends_at=ENDS,
-            place="Kansliet, Torggatan 3, Skellefteå",
-            convener_id=player.cast.people["ingrid"].id,
-        )
-        services.place(player.session, meeting_id=meeting.id, **which)
+    with at(ADOPTED_ON - timedelta(days=11)):
+        meeting = player.plan(ADOPTED_ON)
+        services.place(meeting_id=meeting.id, **which)
         player.summon(meeting)
-    with plans.at(ADOPTED_ON, 8):
+    with at(ADOPTED_ON, 8):
         player.open(meeting)
-    with plans.at(ADOPTED_ON, 14):
+    with at(ADOPTED_ON, 14):
         player.close(meeting)
     player.finish(meeting, attested_on=_SIGNED_ON - timedelta(days=2))
 
@@ -102,19 +91,17 @@ def _adopt(player: Player, which: dict[str, Any]) -> None:
 def _audit(player: Player, which: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
     members = association.members(session)
-    with plans.at(_SIGNED_ON):
-        services.send(
-            session, recipients=[services.Recipient(auditor.name, auditor.email)], **which
-        )
-    with plans.at(_AUDITED_ON):
-        services.take_audit(session, day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
+    with at(_SIGNED_ON):
+        services.send(recipients=[services.Recipient(auditor.name, auditor.email)], **which)
+    with at(_AUDITED_ON):
+        services.take_audit(day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
         recipients = [
             services.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
             for one in members
         ]
-        services.send(session, recipients=recipients, **which)
+        services.send(recipients=recipients, **which)
     for member in members:
         if day := _DISCHARGED.get(member.name):
-            with plans.at(day + timedelta(days=7)):
+            with at(day + timedelta(days=7)):
                 answer = services.Answer(day, granted=True, extract=_letter("Protokollsutdrag"))
-                services.note_discharge(session, member_id=member.id, answer=answer, **which)
+                services.note_discharge(member_id=member.id, answer=answer, **which)

@@ -1,12 +1,16 @@
 """Plays the demonstration's applications through the services, each on its own days."""
 
+from collections.abc import Iterable
 from dataclasses import replace
 from datetime import date, timedelta
-
-from sqlalchemy.orm import Session
+from typing import Any
 
 from app.applications.domain import DecisionKind, Outcome, Part, SignedBy, Stance
-from app.applications.models import Application
+from app.applications.domain.granting import Cell, in_full
+from app.applications.domain.preparing import Ground
+from app.applications.models import Application, Preparation
+from app.applications.queries import deciding as rulings
+from app.applications.queries import preparing as rounds
 from app.applications.services import (
     agreeing,
     calls,
@@ -16,19 +20,20 @@ from app.applications.services import (
     drafting,
     handling,
     lettering,
+    opinions,
     preparing,
     proposing,
     submitting,
 )
-from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import Plan, at, plans
-from app.devtools.demo.preparing import Preparing
+from app.devtools.demo import OnApplication, at
+from app.devtools.demo.people import Cast, acting
+from app.devtools.demo.plans import Plan, plans
 from app.devtools.seed_applications import VAGEN_VIDARE, Answers, answers_for
 from app.devtools.seed_minutes_play import one_page_pdf
 from app.followup import queries as initiatives
 from app.followup import services as followup
-from app.kernel import clock
-from app.kernel.actor import Actor
+from app.kernel import clock, db
+from app.kernel.actor import Actor, Role
 from app.kernel.settings import settings
 from app.meetings.models import Meeting
 from app.registry.domain import Paper
@@ -36,14 +41,20 @@ from app.registry.domain import Paper
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
 _FRAME = 6_000_000
+_REASONS = {
+    Stance.GRANT: "Behovet är väl beskrivet och delas av flera parter.",
+    Stance.GRANT_IN_PART: "Insatsen behövs, men lokalkostnaden bör rymmas hos sökanden.",
+    Stance.REJECT: "Insatsen liknar ett arbete som redan pågår.",
+}
 VAGEN_VIDARE_CAME, VAGEN_VIDARE_MET = date(2017, 1, 20), date(2017, 2, 10)
 
 
-class Desk(Preparing):
+class Desk:
     """Plays applications one after the other; meetings ask it for those on their agenda."""
 
-    def __init__(self, session: Session, cast: Cast) -> None:
-        super().__init__(session, cast)
+    def __init__(self, cast: Cast) -> None:
+        self.session, self.cast = cast.session, cast
+        self.applicant = acting(cast.people["fatima"], Role.APPLICANT)
         self.today = clock.today()
         self.plans = plans(self.today)
         self.made: dict[str, Application] = {}
@@ -52,8 +63,7 @@ class Desk(Preparing):
         """Set the years' frames, and open a call."""
         for year in [2017, *range(self.today.year, self.today.year + 4)]:
             calls.set_frame(
-                self.session,
-                actor=self.cast.director,
+                **self.cast.office,
                 year=year,
                 ore=_FRAME * 100,
                 source=f"Verksamhetsplan och budget {year}",
@@ -62,26 +72,19 @@ class Desk(Preparing):
             (f"Medel för insatser {self.today.year + 1}", -40, 35),
             (f"Medel för insatser {self.today.year}", -300, -240),
         ):
-            call = calls.create_call(
-                self.session,
-                actor=self.cast.director,
-                facts=calls.CallFacts(
-                    title=title,
-                    text=(
-                        "Parterna och andra som arbetar för förbundets målgrupp kan söka pengar "
-                        "till insatser som ger samordnat stöd till arbete, studier och hälsa."
-                    ),
-                    criteria=(
-                        "Minst två slags parter delar behovet. Målen går att följa upp. Insatsen "
-                        "når kvinnor och män lika. Det finns en plan för vad som händer efteråt."
-                    ),
-                    opens_on=self.today + timedelta(days=opens),
-                    closes_on=self.today + timedelta(days=closes),
-                    open_to_all=True,
-                ),
+            facts = calls.CallFacts(
+                title=title,
+                text="Parterna och andra som arbetar för förbundets målgrupp kan söka pengar "
+                "till insatser som ger samordnat stöd till arbete, studier och hälsa.",
+                criteria="Minst två slags parter delar behovet. Målen går att följa upp. Insatsen "
+                "når kvinnor och män lika. Det finns en plan för vad som händer efteråt.",
+                opens_on=self.today + timedelta(days=opens),
+                closes_on=self.today + timedelta(days=closes),
+                open_to_all=True,
             )
+            call = calls.create_call(**self.cast.office, facts=facts)
             self.session.flush()
-            calls.publish_call(self.session, actor=self.cast.director, call_id=call.id)
+            calls.publish_call(**self.cast.office, call_id=call.id)
 
     def pending(self) -> None:
         """Play what is not on any agenda yet: asked to complete, in a group, just in, a draft."""
@@ -96,7 +99,9 @@ class Desk(Preparing):
         made = self._hand_in(answers_for(plan.seed), came, on_paper=plan.on_paper)
         self.made[key] = made
         if plan.asked:
-            self._ask(made, plan, came)
+            due_on = self.today + timedelta(days=5)
+            with at(came + timedelta(days=2)):
+                completing.request(**self.cast.about(made), points=list(plan.asked), due_on=due_on)
         elif came + timedelta(days=_REGISTERED) <= self.today:
             self._go_on(made, plan, came)
         return made
@@ -105,22 +110,22 @@ class Desk(Preparing):
         """Play the application that the group met about on 10 February 2017."""
         made = self._hand_in(VAGEN_VIDARE, VAGEN_VIDARE_CAME)
         self.made["vagen"] = made
-        self.register(made, VAGEN_VIDARE_CAME + timedelta(days=3))
+        with at(VAGEN_VIDARE_CAME + timedelta(days=3)):
+            handling.register(**self.cast.about(made))
         round_ = self.assign(made, "lsg", VAGEN_VIDARE_CAME + timedelta(days=6), VAGEN_VIDARE_MET)
         people = ("lena", "mikael", "cecilia", "hakan", "maj")
         self.opinions(round_, [(key, Stance.GRANT) for key in people], VAGEN_VIDARE_MET)
         self.position(made, Stance.GRANT, VAGEN_VIDARE_MET, people)
-        self.ready(made, VAGEN_VIDARE_MET)
+        with at(VAGEN_VIDARE_MET):
+            preparing.close(**self.cast.about(made))
         self.propose(made, VAGEN_VIDARE_MET, DecisionKind.GRANT)
         return made
 
     def _hand_in(self, answers: Answers, came: date, *, on_paper: bool = False) -> Application:
         """Write every page and submit; the office does it for what came on paper."""
-        actor = self.cast.director if on_paper else self.applicant()
+        actor = self.cast.director if on_paper else self.applicant
         with at(came - timedelta(days=2)):
-            made = drafting.create_draft(self.session, actor=actor, on_paper=on_paper)
-            self.session.flush()
-            self._write(made, answers, actor)
+            made = self._write(answers, actor, on_paper=on_paper)
         with at(came):
             scan = submitting.Scan("ansokan.pdf", one_page_pdf("Ansökan")) if on_paper else None
             submitting.submit(
@@ -132,29 +137,24 @@ class Desk(Preparing):
             )
         return made
 
-    def _write(self, made: Application, answers: Answers, actor: Actor) -> None:
+    def _write(self, answers: Answers, actor: Actor, *, on_paper: bool = False) -> Application:
+        made = drafting.create_draft(self.session, actor=actor, on_paper=on_paper)
+        self.session.flush()
+        which = OnApplication(session=self.session, actor=actor, application_id=made.id)
         for key, content in answers.items():
-            drafting.save_section(
-                self.session,
-                actor=actor,
-                application_id=made.id,
-                key=key,
-                version=0,
-                content=content,
-            )
+            drafting.save_section(**which, key=key, version=0, content=content)
+        return made
 
     def _draft(self) -> None:
         """Leave a draft that two people write on, with much still to answer."""
         plan = self.plans["kultur"]
         answers = answers_for(replace(plan.seed, name="Rörelse i vardagen"))
         kept = {key: answers[key] for key in ("organisation", "contacts", "initiative", "need")}
-        made = drafting.create_draft(self.session, actor=self.applicant())
-        self.session.flush()
-        self._write(made, kept, self.applicant())
+        made = self._write(kept, self.applicant)
         person, base = self.cast.people["mikael"], settings().base_url
         collaborating.add_collaborator(
             self.session,
-            actor=self.applicant(),
+            actor=self.applicant,
             application_id=made.id,
             colleague=collaborating.Colleague(
                 person.given_name, person.family_name, person.email, Part.WRITE
@@ -163,67 +163,48 @@ class Desk(Preparing):
             page=f"{base}/ansokningar/{made.id}",
         )
 
-    def _ask(self, made: Application, plan: Plan, came: date) -> None:
-        with at(came + timedelta(days=2)):
-            completing.request(
-                self.session,
-                actor=self.cast.director,
-                application_id=made.id,
-                points=list(plan.asked),
-                due_on=self.today + timedelta(days=5),
-            )
-
     def _go_on(self, made: Application, plan: Plan, came: date) -> None:
-        self.register(made, came + timedelta(days=_REGISTERED))
+        with at(came + timedelta(days=_REGISTERED)):
+            handling.register(**self.cast.about(made))
         if plan.reserved:
-            handling.set_reserved(
-                self.session, actor=self.cast.director, application_id=made.id, reserved=True
-            )
+            handling.set_reserved(**self.cast.about(made), reserved=True)
         if not plan.group:
             return
         meets = came + timedelta(days=_GROUP_MEETS)
         round_ = self.assign(made, plan.group, came + timedelta(days=_ASSIGNED), meets)
         self.opinions(round_, plan.stances, came + timedelta(days=_OPINIONS))
         if plan.recused:
-            self.recuse(round_, plan.recused, came + timedelta(days=_OPINIONS))
+            which = self._opinion(round_, plan.recused)
+            with at(came + timedelta(days=_OPINIONS)):
+                opinions.recuse(**which, ground=Ground.PARTY, text="Organisationen är sökande.")
         if plan.position is not None:
             present = [key for key, _ in plan.stances]
             self.position(made, plan.position, meets, present, share=plan.share)
-            self.ready(made, came + timedelta(days=_READY))
+            with at(came + timedelta(days=_READY)):
+                preparing.close(**self.cast.about(made))
         if plan.proposal is not None:
             day = came + timedelta(days=_PROPOSED)
             self.propose(made, day, plan.proposal, share=plan.share, reasons=plan.reasons)
 
     def place(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
-        made = self.made.get(key) or self.prepare(key)
-        brief = preparing.make_brief(self.session, actor=self.cast.director, application_id=made.id)
+        made, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
+        brief = preparing.make_brief(**self.cast.about(made))
         self.session.flush()
         proposing.put_on_agenda(
-            self.session,
-            actor=self.cast.director,
-            application_id=made.id,
+            **self.cast.about(made),
             meeting_id=meeting.id,
-            background=self.background(key),
+            background=plan.seed.summary if plan else VAGEN_VIDARE["initiative"]["summary"],
             presenter=self.cast.director.name,
             papers=[Paper(f"Beredningsunderlag, {made.name}", brief.id)],
         )
 
-    def background(self, key: str) -> str:
-        """Return what the agenda says about an application."""
-        plan = self.plans.get(key)
-        return plan.seed.summary if plan else VAGEN_VIDARE["initiative"]["summary"]
-
     def state(self, key: str) -> None:
         """Write what the board decided about an application."""
         made, plan = self.made[key], self.plans.get(key)
-        kind = plan.decision if plan else DecisionKind.GRANT
-        if kind is None:
-            raise RuntimeError(f"nothing is decided about {key}")
+        kind = db.required(plan.decision) if plan else DecisionKind.GRANT
         deciding.state_decision(
-            self.session,
-            actor=self.cast.director,
-            application_id=made.id,
+            **self.cast.about(made),
             version=0,
             kind=kind,
             amounts=self.amounts(made, plan.share if plan else 100),
@@ -232,19 +213,17 @@ class Desk(Preparing):
 
     def after(self, key: str, day: date) -> None:
         """Send the letter, and agree about what was granted; the initiative begins on its day."""
-        made, actor = self.made[key], self.cast.director
+        made = self.made[key]
         with at(day):
-            lettering.send_letter(self.session, actor=actor, application_id=made.id)
+            lettering.send_letter(**self.cast.about(made))
             if made.outcome is Outcome.REJECTED:
                 return
-            self._agree(made, actor)
-            agreeing.offer_agreement(self.session, actor=actor, application_id=made.id)
+            self._agree(made)
+            agreeing.offer_agreement(**self.cast.about(made))
         signed = day + timedelta(days=10)
         with at(signed):
             agreeing.sign_agreement(
-                self.session,
-                actor=actor,
-                application_id=made.id,
+                **self.cast.about(made),
                 signed_on=signed,
                 signed_by=SignedBy.ON_PAPER,
                 filename="overenskommelse.pdf",
@@ -252,21 +231,15 @@ class Desk(Preparing):
             )
         self._run(made)
 
-    def _agree(self, made: Application, actor: Actor) -> None:
-        row = agreeing.begin_agreement(self.session, actor=actor, application_id=made.id)
+    def _agree(self, made: Application) -> None:
+        row = agreeing.begin_agreement(**self.cast.about(made))
         self.session.flush()
         terms = replace(
             agreeing.terms_of(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )
-        agreeing.save_agreement(
-            self.session,
-            actor=actor,
-            application_id=made.id,
-            version=row.version_id,
-            terms=terms,
-        )
+        agreeing.save_agreement(**self.cast.about(made), version=row.version_id, terms=terms)
         self.session.flush()
 
     def _run(self, made: Application) -> None:
@@ -278,4 +251,112 @@ class Desk(Preparing):
         for day, act in ((begins, followup.start), (found.ends_on, followup.end)):
             if day < self.today:
                 with at(day):
-                    act(self.session, actor=self.cast.director, initiative_id=found.id)
+                    act(**self.cast.office, initiative_id=found.id)
+
+    def assign(self, made: Application, group: str, day: date, meets: date) -> Preparation:
+        """Give it to a group that meets on a day."""
+        with at(day):
+            round_ = preparing.assign(
+                **self.cast.about(made),
+                body_id=self.cast.groups[group].id,
+                meets_on=meets,
+                due_on=meets - timedelta(days=2),
+            )
+            self.session.flush()
+        return round_
+
+    def opinions(
+        self, round_: Preparation, stances: Iterable[tuple[str, Stance]], day: date
+    ) -> None:
+        """Let members send their organisations' opinions."""
+        for key, stance in stances:
+            part = round_.application.applied_ore * 3 // 4 // 100 * 100
+            ore = part if stance is Stance.GRANT_IN_PART else None
+            with at(day):
+                opinions.save_opinion(
+                    **self._opinion(round_, key), stance=stance, ore=ore, text=_REASONS[stance]
+                )
+                opinions.send_opinion(**self._opinion(round_, key))
+
+    def _opinion(self, round_: Preparation, key: str) -> dict[str, Any]:
+        """Return what a member of the group acts on the own organisation's opinion with."""
+        self.session.flush()
+        self.session.expire(round_, ["opinions"])
+        person = self.cast.people[key]
+        own = next(
+            one for one in round_.opinions if one.member_organisation.name == person.organisation
+        )
+        actor = acting(person, Role.MEMBER, round_.body_id)
+        return {
+            "session": self.session,
+            "actor": actor,
+            "opinion_id": own.id,
+            "version": own.version_id,
+        }
+
+    def position(
+        self,
+        made: Application,
+        stance: Stance,
+        day: date,
+        present: Iterable[str],
+        *,
+        share: int = 100,
+    ) -> None:
+        """Write where the group stands, and its report."""
+        round_ = db.required(rounds.open_preparation(self.session, made.id))
+        part = made.applied_ore * share // 100 // 100 * 100
+        with at(day):
+            preparing.set_position(
+                **self.cast.about(made),
+                version=round_.version_id,
+                stance=stance,
+                ore=part if stance is Stance.GRANT_IN_PART else None,
+                text=_REASONS[stance],
+            )
+            self._report(round_, present)
+
+    def _report(self, round_: Preparation, present: Iterable[str]) -> None:
+        """Write the group's report of the day."""
+        meeting = round_.meeting
+        if meeting is None:
+            return
+        self.session.flush()
+        names = [self.cast.people[key].name for key in present]
+        opinions.save_meeting(
+            **self.cast.office,
+            meeting_id=meeting.id,
+            version=meeting.version_id,
+            held_on=meeting.held_on,
+            place="Kansliet, Torggatan 3, Skellefteå",
+            present="\n".join(names),
+            absent=meeting.absent,
+            other_points="Nästa möte hålls om sex veckor.",
+        )
+        self.session.flush()
+        opinions.make_report(**self.cast.office, meeting_id=meeting.id)
+
+    def propose(
+        self,
+        made: Application,
+        day: date,
+        kind: DecisionKind,
+        *,
+        share: int = 100,
+        reasons: str = "",
+    ) -> None:
+        """Write the proposal to the board."""
+        with at(day):
+            proposing.save_proposal(
+                **self.cast.about(made),
+                version=0,
+                kind=kind,
+                amounts=self.amounts(made, share),
+                reasons=reasons,
+            )
+            self.session.flush()
+
+    def amounts(self, made: Application, share: int) -> dict[Cell, int]:
+        """Return a share of everything that is applied for, by year and line."""
+        whole = in_full(rulings.lines_of(self.session, made.id))
+        return {cell: ore * share // 100 // 100 * 100 for cell, ore in whole.items()}

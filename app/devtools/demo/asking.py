@@ -5,7 +5,7 @@ from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import earlier_years, plans
+from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.kernel.actor import Actor
 from app.surveys import domain, services
@@ -61,7 +61,7 @@ def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> Counts:
 
 def _earlier(session: Session, actor: Actor, year: int) -> None:
     known = {name: one.id for name, one in earlier_years.initiatives(session).items()}
-    with plans.at(date(year, 10, 2)):
+    with at(date(year, 10, 2)):
         survey = services.create(
             session,
             actor=actor,
@@ -75,7 +75,7 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
             link.asked = years[year][0]
         session.flush()
         services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
-    with plans.at(date(year, 11, 6)):
+    with at(date(year, 11, 6)):
         services.advance(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)
         for link in list(survey.invitations):
             counts = _invented(link, _LINKS[link.group, link.name][year][1])

@@ -1,27 +1,39 @@
-"""What happens between the demonstration's meetings: decisions on delegation, wishes, times."""
+"""What happens between the demonstration's meetings: delegation, wishes, answers, plans."""
 
 from datetime import date, timedelta
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 
 from app.delegation import services as delegation
 from app.delegation.domain import DecisionKind
-from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import at, workday
+from app.devtools.demo import at, workday
+from app.devtools.demo.people import Cast, acting
+from app.kernel.actor import Role
 from app.meetings import queries, services
-from app.meetings.domain import ItemDetails, ItemKind, MeetingState, WaitingReason
+from app.meetings.domain import Answer, ItemDetails, ItemKind, MeetingState, WaitingReason
 from app.meetings.models import Meeting
+from app.meetings.services import replying
+from app.planning import services as planning
+from app.planning.domain import DutyKind
+from app.reading import services as reading
 
 _AGO = timedelta(days=9)
+# One of the regulars cannot come; the substitute for the same member serves instead.
+_ANSWERS = (
+    ("ingrid", Answer.ATTENDS, ""),
+    ("karin", Answer.DISTANCE, ""),
+    ("anneli", Answer.ABSENT, "Har redan ett annat möte den dagen."),
+    ("rolf", Answer.ATTENDS, ""),
+    ("sara", Answer.ABSENT, ""),
+)
+_NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 
 
-def between_meetings(session: Session, cast: Cast, today: date) -> None:
+def between_meetings(cast: Cast, today: date) -> None:
     """Let decisions be made, matters be wished for, and an agenda be written by several."""
-    _decide(session, cast, workday(today - _AGO))
+    _decide(cast, workday(today - _AGO))
     services.wait(
-        session,
-        actor=cast.director,
+        **cast.office,
         body_id=cast.board.id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
@@ -30,15 +42,18 @@ def between_meetings(session: Session, cast: Cast, today: date) -> None:
         told=f"Önskat av {cast.people['karin'].name}",
     )
     drafting = select(Meeting).where(Meeting.state == MeetingState.DRAFTING)
-    for meeting in session.scalars(drafting.order_by(Meeting.held_on).limit(1)):
-        _write(session, cast, meeting)
+    for meeting in cast.session.scalars(drafting.order_by(Meeting.held_on).limit(1)):
+        _write(cast, meeting)
+    coming = select(Meeting).where(Meeting.state == MeetingState.SUMMONED, Meeting.held_on >= today)
+    for meeting in cast.session.scalars(coming.order_by(Meeting.held_on).limit(1)):
+        _answer(cast, meeting)
+    _plan_the_years(cast, today)
 
 
-def _decide(session: Session, cast: Cast, day: date) -> None:
+def _decide(cast: Cast, day: date) -> None:
     with at(day):
         delegation.register_decision(
-            session,
-            actor=cast.director,
+            **cast.office,
             kind=DecisionKind.DELEGATED,
             decided_on=day,
             decided_by_id=cast.director.person_id,
@@ -48,8 +63,7 @@ def _decide(session: Session, cast: Cast, day: date) -> None:
             ground="Delegationsordningen punkt 3.2",
         )
         delegation.register_decision(
-            session,
-            actor=cast.director,
+            **cast.office,
             kind=DecisionKind.URGENT,
             decided_on=day,
             decided_by_id=cast.people["ingrid"].id,
@@ -59,13 +73,11 @@ def _decide(session: Session, cast: Cast, day: date) -> None:
         )
 
 
-def _write(session: Session, cast: Cast, meeting: Meeting) -> None:
+def _write(cast: Cast, meeting: Meeting) -> None:
     """Plan how long an item takes, let somebody else write it with the office, add an election."""
-    own = next(row for row in queries.agenda(session, meeting.id) if row.annexes)
+    own = next(row for row in queries.agenda(cast.session, meeting.id) if row.annexes)
     services.edit_item(
-        session,
-        actor=cast.director,
-        meeting=meeting,
+        **cast.on(meeting),
         item_id=own.id,
         version=own.version,
         heading=own.heading,
@@ -77,19 +89,46 @@ def _write(session: Session, cast: Cast, meeting: Meeting) -> None:
         subordinate=own.subordinate,
         details=ItemDetails(planned_minutes=45),
     )
-    services.set_authors(
-        session,
-        actor=cast.director,
-        meeting=meeting,
-        item_id=own.id,
-        person_ids=[cast.people["mikael"].id],
-    )
+    services.set_authors(**cast.on(meeting), item_id=own.id, person_ids=[cast.people["mikael"].id])
     services.add_item(
-        session,
-        actor=cast.director,
-        meeting=meeting,
+        **cast.on(meeting),
         heading="Val av ersättare i utvecklingsgruppen",
         kind=ItemKind.ELECTION,
         clauses=["välja två ersättare i utvecklingsgruppen"],
         details=ItemDetails(15, "ersättare i utvecklingsgruppen", 2, f"för {meeting.held_on.year}"),
     )
+
+
+def _answer(cast: Cast, meeting: Meeting) -> None:
+    """Let some answer the summons to the next meeting, and one keep a note on its papers."""
+    session = cast.session
+    asked = {row.person_id for row in queries.replies(session, meeting.id)}
+    for key, answer, comment in _ANSWERS:
+        if (person_id := cast.people[key].id) in asked:
+            replying.give_answer(
+                session,
+                actor=None,
+                meeting=meeting,
+                person_id=person_id,
+                answer=answer,
+                comment=comment,
+            )
+    item = next(row for row in queries.agenda(session, meeting.id) if row.annexes)
+    karin = acting(cast.people["karin"], Role.REGULAR)
+    reading.save_note(session, actor=karin, meeting=meeting, item_id=item.id, text=_NOTE, version=0)
+
+
+def _plan_the_years(cast: Cast, today: date) -> None:
+    """Adopt this year's plan as the meetings are, and propose next year's."""
+    this = planning.propose(**cast.office, body_id=cast.board.id, year=today.year)
+    planning.adopt(**cast.office, plan=this)
+    planning.propose(**cast.office, body_id=cast.board.id, year=today.year + 1)
+    reported = date(today.year, 3, 20)
+    if reported < today - timedelta(days=1):
+        planning.mark_duty(
+            **cast.office,
+            year=today.year,
+            kind=DutyKind.ANNUAL_REPORT,
+            done_on=reported,
+            reference="§ 5",
+        )

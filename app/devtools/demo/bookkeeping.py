@@ -14,7 +14,7 @@ from app.association import queries as association
 from app.books import queries, services
 from app.books.domain import Chart
 from app.books.domain.outcome import Place
-from app.devtools.demo import earlier_years, plans
+from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.economy import queries as economy
 from app.kernel.actor import Actor
@@ -45,7 +45,7 @@ def keep_books(session: Session, actor: Actor, today: date) -> None:
         years.append(_later(session, ends_on, years[-1].closing if years else _balances(-1)))
     for before, year in pairwise(years):
         day = min(year.ends_on + timedelta(days=41), today)
-        with plans.at(day):
+        with at(day):
             _read_in(session, actor, year.ends_on, _file(session, year, before, day))
 
 
@@ -122,7 +122,7 @@ def _read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> N
 
 def _type_key_figures(session: Session, actor: Actor) -> None:
     typed = {int(year): kronor for year, kronor in _WRITTEN["key_figures"].items()}
-    with plans.at(date(earlier_years.YEARS[-1] + 1, 2, 10)):
+    with at(date(earlier_years.YEARS[-1] + 1, 2, 10)):
         for year in (*typed, *earlier_years.YEARS):
             ore = [100 * kronor for kronor in typed.get(year, ())]
             figures = dict(zip(services.TYPED_WORDS, ore, strict=False)) | {"staff": 0}

@@ -15,8 +15,7 @@ from app.budget.domain.sharing import Basis, Request, read_key
 from app.budget.models import Budget
 from app.budget.queries import outlook
 from app.budget.services import adopting, consulting, contributing, drafting
-from app.devtools.demo import earlier_years
-from app.devtools.demo.plans import at
+from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.kernel import clock, db
 from app.kernel.actor import Actor

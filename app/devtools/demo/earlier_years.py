@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.applications.domain.moving_in import EarlierGrant
-from app.devtools.demo.plans import at
+from app.devtools.demo import at
 from app.devtools.seed_files import read, row_of
 from app.economy import queries as economy
 from app.economy.services import adjusting

@@ -2,15 +2,16 @@
 
 from dataclasses import dataclass
 from datetime import date
+from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import earlier_years, plans
-from app.devtools.demo.people import Cast
+from app.devtools.demo import at, earlier_years
+from app.devtools.demo.people import Cast, acting
 from app.devtools.seed_files import read, row_of
 from app.figures.domain.goals import Verdict
-from app.kernel import db, spreadsheets
-from app.kernel.actor import Actor
+from app.kernel import spreadsheets
+from app.kernel.actor import Actor, Role
 from app.social_accounts import queries, services
 from app.social_accounts.domain import goals
 from app.social_accounts.models import GoalYear, GoodExample
@@ -38,12 +39,11 @@ _GOALS = [row_of(DemoGoal, one) for one in _WRITTEN["goals"]]
 
 def follow_goals(session: Session, cast: Cast, today: date) -> None:
     """Play the years; the director writes, and the administrator reads her examples."""
-    office, second = cast.director, cast.people["jonas"]
-    reader = Actor(db.required(second.user).id, second.id, second.name)
+    office, reader = cast.director, acting(cast.people["jonas"], Role.ADMINISTRATOR)
     years = earlier_years.YEARS if earlier_years.are_over() else ()
     _read_scb(session, office, years or (today.year - 2, today.year - 1), today)
     for place, year in enumerate(years):
-        with plans.at(date(year + 1, 2, 24)):
+        with at(date(year + 1, 2, 24)):
             plan = _begin(session, office, year)
             _write(session, office, plan)
             for texts in _WRITTEN["examples"][:-1] if place else ():
@@ -78,36 +78,32 @@ def _begin(session: Session, office: Actor, year: int) -> GoalYear:
     if queries.last_before(session, year):
         return services.begin(session, actor=office, year=year, start=services.LAST_YEAR)
     plan = services.begin(session, actor=office, year=year, start="styrkort")
+    which: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
     areas = dict(zip(_WRITTEN["areas"], plan.areas, strict=True))
     for name, area in areas.items():
-        services.save_area(
-            session, actor=office, plan=plan, area=area, version=area.version_id, name=name
-        )
+        services.save_area(**which, area=area, version=area.version_id, name=name)
     yardsticks = goals.YARDSTICKS | questions(session, year)
     for one in _GOALS:
         aim = goals.aim(one.text, yardsticks[one.measure], goals.Bound.AT_LEAST, one.target)
-        services.save_goal(session, actor=office, plan=plan, area=areas[one.area], aim=aim)
+        services.save_goal(**which, area=areas[one.area], aim=aim)
     for seed in _WRITTEN["measures"]:
-        services.save_measure(session, actor=office, plan=plan, **seed | {"numbers": {}})
+        services.save_measure(**which, **seed | {"numbers": {}})
     return plan
 
 
 def _write(session: Session, office: Actor, plan: GoalYear) -> None:
+    which: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
     intro = _WRITTEN["intro"].strip()
-    services.write_intro(session, actor=office, plan=plan, version=plan.version_id, text=intro)
+    services.write_intro(**which, version=plan.version_id, text=intro)
     for area, (name, text) in zip(list(plan.areas), _WRITTEN["areas"].items(), strict=True):
-        version = area.version_id
-        services.save_area(
-            session, actor=office, plan=plan, area=area, version=version, name=name, text=text
-        )
+        services.save_area(**which, area=area, version=area.version_id, name=name, text=text)
     for row, seed in zip(list(plan.measures), _WRITTEN["measures"], strict=True):
         if "numbers" in seed:
-            services.save_measure(
-                session, actor=office, plan=plan, measure=row, version=row.version_id, **seed
-            )
+            services.save_measure(**which, measure=row, version=row.version_id, **seed)
 
 
 def _follow_up(session: Session, office: Actor, plan: GoalYear, place: int) -> None:
+    which: dict[str, Any] = {"session": session, "actor": office, "plan": plan}
     computed = goals.goals_in(queries.areas(session, plan.year))
     for row, found, seed in zip(plan.goals, computed, _GOALS, strict=True):
         result = seed.results[place]
@@ -116,9 +112,7 @@ def _follow_up(session: Session, office: Actor, plan: GoalYear, place: int) -> N
         comment = seed.why if outcome.verdict is Verdict.MISSED else _NOT_JUDGED
         if result or goals.lack(outcome):
             services.follow_up(
-                session,
-                actor=office,
-                plan=plan,
+                **which,
                 goal=row,
                 version=row.version_id,
                 result=result,

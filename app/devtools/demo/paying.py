@@ -2,12 +2,10 @@
 
 from datetime import date, timedelta
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts.models import User
-from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import at
+from app.devtools.demo import at
+from app.devtools.demo.people import Cast, acting
 from app.economy import queries
 from app.economy.domain import Asked
 from app.economy.domain.account import spread
@@ -21,9 +19,7 @@ from app.kernel.spreadsheets import Ore, as_csv
 
 def pay(session: Session, cast: Cast, today: date) -> None:
     """Enter what the plans had before this year, and two requests for this one."""
-    person, director = cast.people["jonas"], cast.director
-    user_id = session.scalars(select(User.id).filter_by(person_id=person.id)).one()
-    clerk = Actor(user_id, person.id, person.name, frozenset({(Role.ADMINISTRATOR, None)}))
+    clerk, director = acting(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
     ready = []
     for found in followup.initiatives(session, director, everything=True):
         if found.moved_in:  # paid and settled with its own years

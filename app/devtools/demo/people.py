@@ -9,26 +9,59 @@ from sqlalchemy.orm import Session
 from app.accounts.domain import sort_key
 from app.accounts.models import Person, Totp, User
 from app.accounts.services import strong
+from app.applications.models import Application
 from app.association.domain import ROLE_WORDS, BodyKind
 from app.association.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.devtools import seed_people
+from app.devtools.demo import By, OnApplication, OnMeeting
 from app.devtools.seed_people import SeedPerson
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.actor import Actor, Role
+from app.meetings.models import Meeting
+from app.minutes import queries as minutes
 
 NAME = "Samordningsförbundet Skellefteälven"
 FIRST_TERM, TERM_YEARS = 2015, 4
 FOUNDED = datetime(2015, 4, 1, 8, 0, tzinfo=UTC)
+_SETTINGS = (
+    ("minutes_kept_at", "Förbundets kansli, Torggatan 3, Skellefteå"),
+    ("appeal_court", "Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå"),
+    ("login_second_factor", "never"),  # quick to get into; a signature asks for the code anyway
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Cast:
     """Everybody by key, the bodies by name, and the director as the one who acts."""
 
+    session: Session
     people: dict[str, Person]
     board: Body
     groups: dict[str, Body]
     director: Actor
+
+    @property
+    def office(self) -> By:
+        """Return the director's first arguments to any service."""
+        return By(session=self.session, actor=self.director)
+
+    def on(self, meeting: Meeting) -> OnMeeting:
+        """Return those to a service about a meeting."""
+        return OnMeeting(**self.office, meeting=meeting)
+
+    def about(self, made: Application) -> OnApplication:
+        """Return those to a service about an application."""
+        return OnApplication(**self.office, application_id=made.id)
+
+    def attendance(self, meeting: Meeting) -> dict[str, int]:
+        """Return the id of each one's row in a meeting's attendance, by key."""
+        rows = {row.person_id: row.id for row in minutes.attendances_of(self.session, meeting.id)}
+        return {key: rows[one.id] for key, one in self.people.items() if one.id in rows}
+
+
+def acting(person: Person, role: Role, body_id: int | None = None) -> Actor:
+    """Return somebody with a login as one who acts."""
+    return Actor(db.required(person.user).id, person.id, person.name, frozenset({(role, body_id)}))
 
 
 def is_empty(session: Session) -> bool:
@@ -44,22 +77,17 @@ def is_demonstration(session: Session) -> bool:
 def logins() -> list[tuple[str, str, str]]:
     """Return (e-mail, name, role) of everybody who can log in, for the list at start."""
     groups = (
-        ("förbundskansliet", seed_people.OFFICE),
-        ("styrelsen", seed_people.BOARD),
-        ("LSG", seed_people.LSG),
-        ("utvecklingsgruppen", seed_people.DEVELOPMENT_GROUP),
+        (", förbundskansliet", seed_people.OFFICE),
+        (", styrelsen", seed_people.BOARD),
+        (", LSG", seed_people.LSG),
+        (", utvecklingsgruppen", seed_people.DEVELOPMENT_GROUP),
         ("", seed_people.OTHERS),
     )
     return [
-        (seed.email, f"{seed.given_name} {seed.family_name}", _words(seed, where))
+        (seed.email, f"{seed.given_name} {seed.family_name}", ROLE_WORDS[seed.role] + where)
         for where, group in groups
         for seed in group
     ]
-
-
-def _words(seed: seed_people.SeedPerson, where: str) -> str:
-    role = ROLE_WORDS[seed.role]
-    return f"{role}, {where}" if where else role
 
 
 def load_association(session: Session) -> Cast:
@@ -84,22 +112,7 @@ def load_association(session: Session) -> Cast:
             ),
         ]
     )
-    session.add(
-        Setting(
-            name="minutes_kept_at",
-            value="Förbundets kansli, Torggatan 3, Skellefteå",
-            changed_at=FOUNDED,
-        )
-    )
-    session.add(
-        Setting(
-            name="appeal_court",
-            value="Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå",
-            changed_at=FOUNDED,
-        )
-    )
-    # A demonstration is quick to get into; a signature asks for the code all the same.
-    session.add(Setting(name="login_second_factor", value="never", changed_at=FOUNDED))
+    session.add_all(Setting(name=name, value=one, changed_at=FOUNDED) for name, one in _SETTINGS)
     members = _members(session)
     board = Body(name="Styrelsen", kind=BodyKind.BOARD)
     lsg = Body(name="Lokala samverkansgruppen (LSG)", kind=BodyKind.PREPARATORY)
@@ -124,7 +137,8 @@ def load_association(session: Session) -> Cast:
     for seed in seed_people.GUESTS:
         people[seed.key] = _person(session, seed)
     session.flush()
-    return Cast(people, board, {"lsg": lsg, "development": development}, _director(people))
+    director = acting(people["helena"], Role.DIRECTOR)
+    return Cast(session, people, board, {"lsg": lsg, "development": development}, director)
 
 
 def _members(session: Session) -> dict[str, MemberOrganisation]:
@@ -201,15 +215,3 @@ def _terms() -> list[tuple[date, date | None]]:
         (date(year, 4, 1), date(year + TERM_YEARS, 3, 31))
         for year in range(FIRST_TERM, last + 1, TERM_YEARS)
     ]
-
-
-def _director(people: dict[str, Person]) -> Actor:
-    person = people["helena"]
-    if person.user is None:
-        raise RuntimeError("the director has no login")
-    return Actor(
-        user_id=person.user.id,
-        person_id=person.id,
-        name=person.name,
-        seats=frozenset({(Role.DIRECTOR, None)}),
-    )

@@ -1,20 +1,14 @@
-"""The demonstration's meetings and applications around today, and the days that they fall on."""
+"""The demonstration's meetings and applications around today."""
 
-from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
-from datetime import UTC, date, datetime, timedelta
-
-from sqlalchemy.orm import Session
+from datetime import date
 
 from app.applications.domain import DecisionKind, Stance
-from app.association import queries as association
 from app.devtools.seed_applications import SeedInitiative
 from app.devtools.seed_files import read, row_of
-from app.kernel import clock, occasion
-from app.kernel.actor import Actor
 from app.meetings.domain import ItemKind, MeetingState
-from app.planning import services as planning
-from app.planning.domain import DutyKind
+
+OFFICE_ROOM = "Kansliet, Torggatan 3, Skellefteå"
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,9 +32,14 @@ class DemoMeeting:
     days: int
     upto: MeetingState
     items: tuple[DemoItem, ...]
-    place: str = "Kansliet, Torggatan 3, Skellefteå"
+    place: str = OFFICE_ROOM
     digital_link: str = ""
     signed_after: int = 5  # days from the meeting until everybody has signed
+
+    @property
+    def applications(self) -> list[str]:
+        """Return the keys of the applications on its agenda."""
+        return [item.application for item in self.items if item.application]
 
 
 _WRITTEN = read("meetings")
@@ -90,39 +89,3 @@ def _moved(plan: Plan, years: int) -> Plan:
         kronor=tuple((year + years, amount) for year, amount in plan.seed.kronor),
     )
     return replace(plan, seed=seed)
-
-
-def moment(day: date, hour: int = 10) -> datetime:
-    """Return a moment of an office day, never later than now."""
-    wanted = datetime(day.year, day.month, day.day, hour, tzinfo=UTC)
-    return min(wanted, clock.now())
-
-
-def workday(day: date) -> date:
-    """Return the day, or the last working day before a weekend or a holiday."""
-    while occasion.is_day_off(day):
-        day -= timedelta(days=1)
-    return day
-
-
-def at(day: date, hour: int = 11) -> AbstractContextManager[None]:
-    """Hold the clock on an office day inside the block."""
-    return clock.stopped_at(moment(day, hour))
-
-
-def plan_the_years(session: Session, actor: Actor, today: date) -> None:
-    """Adopt this year's plan as the meetings are, and propose next year's."""
-    board = association.board(session)
-    this = planning.propose(session, actor=actor, body_id=board.id, year=today.year)
-    planning.adopt(session, actor=actor, plan=this)
-    planning.propose(session, actor=actor, body_id=board.id, year=today.year + 1)
-    reported = date(today.year, 3, 20)
-    if reported < today - timedelta(days=1):
-        planning.mark_duty(
-            session,
-            actor=actor,
-            year=today.year,
-            kind=DutyKind.ANNUAL_REPORT,
-            done_on=reported,
-            reference="§ 5",
-        )

@@ -1,21 +1,20 @@
 """Plays the demonstration's meetings through the services, each on its own days."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
 from datetime import date, time, timedelta
+from functools import partial
 
 from sqlalchemy import update
-from sqlalchemy.orm import Session
 
+from app.accounts.models import Person
+from app.devtools.demo import at, workday
 from app.devtools.demo.applications import Desk
 from app.devtools.demo.happening import happen
-from app.devtools.demo.people import Cast
-from app.devtools.demo.plans import DemoItem, DemoMeeting, moment, workday
+from app.devtools.demo.people import Cast, acting
+from app.devtools.demo.plans import OFFICE_ROOM, DemoItem, DemoMeeting
 from app.devtools.seed_minutes_play import one_page_pdf
-from app.kernel import clock, occasion
-from app.kernel.actor import Actor, Role
+from app.kernel import clock, db, occasion
+from app.kernel.actor import Role
 from app.kernel.outbox import OutboxMessage
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, MeetingState
@@ -23,7 +22,7 @@ from app.meetings.models import Meeting
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes
 from app.minutes.domain.terms import AttestationMethod
-from app.minutes.models import MinutesVersion, Paragraph, Signer
+from app.minutes.models import MinutesVersion, Paragraph
 from app.minutes.services import Proof
 from app.publication import queries as publication_queries
 from app.publication import services as publication
@@ -39,42 +38,46 @@ STARTS, ENDS, CLOSED = time(9), time(15), time(14, 30)
 PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
 
 
-@dataclass(frozen=True, slots=True)
-class Stage:
-    """One thing that is done on a day, on the way to a state."""
-
-    state: MeetingState
-    day: date
-    hour: int
-    act: Callable[[], object]
-
-
 class Player:
     """Plays one meeting after the other with the same cast."""
 
-    def __init__(self, session: Session, cast: Cast, desk: Desk) -> None:
-        self.session = session
-        self.cast = cast
-        self.desk = desk
+    def __init__(self, cast: Cast) -> None:
+        self.session, self.cast = cast.session, cast
+        self.desk = Desk(cast)
         self.today = clock.today()
         self._last: date | None = None
 
     def play(self, demo: DemoMeeting) -> None:
         """Play a meeting up to its state."""
         day = self.next_day(demo.days)
-        planned = min(day, clock.today()) - timedelta(days=60)
-        with clock.stopped_at(moment(planned)):
-            meeting = self._plan(demo, day)
+        with at(min(day, clock.today()) - timedelta(days=60), 10):
+            meeting = self.plan(day, demo.place, demo.digital_link)
         if demo.upto is _S.CANCELLED:
-            self._cancel(meeting)
+            reason = "För få ärenden är färdiga. De tas upp vid nästa sammanträde."
+            meetings.cancel_meeting(**self.cast.on(meeting), reason=reason)
             return
-        for stage in self._stages(demo, meeting, day):
-            if _ORDER.index(stage.state) <= _ORDER.index(demo.upto):
-                with clock.stopped_at(moment(stage.day, stage.hour)):
-                    stage.act()
-        self.half_signed(demo, meeting, day)
+        # On the way to each state: so many days after the meeting, at an hour, this is done.
+        stages: list[tuple[MeetingState, int, int, Callable[[Meeting], object]]] = [
+            (_S.DRAFTING, -20, 10, partial(self._write_agenda, demo)),
+            (_S.SUMMONED, -10, 13, self.summon),
+            (_S.IN_SESSION, 0, 8, self.open),
+            (_S.MINUTES_DRAFTING, 0, 13, partial(self._decide, demo)),
+            (_S.FROZEN, 3, 9, self.freeze),
+            (_S.ATTESTED, demo.signed_after, 10, self.attest),
+            (_S.POSTED, demo.signed_after + 1, 10, self.post),
+            (_S.FINAL, 40, 10, self.take_down),
+        ]
+        for state, days, hour, act in stages:
+            if _ORDER.index(state) <= _ORDER.index(demo.upto):
+                with at(day + timedelta(days=days), hour):
+                    act(meeting)
+        if demo.upto is _S.FROZEN:  # only the secretary has signed
+            with at(day + timedelta(days=4), 10):
+                self.sign(self.version(meeting), self.cast.director.person_id)
         if _ORDER.index(demo.upto) >= _ORDER.index(_S.ATTESTED):
-            self.send_letters(demo, day + timedelta(days=demo.signed_after + 2))
+            for key in demo.applications:
+                self.desk.after(key, day + timedelta(days=demo.signed_after + 2))
+            self.mail_has_left()
 
     def next_day(self, days: int) -> date:
         """Return a working day so many days from today, after the last one; 0 is today itself."""
@@ -85,55 +88,30 @@ class Player:
         self._last = day
         return day
 
-    def _stages(self, demo: DemoMeeting, meeting: Meeting, day: date) -> list[Stage]:
-        def after(days: int) -> date:
-            return day + timedelta(days=days)
-
-        return [
-            Stage(_S.DRAFTING, after(-20), 10, lambda: self.write_agenda(demo, meeting)),
-            Stage(_S.SUMMONED, after(-10), 13, lambda: self.summon(meeting)),
-            Stage(_S.IN_SESSION, day, 8, lambda: self.open(meeting)),
-            Stage(_S.MINUTES_DRAFTING, day, 13, lambda: self.decide(demo, meeting)),
-            Stage(_S.FROZEN, after(3), 9, lambda: self.freeze(meeting)),
-            Stage(_S.ATTESTED, after(demo.signed_after), 10, lambda: self.attest(meeting)),
-            Stage(_S.POSTED, after(demo.signed_after + 1), 10, lambda: self.post(meeting)),
-            Stage(_S.FINAL, after(40), 10, self.take_down),
-        ]
-
-    def _plan(self, demo: DemoMeeting, day: date) -> Meeting:
+    def plan(self, day: date, place: str = OFFICE_ROOM, digital_link: str = "") -> Meeting:
+        """Plan a meeting of the board."""
         return meetings.create_meeting(
-            self.session,
-            actor=self.cast.director,
+            **self.cast.office,
             body_id=self.cast.board.id,
             held_on=day,
             starts_at=STARTS,
             ends_at=ENDS,
-            place=demo.place,
-            digital_link=demo.digital_link,
+            place=place,
+            digital_link=digital_link,
             convener_id=self.cast.people["ingrid"].id,
         )
 
-    def _cancel(self, meeting: Meeting) -> None:
-        meetings.cancel_meeting(
-            self.session,
-            actor=self.cast.director,
-            meeting=meeting,
-            reason="För få ärenden är färdiga. De tas upp vid nästa sammanträde.",
-        )
-
-    def write_agenda(self, demo: DemoMeeting, meeting: Meeting) -> None:
+    def _write_agenda(self, demo: DemoMeeting, meeting: Meeting) -> None:
         """Put the matters on the agenda, each with its case and a paper."""
         for item in demo.items:
-            self._item(meeting, item)
+            if item.application:
+                self.desk.place(item.application, meeting)
+            else:
+                self._item(meeting, item)
 
     def _item(self, meeting: Meeting, item: DemoItem) -> None:
-        if item.application:
-            self.desk.place(item.application, meeting)
-            return
         added = meetings.add_item(
-            self.session,
-            actor=self.cast.director,
-            meeting=meeting,
+            **self.cast.on(meeting),
             heading=item.heading,
             kind=item.kind,
             background=item.background,
@@ -142,9 +120,7 @@ class Player:
             case_id=self._case(item),
         )
         meetings.add_annex(
-            self.session,
-            actor=self.cast.director,
-            meeting=meeting,
+            **self.cast.on(meeting),
             item_id=added.id,
             filename=f"{item.heading.replace(' ', '-').replace(',', '').lower()}.pdf",
             content=one_page_pdf(item.heading),
@@ -155,16 +131,14 @@ class Player:
         if not item.case:
             return None
         case = registry.open_case(
-            self.session,
-            actor=self.cast.director,
+            **self.cast.office,
             heading=item.case,
             counterpart=item.counterpart,
             responsible_id=self.cast.director.person_id,
         )
         if item.counterpart:
             registry.register_record(
-                self.session,
-                actor=self.cast.director,
+                **self.cast.office,
                 case_id=case.id,
                 direction=Direction.IN,
                 counterpart=item.counterpart,
@@ -174,13 +148,7 @@ class Player:
 
     def summon(self, meeting: Meeting) -> None:
         """Send the summons; its mails count as sent, for the addresses are invented."""
-        meetings.send_summons(
-            self.session,
-            actor=self.cast.director,
-            meeting=meeting,
-            after_version=0,
-            late_accepted=True,
-        )
+        meetings.send_summons(**self.cast.on(meeting), after_version=0, late_accepted=True)
         self.mail_has_left()
 
     def mail_has_left(self) -> None:
@@ -193,37 +161,24 @@ class Player:
 
     def open(self, meeting: Meeting) -> None:
         """Open the meeting and elect the attester."""
-        minutes.open_meeting(self.session, actor=self.cast.director, meeting=meeting)
-        facts = minutes_queries.minutes_whole(self.session, meeting.id)
-        rows = {person.person_id: person.id for person in facts.attendees}
-        people = self.cast.people
+        minutes.open_meeting(**self.cast.on(meeting))
+        rows = self.cast.attendance(meeting)
         minutes.set_duties(
-            self.session,
-            actor=self.cast.director,
-            meeting=meeting,
-            chair_id=rows[people["ingrid"].id],
-            secretary_id=rows[people["helena"].id],
-            attester_ids=[rows[people["karin"].id]],
+            **self.cast.on(meeting),
+            chair_id=rows["ingrid"],
+            secretary_id=rows["helena"],
+            attester_ids=[rows["karin"]],
             attestation_place="på kansliet",
             attestation_on=meeting.held_on + timedelta(days=7),
             attestation_time=time(13),
         )
 
-    def decide(self, demo: DemoMeeting, meeting: Meeting) -> None:
+    def _decide(self, demo: DemoMeeting, meeting: Meeting) -> None:
         """Let the office write what the board decides about applications, and close the meeting."""
-        for item in demo.items:
-            if item.application:
-                self.desk.state(item.application)
-        happen(self.session, self.cast, meeting, demo.days)
-        sent = {item.heading: "\n".join(item.dispatch_to) for item in demo.items}
-        self.close(meeting, sent)
-
-    def send_letters(self, demo: DemoMeeting, day: date) -> None:
-        """Tell the applicants; what was granted becomes agreements."""
-        for item in demo.items:
-            if item.application:
-                self.desk.after(item.application, day)
-        self.mail_has_left()
+        for key in demo.applications:
+            self.desk.state(key)
+        happen(self.cast, meeting, demo.days)
+        self.close(meeting, {item.heading: "\n".join(item.dispatch_to) for item in demo.items})
 
     def close(self, meeting: Meeting, sent: Mapping[str, str] | None = None) -> None:
         """Let the board decide as proposed, and close the meeting.
@@ -232,9 +187,7 @@ class Player:
         """
         for row in minutes_queries.paragraphs_of(self.session, meeting.id):
             minutes.save_paragraph(
-                self.session,
-                actor=self.cast.director,
-                meeting=meeting,
+                **self.cast.on(meeting),
                 paragraph_id=row.id,
                 version=row.version_id,
                 heading=row.heading,
@@ -243,92 +196,70 @@ class Player:
                 dispatch_to=(sent or {}).get(row.heading, ""),
                 confirmed=True,
             )
-        minutes.close_meeting(
-            self.session, actor=self.cast.director, meeting=meeting, closed_at=CLOSED
-        )
+        minutes.close_meeting(**self.cast.on(meeting), closed_at=CLOSED)
 
     def freeze(self, meeting: Meeting) -> None:
         """Freeze the minutes."""
-        minutes.freeze(self.session, actor=self.cast.director, meeting=meeting)
+        minutes.freeze(**self.cast.on(meeting))
+
+    def version(self, meeting: Meeting) -> MinutesVersion:
+        """Return the frozen minutes."""
+        return db.required(minutes_queries.current_version(self.session, meeting.id))
 
     def attest(self, meeting: Meeting) -> None:
         """Let every signer sign."""
-        version = minutes_queries.current_version(self.session, meeting.id)
-        if version is None:
-            raise RuntimeError("nothing is frozen")
-        on_paper = clock.today() < self.today - PAPER_BEFORE
+        version = self.version(meeting)
         for signer in version.signers:
-            if on_paper:
-                self._sign_on_paper(version, signer)
-            else:
+            if clock.today() >= self.today - PAPER_BEFORE:
                 self.sign(version, signer.person_id)
-
-    def _sign_on_paper(self, version: MinutesVersion, signer: Signer) -> None:
-        signing.register_paper(
-            self.session,
-            actor=self.cast.director,
-            version_id=version.id,
-            person_ids=[signer.person_id],
-            attested_on=clock.today(),
-            filename="underskrift.pdf",
-            content=one_page_pdf(f"Underskrift: {signer.name}"),
-            sha256=version.sha256,
-        )
-
-    def half_signed(self, demo: DemoMeeting, meeting: Meeting, day: date) -> None:
-        """Let only the secretary have signed the minutes that wait for attestation."""
-        version = minutes_queries.current_version(self.session, meeting.id)
-        if demo.upto is _S.FROZEN and version is not None:
-            with clock.stopped_at(moment(day + timedelta(days=4))):
-                self.sign(version, self.cast.director.person_id)
+                continue
+            signing.register_paper(
+                **self.cast.office,
+                version_id=version.id,
+                person_ids=[signer.person_id],
+                attested_on=clock.today(),
+                filename="underskrift.pdf",
+                content=one_page_pdf(f"Underskrift: {signer.name}"),
+                sha256=version.sha256,
+            )
 
     def sign(self, version: MinutesVersion, person_id: int) -> None:
         """Let somebody who showed who they were sign in the tool."""
         proof = Proof(AttestationMethod.IN_TOOL, clock.today(), assurance="password_totp")
         minutes.sign(
             self.session,
-            actor=self.actor(person_id),
+            actor=acting(self.session.get_one(Person, person_id), Role.REGULAR),
             version_id=version.id,
             person_id=person_id,
             sha256=version.sha256,
             proof=proof,
         )
 
-    def actor(self, person_id: int) -> Actor:
-        """Return a person of the cast as one who acts."""
-        person = next(p for p in self.cast.people.values() if p.id == person_id)
-        if person.user is None:
-            raise RuntimeError(f"{person.name} has no login")
-        return Actor(person.user.id, person.id, person.name, frozenset({(Role.REGULAR, None)}))
-
     def finish(self, meeting: Meeting, *, attested_on: date) -> None:
         """Freeze, sign, post and wait until the appeal period is over."""
-        steps = [(0, self.freeze), (0, self.attest), (1, self.post)]
+        steps = (0, self.freeze), (0, self.attest), (1, self.post), (40, self.take_down)
         for days, act in steps:
-            with clock.stopped_at(moment(attested_on + timedelta(days=days), 9 + days)):
+            with at(attested_on + timedelta(days=days), 10 if days else 9):
                 act(meeting)
-        with clock.stopped_at(moment(attested_on + timedelta(days=40))):
-            self.take_down()
 
-    def post(self, meeting: Meeting) -> None:
-        """Put the notice up on the board that stands in the town hall."""
-        for board in publication.missing_boards(self.session, meeting.id):
+    def post(self, meeting: Meeting, paragraph_id: int | None = None) -> None:
+        """Put the notice, or that of one §, up on the board that stands in the town hall."""
+        for board in publication.missing_boards(self.session, meeting.id, paragraph_id):
             publication.register_posting(
-                self.session,
-                actor=self.cast.director,
+                **self.cast.office,
                 meeting_id=meeting.id,
                 board_id=board.id,
                 posted_on=clock.today(),
+                paragraph_id=paragraph_id,
             )
 
-    def take_down(self) -> None:
+    def take_down(self, _meeting: Meeting) -> None:
         """Take down everything that has hung for the whole appeal period."""
         publication.take_down_due(self.session)
         for posting in publication_queries.still_up(self.session):
             if posting.take_down_on <= clock.today():
                 publication.register_taken_down(
-                    self.session,
-                    actor=self.cast.director,
+                    **self.cast.office,
                     meeting_id=posting.minutes_version.meeting_id,
                     posting_id=posting.id,
                     taken_down_on=clock.today(),

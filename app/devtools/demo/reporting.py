@@ -6,7 +6,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo.plans import at
+from app.devtools.demo import at
 from app.figures.domain.goals import reaches
 from app.kernel.actor import Actor
 from app.reports import queries, services

@@ -4,8 +4,8 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
+from app.devtools.demo import at
 from app.devtools.demo.earlier_years import YEARS, are_over
-from app.devtools.demo.plans import at
 from app.devtools.seed_files import read
 from app.indicators import services
 from app.indicators.domain.entries import Entry, Source, fingerprint
