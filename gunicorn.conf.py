@@ -30,9 +30,9 @@ def on_starting(_server: Any) -> None:
     """Refuse to start with a database or a Word template that does not fit, and say why."""
     from app.config import Settings  # noqa: PLC0415 -- the server reads this file before the app
     from app.documents import services  # noqa: PLC0415
-    from app.kernel import schema_state  # noqa: PLC0415
+    from app.kernel import schema  # noqa: PLC0415
 
-    schema_state.refuse_faulty(Settings.from_env(os.environ).database_url)
+    schema.refuse_faulty(Settings.from_env(os.environ).database_url)
     services.refuse_faulty_templates()
 
 

@@ -5,6 +5,7 @@ from flask_login import LoginManager
 
 from app.accounts import cli, routes, services
 from app.accounts.domain import OWN_ACCOUNT, SENTENCES
+from app.accounts.services import sessions
 from app.accounts.services.strong import authenticator_apps
 from app.kernel import errors, health, menu, worker
 
@@ -20,7 +21,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.before_request(routes.ask_for_second_factor)
     app.cli.add_command(cli.accounts)
-    worker.now_and_then.subscribe(services.tidy)
+    worker.now_and_then.subscribe(sessions.tidy)
     health.conditions.subscribe(authenticator_apps)
     menu.add_place(
         app,

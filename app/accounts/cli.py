@@ -5,6 +5,7 @@ from flask.cli import AppGroup
 from sqlalchemy.orm import Session
 
 from app.accounts import queries, services
+from app.accounts.services import factors
 from app.kernel import db, settings, ui
 from app.kernel.errors import DomainError, sentence
 
@@ -42,7 +43,7 @@ def reset_second_factor(email: str) -> None:
         found = _person(session, email)
         name = next((str(one.name) for one in ui.association_of_page()), "Klubba")
         try:
-            services.reset_second_factor(
+            factors.reset_second_factor(
                 session, actor=None, person_id=found.id, association_name=name
             )
         except DomainError as error:

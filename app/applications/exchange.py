@@ -21,11 +21,11 @@ from app.applications.domain.form import BUDGET, FORMS, LATEST_FORM, Field, Sect
 from app.applications.domain.tailoring import MORE, OWN_NAME, every_section, read
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel import exchange, history, searching, texts
+from app.kernel import history, searching, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.exchange import Format, Inline, Left, Link, Part, Reading, Writing
-from app.kernel.exchange.table import Json, Survey, closed
+from app.kernel.exchange import Format, Inline, Json, Left, Link, Part, Survey, closed, moving
+from app.kernel.exchange.moving import Reading, Writing
 from app.kernel.json_files import Problem
 from app.registry import queries as registry_queries
 from app.registry import services
@@ -237,7 +237,7 @@ def export_application(session: Session, name: str) -> bytes:
         NotFound: when there is none.
         DomainError: when several have the name.
     """
-    return exchange.write(session, APPLICATION, _named(session, name))
+    return moving.write(session, APPLICATION, _named(session, name))
 
 
 def _named(session: Session, name: str) -> models.Application:
@@ -268,14 +268,14 @@ def import_application(
     Raises:
         ImportRefused: with the path and what was expected, for everything that is wrong.
     """
-    document = exchange.read(
+    document = moving.read(
         session,
         APPLICATION,
         content,
         rules=(_form, _head),
         here=lambda found: _taken(session, found),
     )
-    made: models.Application = exchange.Reading(session, actor, APPLICATION, document).run()
+    made: models.Application = moving.Reading(session, actor, APPLICATION, document).run()
     history.note(
         session,
         actor=actor,

@@ -4,8 +4,8 @@ from flask import Flask
 
 from app.accounts import queries as accounts
 from app.association import cli, queries, routes, services
-from app.association.domain import SENTENCES, numbers
-from app.association.policies import SEE_ASSOCIATION
+from app.association.domain import SEE_ASSOCIATION, numbers
+from app.association.domain.seats import SENTENCES
 from app.kernel import errors, menu, ui
 from app.kernel.hooks import tasks
 from app.sealing.services import sealing_name

@@ -25,7 +25,8 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from app.accounts.domain import LoginFactor
 from app.accounts.models import Person, User
 from app.association import domain
-from app.association.domain import BodyKind, BodyPattern, Charter, PartyType, SeatFacts
+from app.association.domain import BodyKind, BodyPattern, Charter, PartyType
+from app.association.domain.seats import SeatFacts
 from app.association.models import (
     Association,
     Body,

@@ -10,9 +10,9 @@ from sqlalchemy.orm import Session
 from app.accounts import queries as accounts
 from app.accounts.services import PersonFacts, create_first_login, create_person
 from app.association import domain, models, queries
-from app.association.domain import organisation_number, settings
-from app.association.domain.charter import Series, fields_in
+from app.association.domain import Series, fields_in, settings
 from app.association.domain.numbers import Numbered, NumberSeries, check_next
+from app.association.domain.seats import SeatFacts, check_seat, organisation_number
 from app.kernel import clock, counters, editing, history
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.db import Base
@@ -270,7 +270,7 @@ def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
         _role_exists(values.role, domain.ROLES_IN[body.kind], body.name)
         if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")
-    new = domain.SeatFacts(
+    new = SeatFacts(
         person_id=person.id,
         name=person.name,
         role=values.role,
@@ -279,7 +279,7 @@ def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
         valid_from=values.valid_from,
         valid_to=values.valid_to,
     )
-    domain.check_seat(new, [row for row in others if row.id != seat_id])
+    check_seat(new, [row for row in others if row.id != seat_id])
     return person.name
 
 

@@ -13,7 +13,7 @@ from sqlalchemy import Select, func, literal, null, select, union_all
 from sqlalchemy.orm import Session
 
 from app.applications.domain import Direction
-from app.association.domain.charter import PartyType
+from app.association.domain import PartyType
 from app.association.models import MemberOrganisation
 from app.association.queries import get_association
 from app.books.domain import WAITING, BookState, charts, checks

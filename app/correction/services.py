@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from sqlalchemy.orm import Session
 
-from app.accounts import services as accounts
+from app.accounts.services.strong import confirm_strongly
 from app.association import queries as association
 from app.association.domain import ROLE_WORDS
 from app.correction import queries
@@ -107,17 +107,17 @@ def correct(
     """Sign and keep a rättelse of § ``number``; the attested bytes stay as they are (rule UNL).
 
     ``sha256`` is that of the bytes that the person read, ``strong`` what
-    :func:`accounts.confirm_strongly` asks for.
+    :func:`confirm_strongly` asks for.
 
     Raises:
-        DomainError: what :func:`prepare` and :func:`accounts.confirm_strongly` raise;
+        DomainError: what :func:`prepare` and :func:`confirm_strongly` raise;
             ``correction.changed`` when the bytes became others.
     """
     meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
     made = prepare(session, actor=actor, meeting=meeting, number=number, wanted=wanted)
     if made.sha256 != sha256:
         raise DomainError("correction.changed")
-    assurance = accounts.confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
     file_version = documents.store(
         session,
         actor=actor,

@@ -14,6 +14,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, field, fields
+from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -31,9 +32,12 @@ from sqlalchemy import (
 )
 
 from app.config import COMMAND, data_home
-from app.kernel import backup_database, backup_moving, clock, schema_state, storage
+from app.kernel import backup_database, backup_moving, clock, schema, storage
 from app.kernel.backup_database import BackupRefused
 from app.kernel.db import Base, make_engine, sqlite_file
+from app.kernel.health import Condition, State
+from app.kernel.settings import settings
+from app.kernel.words import moment_words
 
 FILES = "files"
 _LENGTH = 64  # of a SHA-256 in hex
@@ -123,15 +127,15 @@ def is_newest(connection: Connection) -> bool:
     return number(connection) == _numbers()[0]
 
 
-def refuse_newer(schema: str) -> None:
+def refuse_newer(version: str) -> None:
     """Refuse a schema that this version of the program does not know.
 
     Raises:
         BackupRefused: with what to do.
     """
-    if schema and schema not in _numbers():
+    if version and version not in _numbers():
         raise BackupRefused(
-            f"Databasen är gjord av en nyare version av programmet (schema {schema}). "
+            f"Databasen är gjord av en nyare version av programmet (schema {version}). "
             "Uppgradera programmet först."
         )
 
@@ -144,14 +148,14 @@ def upgrade(engine: Engine) -> None:
     if file := sqlite_file(engine):
         storage.make_directory(file.parent)
     engine.dispose()
-    command.upgrade(schema_state.alembic_config(url), "head")
+    command.upgrade(schema.alembic_config(url), "head")
 
 
 def _numbers() -> list[str]:
     """Return the number of every migration, the newest first."""
     from alembic.script import ScriptDirectory  # noqa: PLC0415
 
-    script = ScriptDirectory.from_config(schema_state.alembic_config("sqlite://"))
+    script = ScriptDirectory.from_config(schema.alembic_config("sqlite://"))
     return [revision.revision for revision in script.walk_revisions()]
 
 
@@ -242,7 +246,7 @@ def _fill(engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: boo
     taken_at = clock.now().isoformat()
     with backup_database.snapshot(engine, folder) as (connection, name):
         rows, seal = backup_database.rows(connection), _seal(connection)
-        schema = number(connection)
+        version = number(connection)
         files = named(connection)
     kept = [path.name for path in stored(storage_dir)]
     missing = sorted(set(files).difference(kept))
@@ -263,7 +267,7 @@ def _fill(engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: boo
         files=sorted(copied),
         damaged=sorted(file for file, whole in copied.items() if not whole),
         missing=missing,
-        schema=schema,
+        schema=version,
     )
     storage.write_file(folder / MANIFEST, json.dumps(asdict(made), ensure_ascii=False).encode())
     return made
@@ -384,12 +388,12 @@ def _restore_database(engine: Engine, copy: Path, manifest: Manifest) -> None:
     backup_database.restore(engine, copy)
     plain = create_engine(engine.url)
     with plain.connect() as connection:
-        found, schema = backup_database.rows(connection), number(connection)
+        found, version = backup_database.rows(connection), number(connection)
     plain.dispose()
     if found != manifest.rows:
         raise BackupRefused("Den återställda databasen har inte lika många rader som kopian.")
-    if schema:
-        refuse_newer(schema)
+    if version:
+        refuse_newer(version)
         upgrade(engine)
 
 
@@ -418,3 +422,37 @@ def _digest(path: Path, *, flush: bool = False) -> str:
         if flush:
             os.fsync(file.fileno())
         return storage.digest_of(file)
+
+
+PART = "Säkerhetskopia"
+OLD = timedelta(days=2)
+_ADVICE = "Låt datorn ta en varje natt, till en annan disk (docs/backup.md)."
+
+
+def last_backup() -> Iterator[Condition]:
+    """Say when the newest backup was taken, and whether something was missing in it."""
+    try:
+        told = json.loads((settings().storage_dir / LAST).read_text("utf-8"))
+        taken_at = datetime.fromisoformat(told["taken_at"])
+    except FileNotFoundError:
+        state = State.WARNING if settings().production else State.RIGHT
+        yield Condition(PART, state, f"Ingen har tagits med {COMMAND} backup.", _ADVICE)
+        return
+    except OSError as error:
+        why = storage.trouble(error) or storage.Trouble.BROKEN
+        sentence = f"Det går inte att se när den togs. {why.sentence}"
+        yield Condition(PART, State.WARNING, sentence, why.advice)
+        return
+    except (ValueError, KeyError, TypeError) as error:
+        yield Condition(PART, State.WARNING, f"Det går inte att se när den togs: {error}", _ADVICE)
+        return
+    when = moment_words(taken_at)
+    sentence = f"Den senaste togs {when} och ligger i {told['target']}."
+    if clock.now() - taken_at > OLD:
+        yield Condition(PART, State.WARNING, sentence, _ADVICE)
+    elif told["missing"]:
+        sentence = f"{sentence} {told['missing']} filer som databasen nämner fattades."
+        advice = "Hämta dem ur en äldre säkerhetskopia: de ska ligga bland installationens filer."
+        yield Condition(PART, State.WARNING, sentence, advice)
+    else:
+        yield Condition(PART, State.RIGHT, sentence)

@@ -24,6 +24,7 @@ class Cause:
     advice: str
 
 
+UPGRADE = f"Kör {COMMAND} db upgrade."
 BUSY = Cause(
     "Något annat håller på att skriva i databasen.",
     "Databasen är låst.",

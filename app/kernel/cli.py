@@ -20,14 +20,15 @@ from app.config import Settings, SettingsError, data_home, make_private
 from app.kernel import (
     audit,
     backup,
-    backup_condition,
+    causes,
     clock,
     conditions,
     db,
     health,
-    health_reports,
     lemmas,
-    schema_state,
+    mail,
+    schema,
+    signs,
     ui,
     worker,
 )
@@ -36,7 +37,6 @@ from app.kernel.backup import Manifest
 from app.kernel.backup_database import BackupRefused, refusing
 from app.kernel.health import Condition, State
 from app.kernel.json_files import ImportRefused
-from app.kernel.mail.mailers import mail
 from app.kernel.settings import settings
 from app.kernel.words import moment_words
 
@@ -51,10 +51,10 @@ def upgrade(revision: str) -> None:
     file = make_url(url).database
     if url.startswith("sqlite") and file:
         make_private(Path(file).parent)
-    fault = schema_state.look(db.engine())
-    if fault and fault.advice == schema_state.UPGRADE:
+    fault = schema.look(db.engine())
+    if fault and fault.advice == causes.UPGRADE:
         _migrate(url, revision)
-        fault = schema_state.look(db.engine()) if revision == "head" else None
+        fault = schema.look(db.engine()) if revision == "head" else None
     if fault:
         raise click.ClickException(str(fault))
 
@@ -64,7 +64,7 @@ def _migrate(url: str, revision: str) -> None:
     from alembic.util import CommandError  # noqa: PLC0415
 
     try:
-        command.upgrade(schema_state.alembic_config(url), revision)
+        command.upgrade(schema.alembic_config(url), revision)
     except CommandError as error:
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:
@@ -78,9 +78,9 @@ def _migrate(url: str, revision: str) -> None:
 @click.option("--pause", default=5.0, help="Seconds between rounds.")
 def run_worker(pause: float) -> None:
     """Send mail and do what is due, until stopped."""
-    schema_state.refuse_faulty(settings().database_url)
+    schema.refuse_faulty(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
-    threading.Thread(target=health_reports.keep_looking, args=(app,), daemon=True).start()
+    threading.Thread(target=signs.keep_looking, args=(app,), daemon=True).start()
     lemmas.prepare()  # or it is read while the database is locked
     worker.run(app, settings(), pause=pause)
 
@@ -315,10 +315,19 @@ def importing() -> Iterator[Session]:
 
 def init_app(app: Flask) -> None:
     """Register the commands, what the worker does for trust, and what is told of the kernel."""
-    conditions.init_app()
-    for condition in (schema_state.condition, mail, backup_condition.last_backup):
+    for condition in (
+        conditions.database,
+        conditions.files,
+        conditions.disk,
+        conditions.public_address,
+        conditions.time,
+        signs.worker,
+        schema.condition,
+        mail.condition,
+        backup.last_backup,
+    ):
         health.conditions.subscribe(condition)
-    worker.now_and_then.subscribe(conditions.worker.live)
+    worker.now_and_then.subscribe(signs.live)
     worker.now_and_then.subscribe(audit.seal_now_and_then)
     worker.long_work.subscribe(audit.check_at_night)
     for command in (db_commands, run_worker, trust, take, put_back, check):

@@ -282,7 +282,7 @@ class Password(PasswordField):
 class StrongForm(Form):
     """Strong login again before something that binds others, with strong_fields on the page.
 
-    ``strong`` is what ``accounts.services.confirm_strongly`` asks for.
+    ``strong`` is what ``accounts.services.strong.confirm_strongly`` asks for.
     """
 
     password = Password("Ditt lösenord", "Fyll i ditt lösenord.")

@@ -1,20 +1,193 @@
-"""The whole schema: importing this module makes the kernel's own tables known."""
+"""The whole schema, whether a database has it, and in Swedish what differs if it has not.
 
-from collections.abc import Iterable
+A number alone does not tell: two databases may both say 001 and hold different tables.
+"""
+
+from __future__ import annotations
+
+import logging
+import re
+from collections import defaultdict
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
 from types import ModuleType
+from typing import TYPE_CHECKING
 
-from sqlalchemy import MetaData
+from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, make_url, text
+from sqlalchemy.exc import SQLAlchemyError
 
-from app.kernel.audit import AuditCheck, AuditSeal
-from app.kernel.counters import Counter
-from app.kernel.db import Base
-from app.kernel.history import AuditEntry, StateChange
-from app.kernel.outbox import OutboxMessage
-from app.kernel.signs import Sign
+from app.config import ROOT
+from app.kernel import append_only, audit, causes, counters, db, history, outbox, signs
+from app.kernel.health import Condition, State, part
 
-KERNEL_TABLES = (AuditCheck, AuditEntry, AuditSeal, Counter, OutboxMessage, Sign, StateChange)
+if TYPE_CHECKING:
+    from alembic.config import Config
+
+
+def alembic_config(url: str) -> Config:
+    """Return Alembic's configuration for one database."""
+    from alembic.config import Config  # noqa: PLC0415 -- 11 MB that no server needs
+
+    config = Config()
+    config.set_main_option("script_location", str(ROOT / "migrations").replace("%", "%%"))
+    config.attributes["url"] = url
+    return config
+
+
+log = logging.getLogger(__name__)
+
+PART = "Databasens schema"
+_NEWER = "Det känner inte till databasens. Installera den version som gjorde det, eller en senare."
+_FOREIGN = (
+    "Den kommer inte från en utgiven version, eller har ändrats efteråt. Läs tillbaka en "
+    "säkerhetskopia i en tom databas."
+)
+_SHOWN = 5
+_SECONDS = "5"  # that a server may take before we start without knowing
+_VALUE = re.compile(r"'((?:[^']|'')*)'")
+
+_COLUMNS = {
+    "sqlite": """SELECT m.name, p.name, p."notnull" FROM sqlite_master AS m
+        JOIN pragma_table_info(m.name) AS p WHERE m.type = 'table' AND m.name NOT LIKE 'sqlite%'""",
+    "postgresql": """SELECT c.relname, a.attname, a.attnotnull
+        FROM pg_class AS c JOIN pg_attribute AS a ON a.attrelid = c.oid
+        WHERE c.relkind = 'r' AND c.relnamespace = current_schema()::regnamespace
+        AND a.attnum > 0 AND NOT a.attisdropped""",
+}
+_CHECKS = {
+    "sqlite": "SELECT name, sql FROM sqlite_master WHERE type = 'table'",
+    "postgresql": """SELECT c.relname, pg_get_constraintdef(k.oid)
+        FROM pg_constraint AS k JOIN pg_class AS c ON c.oid = k.conrelid
+        WHERE k.contype = 'c' AND c.relnamespace = current_schema()::regnamespace""",
+}
+_GUARDS = {
+    "sqlite": "SELECT name FROM sqlite_master WHERE type = 'trigger'",
+    "postgresql": """SELECT t.tgname FROM pg_trigger AS t JOIN pg_class AS c ON c.oid = t.tgrelid
+        WHERE NOT t.tgisinternal AND c.relnamespace = current_schema()::regnamespace""",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Fault:
+    """What is wrong with the schema, and what to do about it."""
+
+    sentence: str
+    advice: str
+
+    def __str__(self) -> str:
+        """Return both as one text."""
+        return f"{self.sentence} {self.advice}"
+
+
+@cache
+def wanted() -> str:
+    """Return the migration that this program needs."""
+    return (ROOT / "migrations" / ".current-alembic-head").read_text("utf-8").strip()
+
+
+def look(engine: Engine) -> Fault | None:
+    """Return what keeps this program from using the database, or None."""
+    file = db.sqlite_file(engine)
+    if file and not file.exists():  # merely connecting would make an empty one
+        return Fault(f"Databasen {file} finns inte.", causes.UPGRADE)
+    with engine.connect() as connection:
+        return fault(connection)
+
+
+@part(PART)
+def condition() -> Iterator[Condition]:
+    """Say in ``klubba check`` whether the schema is the program's.
+
+    Raises:
+        SQLAlchemyError: the database cannot be asked, which ``conditions.database`` tells.
+    """
+    engine = db.engine().execution_options(readonly=True)
+    if (file := db.sqlite_file(engine)) and not file.exists():
+        raise SQLAlchemyError(f"{file} does not exist")
+    if found := look(engine):
+        yield Condition(PART, State.STOPPED, found.sentence, found.advice)
+    else:
+        yield Condition(PART, State.RIGHT, f"Databasen har programmets schema ({wanted()}).")
+
+
+def refuse_faulty(url: str) -> None:
+    """Stop the program when the schema is wrong; web server and worker call it before they start.
+
+    One that does not answer stops nobody: it may come back, and the log says what to look for.
+
+    Raises:
+        SystemExit: with what is wrong and what to do, in Swedish.
+    """
+    address = make_url(url)
+    if address.get_backend_name() == "postgresql":
+        address = address.set(query={"connect_timeout": _SECONDS, **address.query})
+    engine = db.make_engine(address.render_as_string(hide_password=False))
+    try:
+        found = look(engine.execution_options(readonly=True))
+    except SQLAlchemyError as error:
+        log.warning("%s", causes.told(error, None) or error)
+        return
+    finally:
+        engine.dispose()  # what the server forks may not share a connection
+    if found:
+        raise SystemExit(f"Klubba startar inte. {found}")
+
+
+def fault(connection: Connection) -> Fault | None:
+    """Return what is wrong with the schema behind a connection, or None."""
+    tables = {str(name) for name, *_ in _ask(connection, _COLUMNS)}
+    if not tables - {"alembic_version"}:
+        return Fault("Databasen är tom.", causes.UPGRADE)
+    found = None
+    if "alembic_version" in tables:
+        found = connection.scalar(text("SELECT version_num FROM alembic_version"))
+    if found and found != wanted():
+        sentence = f"Databasen har schema {found}, men programmet behöver {wanted()}."
+        known = list((ROOT / "migrations" / "versions").glob(f"{found}_*.py"))
+        return Fault(sentence, causes.UPGRADE if known else _NEWER)
+    differing = list(_differences(connection))
+    if not differing:
+        return None
+    more = len(differing) - _SHOWN
+    told = differing[:_SHOWN] + ([f"och {more} skillnader till"] if more > 0 else [])
+    number = f"säger sig ha schema {found}" if found else "har tabeller men inget schemanummer"
+    return Fault(f"Databasen {number}, men skiljer sig: {', '.join(told)}.", _FOREIGN)
+
+
+def _differences(connection: Connection) -> Iterator[str]:
+    columns: dict[str, dict[str, bool]] = defaultdict(dict)
+    for table, column, demanded in _ask(connection, _COLUMNS):
+        columns[str(table)][str(column)] = bool(demanded)
+    values: dict[str, set[str]] = defaultdict(set)
+    for table, words in _ask(connection, _CHECKS):
+        values[str(table)].update(_VALUE.findall(str(words)))
+    for name, model in sorted(db.Base.metadata.tables.items()):
+        if name not in columns:
+            yield f"tabellen {name} saknas"
+            continue
+        asked = {column.name: not column.nullable for column in model.columns}
+        found = columns[name]
+        yield from (f"kolumnen {name}.{c} saknas" for c in asked if c not in found)
+        yield from (f"kolumnen {name}.{c} är okänd" for c in found if c not in asked)
+        for column in asked.keys() & found.keys():
+            if asked[column] != found[column]:
+                yield f"{name}.{column} {'får' if asked[column] else 'får inte'} vara tom"
+        checks = [str(c.sqltext) for c in model.constraints if isinstance(c, CheckConstraint)]
+        if set(_VALUE.findall(" ".join(checks))) != values[name]:
+            yield f"tabellen {name} tillåter andra värden"
+    present = {str(name) for (name,) in _ask(connection, _GUARDS)}
+    for guard in sorted(append_only.GUARDS[connection.dialect.name] - present):
+        yield f"spärren {guard} saknas"
+
+
+def _ask(connection: Connection, question: dict[str, str]) -> Iterator[tuple[object, ...]]:
+    yield from (tuple(row) for row in connection.execute(text(question[connection.dialect.name])))
+
+
+_WITH_TABLES = (audit, counters, history, outbox, signs)  # of the kernel; known once imported
 
 
 def metadata(capabilities: Iterable[ModuleType]) -> MetaData:
@@ -23,4 +196,4 @@ def metadata(capabilities: Iterable[ModuleType]) -> MetaData:
         name = f"{capability.__name__}.models"
         if find_spec(name):
             import_module(name)
-    return Base.metadata
+    return db.Base.metadata

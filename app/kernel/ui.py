@@ -1,17 +1,19 @@
-"""What every page has: the menu, Swedish dates and money, versioned assets."""
+"""What every page has: Swedish dates and money, versioned assets."""
 
 from __future__ import annotations
 
+import hashlib
 import re
 from collections.abc import Callable, Iterable
 from datetime import date, datetime, time
-from functools import lru_cache
+from functools import cache, lru_cache
+from pathlib import Path
 from typing import Any
 
-from flask import Flask, current_app
+from flask import Flask, Response, current_app, request, url_for
 from markupsafe import Markup, escape
 
-from app.kernel import assets, clock, money, occasion
+from app.kernel import clock, money, occasion
 from app.kernel.authz import csrf_token, current_actor, way
 from app.kernel.components import Components
 from app.kernel.history import AuditEntry
@@ -142,7 +144,7 @@ def init_app(app: Flask) -> None:
     app.jinja_env.add_extension("jinja2.ext.do")
     app.jinja_env.trim_blocks = True
     app.jinja_env.lstrip_blocks = True
-    assets.init_app(app)
+    _serve_assets(app)
 
     # The same facts always give the same HTML, so nothing is ever out of date (ADR 13).
     @lru_cache(maxsize=_REMEMBERED)
@@ -165,3 +167,38 @@ def init_app(app: Flask) -> None:
         csrf_token=csrf_token,
         way=way,
     )
+
+
+_FOR_EVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
+_SCRIPTS = re.compile(r"^js(-\w+)?/")
+
+
+def _serve_assets(app: Flask) -> None:
+    """Give templates ``asset(name)``, and serve the addresses that it returns.
+
+    They change with the files, so that browsers may keep them for ever. Scripts import each other
+    by relative addresses, which lose a query: their fingerprint is one for all, in the folder name.
+    """
+    folder = Path(app.static_folder or "")
+    scripts = f"js-{_fingerprint(*sorted(folder.glob('js/*.js')))}/"
+
+    # An installation lies at one address, so these never change while it runs.
+    @cache
+    def asset(name: str) -> str:
+        if _SCRIPTS.match(name):
+            return url_for("static", filename=_SCRIPTS.sub(scripts, name))
+        return url_for("static", filename=name, v=_fingerprint(folder / name))
+
+    def static(filename: str) -> Response:
+        # A page that was opened before an upgrade asks in the old folder, and is answered too.
+        response = app.send_static_file(_SCRIPTS.sub("js/", filename))
+        if "v" in request.args or filename.startswith(scripts):
+            response.headers["Cache-Control"] = _FOR_EVER
+        return response
+
+    app.view_functions["static"] = static
+    app.jinja_env.globals.update(asset=asset)
+
+
+def _fingerprint(*files: Path) -> str:
+    return hashlib.sha256(b"".join(file.read_bytes() for file in files)).hexdigest()[:10]

@@ -28,10 +28,9 @@ from sqlalchemy.orm.exc import StaleDataError
 from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
 from werkzeug.routing import IntegerConverter, Rule
 
-from app.kernel import causes, clock, partly, schema_state, ui
+from app.kernel import causes, clock, partly, schema, signs, ui
 from app.kernel.actor import office
 from app.kernel.authz import PUBLIC, Sender, V, current_actor, requires, sender
-from app.kernel.conditions import worker
 from app.kernel.errors import DomainError, EditConflict, NotFound, sentences
 from app.kernel.health import stopped
 from app.kernel.settings import settings
@@ -116,10 +115,10 @@ def init_app(app: Flask) -> None:
 @requires(PUBLIC)
 def health() -> Response:
     """Answer ok when people can work; a second line tells when the worker has fallen silent."""
-    if fault := schema_state.look(current_app.extensions["reading_engine"]):
+    if fault := schema.look(current_app.extensions["reading_engine"]):
         log.error("%s", fault)
         return Response("databasen passar inte programmet\n", 503, mimetype="text/plain")
-    lines = ["ok", *(row.sentence for row in stopped(worker.worker()))]
+    lines = ["ok", *(row.sentence for row in stopped(signs.worker()))]
     # What the program takes its own address for, so that a faulty proxy can be told.
     seen = {"Link": f'<{request.base_url}>; rel="self"'}
     return Response("".join(f"{line}\n" for line in lines), headers=seen, mimetype="text/plain")

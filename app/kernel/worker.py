@@ -20,7 +20,7 @@ from app.config import Settings
 from app.kernel import causes, db, outbox
 from app.kernel.delivery import deliver_one
 from app.kernel.hooks import Hook
-from app.kernel.mail.mailers import Mailer, mailer_for
+from app.kernel.mail import Mailer, mailer_for
 from app.kernel.settings import settings as current_settings
 
 __all__ = ["deliver_one", "long_work", "mailer_for", "now_and_then", "run", "run_round", "seldom"]

@@ -16,10 +16,10 @@ from app.accounts.models import Person
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
 from app.earlier import queries as earlier
-from app.kernel import counters, exchange, history, notation
+from app.kernel import counters, history, notation
 from app.kernel.actor import Actor
-from app.kernel.exchange import Format, Left, Part, Reading, Row
-from app.kernel.exchange.table import Json, Parts
+from app.kernel.exchange import Format, Json, Left, Part, Parts, Row, moving
+from app.kernel.exchange.moving import Reading
 from app.kernel.json_files import Problem
 from app.kernel.occasion import Occasion
 from app.meetings import queries as meetings
@@ -400,7 +400,7 @@ def export_meeting(session: Session, day: date, *, body_id: int | None = None) -
         NotFound: when there is no such meeting.
         DomainError: when two people cannot be told apart outside this register.
     """
-    return exchange.write(session, MEETING, meetings.meeting_on(session, day, body_id))
+    return moving.write(session, MEETING, meetings.meeting_on(session, day, body_id))
 
 
 def import_meeting(session: Session, *, actor: Actor | None, content: bytes | BinaryIO) -> Meeting:
@@ -411,10 +411,10 @@ def import_meeting(session: Session, *, actor: Actor | None, content: bytes | Bi
     Raises:
         ImportRefused: with the path and what was expected, for everything that is wrong.
     """
-    document = exchange.read(
+    document = moving.read(
         session, MEETING, content, rules=RULES, here=lambda found: _taken(session, found)
     )
-    file = exchange.Reading(session, actor, MEETING, document)
+    file = moving.Reading(session, actor, MEETING, document)
     made: Meeting = file.run()
     numbers = [one["number"] for one in document["paragraphs"] if one["number"] is not None]
     # The series goes on after these, so that no number is given twice (rule NUM).
@@ -457,7 +457,7 @@ def _taken(session: Session, document: Json) -> Iterator[Problem]:
             yield Problem(f"$.paragraphs[{place}].number", words)
 
 
-def _note(file: exchange.Reading, meeting: Meeting) -> None:
+def _note(file: moving.Reading, meeting: Meeting) -> None:
     """Register what came in, and write in the log that it did (rules O1, O4)."""
     day, versions = meeting.day.text, list(file.kept[FILES].values())
     registry.register_record(

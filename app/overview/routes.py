@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.association import queries as association
-from app.kernel import clock, db, health_reports, starting, ui
+from app.kernel import clock, db, signs, starting, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import Task, in_order, tasks
@@ -66,7 +66,7 @@ def index() -> Answer:
     since, happenings = _happenings(limit=_FEW)
     return render_template(
         "overview/index.html",
-        stopped=health_reports.standing_still(session) if _looks_after() else [],
+        stopped=signs.standing_still(session) if _looks_after() else [],
         faults=starting.faults(settings()) if _looks_after() else [],
         looks_after=_looks_after(),
         steps=_first_steps(session) if new and actor.may(domain.REMIND_OTHERS) else [],
@@ -223,14 +223,14 @@ def _heading(when: When, coming: date | None) -> str:
 @requires(domain.CHECK_INSTALLATION)
 def installation() -> Answer:
     """Show what the last look at the installation saw."""
-    return render_template("overview/installation.html", report=health_reports.kept(db.session()))
+    return render_template("overview/installation.html", report=signs.kept(db.session()))
 
 
 @pages.post("/oversikt/kontroll")
 @requires(domain.CHECK_INSTALLATION)
 def look_now() -> Answer:
     """Look at the installation now."""
-    health_reports.look_and_keep()
+    signs.look_and_keep()
     return see_other("overview.installation")
 
 

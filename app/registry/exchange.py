@@ -21,10 +21,13 @@ from app.documents import services as documents
 from app.documents.domain import clean_filename
 from app.documents.models import Document, FileVersion
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import Left, Link, Listed, Part, Reading, Writing
-from app.kernel.exchange.table import (
+from app.kernel.exchange import (
     PLACE,
     Json,
+    Left,
+    Link,
+    Listed,
+    Part,
     Survey,
     closed,
     described,
@@ -32,6 +35,7 @@ from app.kernel.exchange.table import (
     read_value,
     written_value,
 )
+from app.kernel.exchange.moving import Reading, Writing
 from app.kernel.json_files import Problem
 from app.kernel.notation import keys_for
 from app.kernel.storage import storage

@@ -5,7 +5,7 @@ from datetime import date
 from itertools import groupby
 from typing import Any
 
-from app.association.domain.charter import Letterhead, letterhead
+from app.association.domain import Letterhead, letterhead
 from app.kernel.spreadsheets import Row
 from app.surveys.domain import Group, Question, pasting
 from app.surveys.domain.wording import GENDER_ANSWERS, WORDS, Voice

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.commissions import services
 from app.commissions.models import Commission
-from app.kernel import health_reports
+from app.kernel import signs
 from app.kernel.actor import Role
 from app.kernel.health import Condition, State
 from app.minutes import services as minutes
@@ -52,7 +52,7 @@ def test_the_office_takes_in_what_is_late_and_what_stands_still(
 ) -> None:
     address = live_server(late_commissions)
     with app.app_context(), Session(app.extensions["engine"]) as session:
-        health_reports.keep(session, FOUND)
+        signs.keep(session, FOUND)
         session.commit()
     page = open_page(address)
     enter(page, Role.DIRECTOR)

@@ -32,7 +32,7 @@ from app.config import ROOT
 from app.devtools.migrations import Rename, Undecidable, give_values, risks
 from app.kernel import backup_database
 from app.kernel.db import make_engine
-from app.kernel.schema_state import alembic_config
+from app.kernel.schema import alembic_config
 from tests.support import releases
 from tests.support.database import create_postgresql
 from tests.support.schema_dump import dump

@@ -18,7 +18,7 @@ from app import CAPABILITIES
 from app.config import ROOT
 from app.kernel import schema
 from app.kernel.db import make_engine
-from app.kernel.schema_state import alembic_config
+from app.kernel.schema import alembic_config
 from tests.support import postgres
 from tests.support.database import create_postgresql
 from tests.support.schema_dump import dump

@@ -15,8 +15,7 @@ from app.applications import exchange as applications
 from app.applications.exchange import APPLICATION as APPLICATION_FILE
 from app.association.models import Body, MemberOrganisation
 from app.kernel.db import Base
-from app.kernel.exchange import Format, schema
-from app.kernel.exchange.table import Json
+from app.kernel.exchange import Format, Json, schema
 from app.minutes import exchange as minutes
 from app.minutes.exchange import MEETING as MEETING_FILE
 from app.minutes.models import Attestation, MinutesVersion, Paragraph

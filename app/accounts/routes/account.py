@@ -5,11 +5,12 @@ import re
 import flask
 from flask import abort, flash, g, render_template, request, url_for
 
-from app.accounts import domain, queries, services
+from app.accounts import domain, queries
 from app.accounts.domain import Purpose
 from app.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
 from app.accounts.routes.people import sender_name
 from app.accounts.routes.signing_in import as_json, go, pages
+from app.accounts.services import factors, passkeys, sessions
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
@@ -30,7 +31,7 @@ def change_password() -> Answer:
     """Change one's own password; other sessions are closed."""
     form = PasswordForm()
     if form.validate_on_submit() and form.does(
-        services.change_password,
+        sessions.change_password,
         actor=acting(),
         present=form.present.data or "",
         password=form.password.data or "",
@@ -46,7 +47,7 @@ def change_password() -> Answer:
 def revoke_session(session_id: int) -> Answer:
     """Close one of one's own sessions."""
     with db.transaction() as session:
-        services.revoke_session(session, actor=acting(), session_id=session_id)
+        sessions.revoke_session(session, actor=acting(), session_id=session_id)
     return see_done("Inloggningen är avslutad.", "accounts.account")
 
 
@@ -107,7 +108,7 @@ def begin_totp() -> Answer:
     """Ask for the password, and make the secret of an authenticator app."""
     form = AppPasswordForm()
     if form.validate_on_submit() and form.does(
-        services.begin_totp, actor=acting(), password=form.password.data or ""
+        factors.begin_totp, actor=acting(), password=form.password.data or ""
     ):
         return see_other("accounts.confirm_totp", next=request.args.get("next"))
     return form.rendered("accounts/totp_begin.html")
@@ -120,7 +121,7 @@ def confirm_totp() -> Answer:
     form = AppCodeForm()
     try:
         if form.validate_on_submit() and (
-            codes := form.makes(services.confirm_totp, actor=acting(), code=form.code.data or "")
+            codes := form.makes(factors.confirm_totp, actor=acting(), code=form.code.data or "")
         ):
             return _added("Kodappen är tillagd.", codes)
         return _totp_page(form)
@@ -132,7 +133,7 @@ def _totp_page(form: AppCodeForm) -> Answer:
     import segno  # noqa: PLC0415 -- only here, and it takes memory
 
     session, actor = db.session(), acting()
-    secret = services.waiting_secret(session, actor=actor)
+    secret = factors.waiting_secret(session, actor=actor)
     email = queries.user(session, actor.user_id).email
     address = domain.key_address(secret, issuer=sender_name(), email=email)
     picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
@@ -160,7 +161,7 @@ def _added(told: str, codes: list[str]) -> Answer:
 def remove_totp() -> Answer:
     """Ask for password and a factor, and remove the authenticator app."""
     form = FactorForm()
-    if form.validate_on_submit() and form.does(services.remove_totp, actor=acting(), **form.strong):
+    if form.validate_on_submit() and form.does(factors.remove_totp, actor=acting(), **form.strong):
         return see_done("Kodappen är borttagen.", "accounts.second_factors")
     return _factor_page(form, "totp")
 
@@ -169,10 +170,10 @@ def remove_totp() -> Answer:
 @requires(domain.OWN_ACCOUNT)
 def remove_passkey(passkey_id: int) -> Answer:
     """Ask for password and a factor, and remove one of one's passkeys."""
-    found = services.own_passkey(db.session(), acting(), passkey_id)
+    found = factors.own_passkey(db.session(), acting(), passkey_id)
     name, form = found.name, FactorForm()
     if form.validate_on_submit() and form.does(
-        services.remove_passkey, actor=acting(), passkey_id=passkey_id, **form.strong
+        factors.remove_passkey, actor=acting(), passkey_id=passkey_id, **form.strong
     ):
         return see_done(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
     return _factor_page(form, "passkey", name)
@@ -184,7 +185,7 @@ def renew_recovery_codes() -> Answer:
     """Ask for password and a factor, and show new recovery codes, this once."""
     form = FactorForm()
     if form.validate_on_submit() and (
-        codes := form.makes(services.renew_recovery_codes, actor=acting(), **form.strong)
+        codes := form.makes(factors.renew_recovery_codes, actor=acting(), **form.strong)
     ):
         return _added("Du har nya reservkoder. De gamla gäller inte längre.", codes)
     return _factor_page(form, "codes")
@@ -204,7 +205,7 @@ def add_passkey() -> Answer:
     form = PasskeyForm()
     if form.validate_on_submit() and (
         codes := form.makes(
-            services.add_passkey,
+            factors.add_passkey,
             actor=acting(),
             password=form.password.data or "",
             name=form.name.data or "",
@@ -220,7 +221,7 @@ def add_passkey() -> Answer:
 def ask_new_passkey() -> Answer:
     """Tell the browser what passkey to make."""
     with db.transaction() as session:
-        return as_json(services.begin_registration(session, actor=acting()))
+        return as_json(passkeys.begin_registration(session, actor=acting()))
 
 
 @pages.post(f"{_BASE}/fraga")
@@ -231,7 +232,7 @@ def ask_passkey() -> Answer:
     if not re.fullmatch(_ASKED.get(purpose, "-"), bound_to):
         abort(400)
     with db.transaction() as session:
-        options = services.begin_assertion(
+        options = passkeys.begin_assertion(
             session, actor=acting(), purpose=Purpose(purpose), bound_to=bound_to
         )
     return as_json(options)
@@ -244,7 +245,7 @@ def reset_second_factor(person_id: int) -> Answer:
     found = queries.person(db.session(), person_id)
     form = Form()
     if form.validate_on_submit() and form.does(
-        services.reset_second_factor,
+        factors.reset_second_factor,
         actor=acting(),
         person_id=person_id,
         association_name=sender_name(),

@@ -31,6 +31,7 @@ from sqlalchemy.orm import Session
 from app.accounts import queries, services
 from app.accounts.domain import SEEN_EVERY, KnownBrowser, local_target
 from app.accounts.forms import InvitationForm, LoginForm, SecondStepForm
+from app.accounts.services import sessions
 from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, SignedIn, current_actor, requires
@@ -135,18 +136,18 @@ def _reading() -> Iterator[Session]:
 def _mark_seen(session_id: int) -> None:
     try:
         with db.new_session() as own, db.committing(own):
-            services.mark_seen(own, session_id=session_id)
+            sessions.mark_seen(own, session_id=session_id)
     except OperationalError:
         # A full disk or a busy database is no reason to keep anybody from reading.
         log.warning("Det gick inte att notera när inloggning %s användes.", session_id)
 
 
-def start_session(signed: services.SignedInAs | services.SecondStep) -> None:
+def start_session(signed: sessions.SignedInAs | sessions.SecondStep) -> None:
     """Let the browser be signed in from now on, with nothing left of what it was before.
 
     A login that waits for its second factor is only remembered, beside what there was.
     """
-    if isinstance(signed, services.SecondStep):
+    if isinstance(signed, sessions.SecondStep):
         flask.session[_PENDING] = signed.token
         return
     flask.session.clear()
@@ -191,7 +192,7 @@ def _onward(target: str | None) -> Answer:
 def second_step() -> Answer:
     """Ask for a code or a passkey; back to the start when the password was too long ago."""
     try:
-        services.waiting_login(db.session(), flask.session.get(_PENDING, ""))
+        sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
     except DomainError as error:
         flask.session.pop(_PENDING, None)
         flash(sentence(error), "warning")
@@ -200,7 +201,7 @@ def second_step() -> Answer:
 
 
 def _second_page(form: SecondStepForm, status: int = 200, **values: object) -> Answer:
-    waiting = services.waiting_login(db.session(), flask.session.get(_PENDING, ""))
+    waiting = sessions.waiting_login(db.session(), flask.session.get(_PENDING, ""))
     has = queries.second_factors(db.session(), waiting.user_id)
     return render_template("accounts/second_step.html", form=form, has=has, **values), status
 
@@ -221,7 +222,7 @@ def _try_second_step(form: SecondStepForm) -> int:
     form.validate()
     try:
         with db.transaction() as session:
-            signed = services.finish_login(
+            signed = sessions.finish_login(
                 session,
                 token=flask.session.get(_PENDING, ""),
                 code=form.code.data or "",
@@ -244,7 +245,7 @@ def _try_second_step(form: SecondStepForm) -> int:
 def ask_second_step() -> Answer:
     """Tell the browser what to ask a passkey of the login that waits."""
     with db.transaction() as session:
-        options = services.begin_second_step(session, token=flask.session.get(_PENDING, ""))
+        options = sessions.begin_second_step(session, token=flask.session.get(_PENDING, ""))
     return as_json(options)
 
 
@@ -259,7 +260,7 @@ def _try_login(form: LoginForm) -> int:
         return _REFUSED
     try:
         with db.transaction() as session:
-            signed = services.login(
+            signed = sessions.login(
                 session,
                 email=form.email.data or "",
                 password=form.password.data or "",
@@ -287,7 +288,7 @@ def logout() -> Answer:
     actor, token = current_actor(), flask.session.get("_user_id", "")
     if actor is not None:
         with db.transaction() as session:
-            services.logout(session, actor=actor, token=token)
+            sessions.logout(session, actor=actor, token=token)
     logout_user()
     flask.session.clear()
     flash("Du är utloggad.", "success")

@@ -7,7 +7,7 @@ from app.accounts import notifications, queries
 from app.accounts.domain import Purpose, clean_code
 from app.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
 from app.accounts.services import passkeys, strong
-from app.accounts.services.login import note, revoke_all
+from app.accounts.services.sessions import note, revoke_all
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound

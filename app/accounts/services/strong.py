@@ -30,7 +30,7 @@ from app.accounts.models import LoginAttempt, Person, RecoveryCode, Totp, User
 from app.accounts.services import passkeys
 from app.kernel import clock, db, health, hiding
 from app.kernel.actor import Actor
-from app.kernel.conditions.database import reading
+from app.kernel.conditions import reading
 from app.kernel.errors import DomainError
 from app.kernel.health import Condition, State
 from app.kernel.settings import settings

@@ -5,7 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.accounts.services import confirm_strongly
+from app.accounts.services.strong import confirm_strongly
 from app.annual_report import documents, queries
 from app.annual_report.domain import DocumentEvent, DocumentState, life
 from app.annual_report.domain.life import Signatory, Way

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.association.domain.charter import (
+from app.association.domain import (
     MISSING_WORDS,
     REGULAR_SEATS,
     ROLE_WORDS,

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from app.association.domain.charter import LOGIN_FACTOR_WORDS, SETTING_NAMES, Charter, as_written
+from app.association.domain import LOGIN_FACTOR_WORDS, SETTING_NAMES, Charter, as_written
 
 CALLED = {
     "summons_days": "Kallelse senast",

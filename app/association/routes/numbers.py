@@ -5,8 +5,8 @@ from itertools import groupby
 from flask import request, url_for
 
 from app.association import queries, services
+from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.forms import NextNumbersForm
-from app.association.policies import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.routes.whole import pages
 from app.kernel import clock, counters, db, history
 from app.kernel.authz import acting, requires

@@ -6,8 +6,8 @@ from typing import Any
 from flask import Response, request, url_for
 
 from app.association import domain, queries
+from app.association.domain import MANAGE_ASSOCIATION
 from app.association.forms import PapersForm
-from app.association.policies import MANAGE_ASSOCIATION
 from app.association.routes.whole import pages
 from app.documents import queries as files
 from app.documents import services as documents

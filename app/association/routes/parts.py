@@ -8,10 +8,9 @@ from flask import Response, render_template, request, url_for
 
 from app.accounts import queries as accounts
 from app.association import domain, forms, queries, services
-from app.association.domain import BodyKind
+from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.domain.seats import next_to_fill
 from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
-from app.association.policies import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.routes.whole import pages
 from app.kernel import clock, db
 from app.kernel.actor import Role

@@ -11,9 +11,9 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
 from app.association import domain, forms, queries, services
-from app.association.domain import Charter, PartyType, Shortcoming
+from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, Charter, PartyType
 from app.association.domain.numbers import Numbered
-from app.association.policies import MANAGE_ASSOCIATION, SEE_ASSOCIATION
+from app.association.domain.seats import Shortcoming, ending_soon, organisation_number, shortcomings
 from app.association.queries import PageHead
 from app.config import COMMAND
 from app.kernel import clock, db, history, starting
@@ -83,7 +83,7 @@ def _shortcomings(
     session: Session, seats: Sequence[queries.SeatRow], day: date
 ) -> list[Shortcoming]:
     members = {m.id: (m.name, m.party_type) for m in queries.members(session, day)}
-    return domain.shortcomings(members, seats, queries.charter(session), day)
+    return shortcomings(members, seats, queries.charter(session), day)
 
 
 @pages.route("/forbundet/andra", methods=["GET", "POST"])
@@ -145,7 +145,7 @@ class _Step:
 
 def _check_number(form: forms.SetUpAssociationForm) -> None:
     number = form.organisation_number
-    number.data = domain.organisation_number(number.data or "")
+    number.data = organisation_number(number.data or "")
 
 
 def _check_members(form: forms.SetUpMembersForm) -> None:
@@ -344,7 +344,7 @@ def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]
             due=day,
             rule="mandatperiodens slut",
         )
-        for day, names in domain.ending_soon(seats, today).items()
+        for day, names in ending_soon(seats, today).items()
     ]
     sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
     if lacking := _shortcomings(session, sitting, today):

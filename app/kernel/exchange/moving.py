@@ -10,10 +10,10 @@ from sqlalchemy import Column, PrimaryKeyConstraint, UniqueConstraint, select
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
+from app.kernel import exchange
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import table
-from app.kernel.exchange.table import Field, Format, Inline, Json, Link, Part, Parts, Survey
+from app.kernel.exchange import Field, Format, Inline, Json, Link, Part, Parts, Survey
 from app.kernel.json_files import ImportRefused, Problem, follow, refuse_if_any
 from app.kernel.json_files import read as read_json
 from app.kernel.notation import written
@@ -41,7 +41,7 @@ class Writing:
         self._load(form.parts, [root])
 
     def _load(self, parts: Parts, above: Iterable[Any]) -> None:
-        for part in table.flat(parts):
+        for part in exchange.flat(parts):
             column = getattr(part.model, part.parent)
             owners = {getattr(row, part.through) for row in above}
             keys = part.model.__mapper__.primary_key
@@ -77,13 +77,13 @@ class Writing:
 
     def _value(self, field: Field, value: Any) -> Any:
         if field.link is None or value is None:
-            return table.written_value(value)
+            return exchange.written_value(value)
         return field.link.written(self, value)
 
     def has_column(self, column: Column[Any], value: Any) -> bool:
         """Say whether the file holds a column; one that came later may mean its default."""
         return self._has(
-            str(column), something=table.written_value(value) != table.default_of(column)
+            str(column), something=exchange.written_value(value) != exchange.default_of(column)
         )
 
     def _has(self, name: str, *, something: bool) -> bool:
@@ -173,7 +173,7 @@ def read(
     if isinstance(document, dict):
         _refuse_other(form, document.get("format", form.name))
         _refuse_newer(form, document.setdefault("version", 1))
-    follow(document, table.schema(form))
+    follow(document, exchange.schema(form))
     _complete(form, document)
     refuse_if_any(problem for one in form.lists for problem in one.problems(document))
     survey = Survey(session, document)
@@ -239,7 +239,7 @@ def _complete(form: Format, document: Json) -> None:
         _fill(part.parts, one)  # before the rows below it are looked for
         for field in form.fields(part):
             if field.key not in one and field.name != part.keyed:
-                one[field.key] = table.default_of(field.column)
+                one[field.key] = exchange.default_of(field.column)
 
 
 def _fill(parts: Parts, around: Json) -> None:
@@ -362,7 +362,7 @@ class Reading:
 
     def _value(self, field: Field, given: Any, parent: Any) -> Any:
         if field.link is None or given is None:
-            return table.read_value(field.column, given)
+            return exchange.read_value(field.column, given)
         return field.link.read(self, given, parent)
 
     def _put(self, parts: Parts, given: Json, parent: Any) -> None:

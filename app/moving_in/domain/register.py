@@ -11,7 +11,7 @@ from datetime import date
 from itertools import pairwise
 from typing import Any
 
-from app.association.domain.charter import pattern_as_written
+from app.association.domain import pattern_as_written
 from app.kernel import reading
 from app.kernel.clock import today
 from app.kernel.texts import one_line

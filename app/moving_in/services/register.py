@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.association import services as associations
-from app.association.domain.charter import Charter, pattern_as_kept, pattern_as_written
+from app.association.domain import Charter, pattern_as_kept, pattern_as_written
 from app.followup import queries as followup
 from app.kernel import clock, counters, history
 from app.kernel.actor import Actor

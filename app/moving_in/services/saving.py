@@ -14,7 +14,7 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
-from app.accounts.services.login import actor_of
+from app.accounts.services.sessions import actor_of
 from app.kernel import causes, db, history, storage
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence, sentences

@@ -6,7 +6,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.accounts import services as accounts
+from app.accounts.services.strong import confirm_strongly
 from app.association import queries as association_queries
 from app.association import services as association
 from app.documents import engine
@@ -221,14 +221,14 @@ def answer(
     Raises:
         DomainError: ``per_capsulam.not_asked``, ``per_capsulam.not_a_voter``,
             ``per_capsulam.answered``, ``per_capsulam.no_matter`` on ``matter``; what
-            :func:`accounts.confirm_strongly` raises.
+            :func:`confirm_strongly` raises.
     """
     found = queries.decision(session, decision_id, locked=True)
     voter = _voter(session, found, actor)
     if form is FormAnswer.YES and matter is None:
         raise DomainError("per_capsulam.no_matter", field="matter")
     sha256 = found.frozen_sha256 or ""
-    assurance = accounts.confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
+    assurance = confirm_strongly(session, actor=actor, bound_to=sha256, **strong)
     session.add(
         models.PerCapsulamAnswer(
             decision_id=found.id,

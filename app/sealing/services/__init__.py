@@ -16,7 +16,7 @@ from app.documents import services as documents
 from app.kernel import clock, health, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
-from app.kernel.conditions.network import trouble
+from app.kernel.conditions import trouble
 from app.kernel.errors import DomainError, sentence
 from app.kernel.health import Condition, State
 from app.kernel.hooks import Hook

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.accounts import services as accounts
+from app.accounts.services.strong import confirm_strongly
 from app.documents import queries as files
 from app.documents import services as documents
 from app.documents.kinds import KINDS
@@ -184,10 +184,10 @@ def sign_in_tool(
 ) -> Attestation:
     """Sign a frozen version in the tool after strong login again (rule ATT).
 
-    ``sha256`` is what the page showed, ``strong`` what :func:`accounts.confirm_strongly` asks for.
+    ``sha256`` is what the page showed, ``strong`` what :func:`confirm_strongly` asks for.
 
     Raises:
-        DomainError: what :func:`accounts.confirm_strongly` raises, every ``attest.…``,
+        DomainError: what :func:`confirm_strongly` raises, every ``attest.…``,
             ``signing.sent_to_service``.
         NotFound: when there is no such version.
     """
@@ -196,7 +196,7 @@ def sign_in_tool(
     # Before the code is looked at: a second tab is told of the signature, not of a used code.
     minutes_services.own_signer(actor, version, actor.person_id)
     bytes_ = version.file_version.sha256
-    assurance = accounts.confirm_strongly(session, actor=actor, bound_to=bytes_, **strong)
+    assurance = confirm_strongly(session, actor=actor, bound_to=bytes_, **strong)
     [made] = record(
         session,
         actor=actor,

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 from sqlalchemy.orm import Session
 
-from app.accounts import services
 from app.accounts.models import Person, User
+from app.accounts.services import factors, passkeys
 from app.kernel.actor import Actor, Role
 from tests.conftest import Clock, SignIn
 from tests.factories import people as factory
@@ -52,8 +52,8 @@ def passkey(db_session: Session, actor: Actor) -> Authenticator:
 
 
 def add(session: Session, actor: Actor, passkey: Authenticator, name: str = "Telefonen") -> Any:
-    options = services.begin_registration(session, actor=actor)
-    return services.add_passkey(
+    options = passkeys.begin_registration(session, actor=actor)
+    return factors.add_passkey(
         session,
         actor=actor,
         password=factory.PASSWORD,

@@ -8,8 +8,9 @@ import pytest
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts import queries, services
+from app.accounts import queries
 from app.accounts.models import LoginSession, Person, User
+from app.accounts.services import sessions
 from app.kernel.actor import Actor
 from app.kernel.outbox import OutboxMessage
 from tests.conftest import Clock
@@ -27,11 +28,11 @@ def test_the_login_before_the_present_one_is_known(
 ) -> None:
     user = factory.create_login(db_session, bo)
     form = {"email": user.email, "password": factory.PASSWORD, "address": "", "user_agent": ""}
-    services.login(db_session, **form)
+    sessions.login(db_session, **form)
     assert queries.previous_login(db_session, user.id) is None
     first = clock.move(hours=0)
     clock.move(days=1)
-    services.login(db_session, **form)
+    sessions.login(db_session, **form)
     assert queries.previous_login(db_session, user.id) == first
 
 

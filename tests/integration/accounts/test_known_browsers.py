@@ -7,8 +7,8 @@ from collections.abc import Callable
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts import services
 from app.accounts.models import LoginAttempt, User
+from app.accounts.services import strong
 from tests.factories import people as factory
 from tests.support.html_client import HtmlClient, Page
 
@@ -33,7 +33,7 @@ def test_guesses_from_elsewhere_keep_nobody_out_of_a_browser_that_is_known(
     for _ in range(6):
         new_client().post("/logga-in", data=wrong, environ_base=elsewhere)
 
-    services.confirm_password(db_session, actor=factory.actor_for(asa), password=factory.PASSWORD)
+    strong.confirm_password(db_session, actor=factory.actor_for(asa), password=factory.PASSWORD)
     client.post("/logga-ut")
     assert log_in(client).status_code == 303
     right = wrong | {"password": factory.PASSWORD}

@@ -10,9 +10,9 @@ from flask import Flask
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.accounts import queries, services
+from app.accounts import queries
 from app.accounts.models import LoginAttempt, LoginSession, User
-from app.accounts.services import strong
+from app.accounts.services import sessions, strong
 from app.kernel import clock as kernel_clock
 from app.kernel import db
 from app.kernel.actor import Role
@@ -167,7 +167,7 @@ def test_a_failed_try_is_counted_when_somebody_commits_all_the_same(
 ) -> None:
     actor = factory.actor_for(asa)
     with pytest.raises(DomainError):
-        services.confirm_password(db_session, actor=actor, password="fel lösenord här")
+        strong.confirm_password(db_session, actor=actor, password="fel lösenord här")
     with db.committing(db_session):
         pass
     assert len(db_session.scalars(select(LoginAttempt)).all()) == 1
@@ -221,9 +221,9 @@ def test_logging_out_with_somebody_elses_token_closes_nothing(
 ) -> None:
     other = factory.create_login(db_session, factory.create_person(db_session, "Bo Berg"))
     form = {"password": factory.PASSWORD, "address": "", "user_agent": ""}
-    signed = services.login(db_session, email=asa.email, **form)
-    services.logout(db_session, actor=factory.actor_for(other), token=signed.token)
-    services.logout(db_session, actor=factory.actor_for(asa), token="okänd")
+    signed = sessions.login(db_session, email=asa.email, **form)
+    sessions.logout(db_session, actor=factory.actor_for(other), token=signed.token)
+    sessions.logout(db_session, actor=factory.actor_for(asa), token="okänd")
     assert queries.open_session(db_session, signed.token, now=kernel_clock.now())
 
 
@@ -354,13 +354,13 @@ def test_a_login_in_the_middle_of_writing_never_sends_the_text_elsewhere(
 
 def test_the_password_is_confirmed_before_something_weighty(db_session: Session, asa: User) -> None:
     actor = factory.actor_for(asa)
-    services.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
+    strong.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
     for _ in range(5):
         with pytest.raises(DomainError) as refused, db.committing(db_session):
-            services.confirm_password(db_session, actor=actor, password="fel lösenord här")
+            strong.confirm_password(db_session, actor=actor, password="fel lösenord här")
         assert (refused.value.code, refused.value.field) == ("accounts.wrong_password", "password")
     with pytest.raises(DomainError) as refused:
-        services.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
+        strong.confirm_password(db_session, actor=actor, password=factory.PASSWORD)
     assert refused.value.code == "accounts.too_many_failures"
 
 
@@ -389,5 +389,5 @@ def test_a_database_that_cannot_write_still_lets_people_read(
     def full(*_: object, **__: object) -> None:
         raise OperationalError("UPDATE", {}, Exception("disk full"))
 
-    monkeypatch.setattr(services, "mark_seen", full)
+    monkeypatch.setattr(sessions, "mark_seen", full)
     assert client.get("/mitt-konto").status_code == 200

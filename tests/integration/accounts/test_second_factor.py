@@ -9,10 +9,9 @@ import pytest
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.accounts import services
 from app.accounts.domain import Purpose, code_counter
 from app.accounts.models import User
-from app.accounts.services import strong
+from app.accounts.services import passkeys, strong
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -27,9 +26,7 @@ A, B = "a" * 64, "b" * 64  # of two documents
 
 
 def confirm(session: Session, actor: Actor, **values: str) -> str:
-    return services.confirm_strongly(
-        session, actor=actor, **{"password": factory.PASSWORD, **values}
-    )
+    return strong.confirm_strongly(session, actor=actor, **{"password": factory.PASSWORD, **values})
 
 
 def refused(code: str, call: Callable[[], object]) -> None:
@@ -114,7 +111,7 @@ class TestPasskeys:
         self, session: Session, actor: Actor, passkey: Authenticator, bound_to: str = A
     ) -> str:
         return passkey.get(
-            services.begin_assertion(session, actor=actor, purpose=Purpose.SIGN, bound_to=bound_to)
+            passkeys.begin_assertion(session, actor=actor, purpose=Purpose.SIGN, bound_to=bound_to)
         )
 
     def test_rule_att_an_answer_for_one_document_is_of_no_use_for_another(
@@ -144,7 +141,7 @@ class TestPasskeys:
     def test_an_answer_to_something_else_signs_nothing(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
-        options = services.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE)
+        options = passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE)
         answer = passkey.get(options)
         refused("accounts.passkey_lapsed", lambda: confirm(db_session, actor, assertion=answer))
 
@@ -198,7 +195,7 @@ class TestPasskeys:
     def test_without_a_passkey_nothing_is_asked(self, db_session: Session, actor: Actor) -> None:
         refused(
             "accounts.no_second_factor",
-            lambda: services.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE),
+            lambda: passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE),
         )
 
     def test_a_passkey_needs_a_name_and_is_added_once(
@@ -213,5 +210,5 @@ class TestPasskeys:
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         with pytest.raises(IntegrityError):
-            services.begin_assertion(db_session, actor=actor, purpose=Purpose.SIGN)
+            passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.SIGN)
         db_session.rollback()

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from app.accounts import queries, services
 from app.accounts.domain import Purpose, code_counter
 from app.accounts.models import Passkey, PasskeyChallenge, RecoveryCode, Totp, User
-from app.accounts.services import strong
+from app.accounts.services import factors, passkeys, sessions, strong
 from app.kernel import clock as kernel_clock
 from app.kernel import db
 from app.kernel.actor import Actor, Role
@@ -137,13 +137,13 @@ class TestAddingAnApp:
         found = db_session.scalars(select(Passkey)).one()
         other = factory.create_login(db_session, factory.create_person(db_session, "Bo Berg"))
         with pytest.raises(NotFound):
-            services.own_passkey(db_session, factory.actor_for(other), found.id)
+            factors.own_passkey(db_session, factory.actor_for(other), found.id)
 
     def test_a_code_without_an_app_that_waits_is_not_there(
         self, db_session: Session, actor: Actor
     ) -> None:
         with pytest.raises(NotFound):
-            services.confirm_totp(db_session, actor=actor, code="123456")
+            factors.confirm_totp(db_session, actor=actor, code="123456")
 
 
 class TestLoggingIn:
@@ -209,7 +209,7 @@ class TestLoggingIn:
         assert "Logga in från början igen." in client.get("/logga-in").words
         refused(
             "accounts.pending_lapsed",
-            lambda: services.begin_second_step(db_session, token="okänd"),
+            lambda: sessions.begin_second_step(db_session, token="okänd"),
         )
 
     def test_an_invitation_does_not_go_round_the_second_step(
@@ -339,7 +339,7 @@ class TestTheOffice:
             (nobody.id, "accounts.no_login"),
         ):
             with pytest.raises(DomainError) as error:
-                services.reset_second_factor(
+                factors.reset_second_factor(
                     db_session,
                     actor=factory.actor_for(asa),
                     person_id=person_id,
@@ -351,11 +351,11 @@ class TestTheOffice:
 def test_old_questions_and_waiting_logins_are_tidied_away(
     client: HtmlClient, db_session: Session, actor: Actor, passkey: Authenticator, clock: Clock
 ) -> None:
-    services.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE)
+    passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE)
     log_in(client)
     clock.move(days=91)
     with db.committing(db_session):
-        services.tidy(db_session)
+        sessions.tidy(db_session)
     left = db_session.scalars(select(PasskeyChallenge.purpose)).all()
     assert left == [Purpose.REGISTER]  # what was answered stays
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from sqlalchemy import select
 
 from app.correction.models import Correction
-from app.kernel.exchange import write
+from app.kernel.exchange.moving import write
 from app.minutes import exchange
 from app.minutes.exchange import MEETING
 from tests.factories import at_once, cycle

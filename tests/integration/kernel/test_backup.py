@@ -17,7 +17,7 @@ from sqlalchemy import func, select
 from app import create_app
 from app.documents.models import FileVersion
 from app.kernel import audit, backup, backup_database, db
-from app.kernel.backup_condition import last_backup
+from app.kernel.backup import last_backup
 from app.kernel.backup_database import BackupRefused
 from app.kernel.health import State
 from app.kernel.history import AuditEntry

@@ -10,8 +10,7 @@ from pathlib import Path
 import pytest
 
 from app.documents import services as documents
-from app.kernel import health, schema_state
-from app.kernel.conditions import database, files, time
+from app.kernel import conditions, health, schema
 from app.kernel.health import Condition, State
 from app.kernel.storage import storage
 from tests.support import postgres
@@ -78,7 +77,7 @@ def test_a_part_that_hangs_or_breaks_hides_no_other(db_session, only):
 @pytest.fixture
 def here(only):
     """The parts that ask no other machine."""
-    only(database.database, files.files, files.disk, time.time, schema_state.condition)
+    only(conditions.database, conditions.files, conditions.disk, conditions.time, schema.condition)
 
 
 def test_without_a_database_the_other_parts_are_told_and_nothing_is_made(make_app, here, tmp_path):
@@ -122,7 +121,7 @@ def test_files_of_another_user_are_told_as_closed_and_not_as_lost(app, here):
     folder = app.extensions["settings"].storage_dir
     folder.mkdir(exist_ok=True)
     with app.app_context(), closed(folder):
-        (found,) = files.files()
+        (found,) = conditions.files()
 
     assert found.state is State.STOPPED
     assert found.sentence == f"Programmet får inte läsa i {folder}."

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from app.kernel import worker
-from app.kernel.mail.mailers import mailer_for
+from app.kernel.mail import mailer_for
 from app.kernel.outbox import OutboxMessage, queue_mail
 from tests.support import smtp
 from tests.support.smtp import settings_to

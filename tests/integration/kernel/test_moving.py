@@ -10,7 +10,7 @@ from sqlalchemy.exc import DBAPIError
 from app.documents.models import FileVersion
 from app.kernel import backup, backup_moving, db
 from app.kernel.outbox import queue_mail
-from app.kernel.schema_state import alembic_config
+from app.kernel.schema import alembic_config
 from tests.support import postgres
 from tests.support.installations import empty_app, run, store
 from tests.support.schema_dump import dump

@@ -18,7 +18,7 @@ from app.accounts.models import Person
 from app.config import ROOT
 from app.kernel import db, outbox, worker
 from app.kernel.hooks import Hook
-from app.kernel.mail.mailers import FolderMailer, mailer_for
+from app.kernel.mail import FolderMailer, mailer_for
 from app.kernel.outbox import LEASE, RETRY_AFTER, OutboxMessage, queue_mail
 from app.kernel.storage import storage
 from tests.support import smtp

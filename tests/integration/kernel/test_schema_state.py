@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import text
 
 from app.config import ROOT
-from app.kernel import schema_state
+from app.kernel import schema
 from app.kernel.db import make_engine
 from app.kernel.health import State
 
@@ -43,10 +43,10 @@ def numbered(number: str) -> tuple[str, ...]:
 def test_what_differs_is_named(app, statement: str):
     engine = app.extensions["engine"]
     with engine.connect() as connection:
-        assert schema_state.fault(connection) is None
+        assert schema.fault(connection) is None
         connection.execute(text(statement))
 
-        fault = schema_state.fault(connection)
+        fault = schema.fault(connection)
 
         assert fault is not None
         assert FOREIGN[statement] in fault.sentence
@@ -69,7 +69,7 @@ def test_a_lost_guard_another_list_and_an_open_column_are_named(app):
                 "tabellen member_organisation tillåter andra värden",
             ]
 
-        fault = schema_state.fault(connection)
+        fault = schema.fault(connection)
 
         assert fault is not None
         assert [words for words in wanted if words not in fault.sentence] == []
@@ -113,7 +113,7 @@ def test_nothing_starts_on_a_database_that_is_another(run, changes: list[str], s
 def said(app) -> list[tuple[State, str]]:
     """Return what the condition of the schema says."""
     with app.app_context():
-        return [(found.state, found.sentence) for found in schema_state.condition()]
+        return [(found.state, found.sentence) for found in schema.condition()]
 
 
 def test_the_health_page_tells_of_a_database_that_is_behind_or_ahead(make_app):

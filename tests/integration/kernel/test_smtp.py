@@ -10,7 +10,7 @@ from sqlalchemy import event, select
 from sqlalchemy.exc import OperationalError
 
 from app.kernel import db, worker
-from app.kernel.mail.mailers import mailer_for
+from app.kernel.mail import mailer_for
 from app.kernel.mail.smtp import Patience, SmtpMailer
 from app.kernel.outbox import RETRY_AFTER, OutboxMessage, queue_mail
 from tests.support import smtp

@@ -4,19 +4,18 @@ from __future__ import annotations
 
 import pytest
 
-from app.kernel import health_reports, worker
-from app.kernel.conditions import worker as condition
+from app.kernel import signs, worker
 from app.kernel.health import State
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
-from app.kernel.mail.mailers import mailer_for
+from app.kernel.mail import mailer_for
 
 
 @pytest.fixture
 def work(app, db_session, monkeypatch):
     """Let the worker do one round of nothing but living."""
     rounds = Hook("worker.now_and_then")
-    rounds.subscribe(condition.live)
+    rounds.subscribe(signs.live)
     monkeypatch.setattr(worker, "now_and_then", rounds)
     monkeypatch.setattr(worker, "long_work", Hook("worker.long_work"))
 
@@ -42,19 +41,19 @@ def test_a_worker_that_falls_silent_is_told_by_the_health_page(client, work, clo
 
 
 def test_a_worker_that_nobody_started_is_told_once_there_is_work(db_session, clock):
-    assert condition.condition_of(db_session, None).state is State.RIGHT
+    assert signs.condition_of(db_session, None).state is State.RIGHT
 
     about = {"subject_type": "x", "subject_id": 1, "details": {}, "user_id": None}
     done = {"actor_name": "Maj", "action": "x.done", "sentence": "gjorde något"}
     db_session.add(AuditEntry(at=clock.move(), **about, **done))
     clock.move(minutes=6)
-    line = condition.condition_of(db_session, None)
+    line = signs.condition_of(db_session, None)
     assert line.state is State.STOPPED
     assert "har aldrig varit igång" in line.sentence
 
 
 def test_one_looks_soon_again_while_something_stands_still():
-    assert [health_reports.pause(rounds) for rounds in range(7)] == [15, 1, 2, 4, 8, 15, 15]
+    assert [signs.pause(rounds) for rounds in range(7)] == [15, 1, 2, 4, 8, 15, 15]
 
 
 def test_costly_work_is_left_out_of_the_rounds_between(db_session):

@@ -8,8 +8,8 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DatabaseError
 
-from app.accounts import services as accounts
 from app.accounts.domain import Purpose
+from app.accounts.services import factors, passkeys
 from app.association.models import Setting
 from app.documents import services as documents
 from app.kernel import audit
@@ -197,16 +197,16 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
     user = world.board_users[0]
     actor = actor_for(user)
     key = Authenticator("http://127.0.0.1:8000", "127.0.0.1")
-    accounts.add_passkey(
+    factors.add_passkey(
         db_session,
         actor=actor,
         password=PASSWORD,
         name="Telefonen",
-        credential=key.create(accounts.begin_registration(db_session, actor=actor)),
+        credential=key.create(passkeys.begin_registration(db_session, actor=actor)),
     )
     other = draft(heading="En annan fråga")
     asking.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
-    options = accounts.begin_assertion(
+    options = passkeys.begin_assertion(
         db_session, actor=actor, purpose=Purpose.SIGN, bound_to=asked.frozen_sha256
     )
     assertion = key.get(options)

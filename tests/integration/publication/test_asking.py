@@ -10,7 +10,7 @@ from app.association.models import Setting
 from app.kernel import clock as kernel_clock
 from app.kernel import history, pace, worker
 from app.kernel.hooks import tasks
-from app.kernel.mail.mailers import FolderMailer
+from app.kernel.mail import FolderMailer
 from app.kernel.outbox import messages_about
 from app.meetings.domain import MeetingState
 from app.publication import queries, services

@@ -10,7 +10,7 @@ from sqlalchemy.exc import DBAPIError
 from app.kernel import clock as kernel_clock
 from app.kernel import worker
 from app.kernel.hooks import tasks
-from app.kernel.mail.mailers import FolderMailer
+from app.kernel.mail import FolderMailer
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
 from app.publication import queries, services

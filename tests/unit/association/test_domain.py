@@ -13,16 +13,18 @@ from app.association.domain import (
     SETTINGS,
     Charter,
     PartyType,
-    SeatFacts,
     as_kept,
     as_written,
     check_charter,
-    check_seat,
     differing,
+    term_end,
+)
+from app.association.domain.seats import (
+    SeatFacts,
+    check_seat,
     ending_soon,
     organisation_number,
     shortcomings,
-    term_end,
 )
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
@@ -152,7 +154,7 @@ def test_a_seat_that_ends_before_it_starts_is_refused_beside_its_last_day() -> N
 
 
 def sentence_of(error: DomainError) -> str:
-    from app.association.domain import SENTENCES
+    from app.association.domain.seats import SENTENCES
 
     return SENTENCES[error.code].format_map(error.details)
 

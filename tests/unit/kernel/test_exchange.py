@@ -9,7 +9,8 @@ import pytest
 from sqlalchemy import ForeignKey, UniqueConstraint, create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
-from app.kernel.exchange import Format, Left, Part, Reading, read, schema, write
+from app.kernel.exchange import Format, Left, Part, schema
+from app.kernel.exchange.moving import Reading, read, write
 from app.kernel.json_files import ImportRefused
 
 

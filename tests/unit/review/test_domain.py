@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from app.association.domain.charter import Charter
+from app.association.domain import Charter
 from app.documents.engine import prose
 from app.kernel.words import listed
 from app.minutes.domain.freezing import attestation_dates
