@@ -2,11 +2,10 @@
 
 from flask import Flask
 
-from app.annual_report import notifications, queries, routes
-from app.annual_report.domain.sentences import SENTENCES
-from app.annual_report.policies import READ_DOCUMENT
-from app.annual_report.routes import panels
-from app.annual_report.services import adopting, auditing, drafts, signing
+from app.annual_report import notifications, queries, routes, services
+from app.annual_report.domain import READ_DOCUMENT, SENTENCES
+from app.annual_report.routes import deciding, writing  # their views join the blueprint
+from app.annual_report.services import adopting, sending, signing
 from app.budget.services.consulting import plan_papers
 from app.kernel import audit, errors, menu, worker
 from app.kernel.hooks import tasks
@@ -26,16 +25,16 @@ def init_app(app: Flask) -> None:
     registry.matter_lost.subscribe(adopting.lost)
     registry.matter_moved.subscribe(adopting.moved)
     registry.returns_itself.subscribe(adopting.returns_itself)
-    registry.case_panels.subscribe(panels.case_panel)
-    plan_papers.subscribe(drafts.plan_for_members)
+    registry.case_panels.subscribe(routes.case_panel)
+    plan_papers.subscribe(services.plan_for_members)
     signed_tables.subscribe(queries.signed_tables)
     frozen_tables.subscribe(queries.frozen_tables)
     audit.verifications.subscribe(signing.verify)
-    tasks.subscribe(panels.tasks)
-    may_read_pdf.subscribe(panels.may_read_pdf)
+    tasks.subscribe(routes.tasks)
+    may_read_pdf.subscribe(routes.may_read_pdf)
     awaited.subscribe(notifications.awaited)
     worker.now_and_then.subscribe(worker.seldom(signing.finish_after_ended_terms))
-    worker.now_and_then.subscribe(worker.seldom(auditing.close_answered))
+    worker.now_and_then.subscribe(worker.seldom(sending.close_answered))
     menu.add_place(
         app,
         "Året",

@@ -5,9 +5,9 @@ from dataclasses import replace
 from datetime import date
 
 from app.accounts.domain import assurance_words
-from app.annual_report.domain import life
+from app.annual_report import domain
+from app.annual_report.domain import KIND_WORDS, Kind, Signatory, Way
 from app.annual_report.domain.composing import Draft
-from app.annual_report.domain.life import KIND_WORDS, Kind, Signatory, Way
 from app.annual_report.models import YearDocument, YearSignature
 from app.figures.domain.exhibits import Paper, Signer
 from app.kernel.words import capfirst
@@ -51,7 +51,7 @@ def _period(found: YearDocument, draft: Draft) -> str:
 
 def final(found: YearDocument, frozen: Paper, adopted_on: date, sha256: str) -> Paper:
     """Return the frozen paper with the decision, and with how each one signed."""
-    where = life.decided_in(found.paragraph_label, adopted_on)
+    where = domain.decided_in(found.paragraph_label, adopted_on)
     state = _stating(f"Fastställd av styrelsen, {where}", found)
     signing = (
         "Styrelsens ledamöter har skrivit under årsredovisningen så som den fastställdes.\n"

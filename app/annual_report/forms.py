@@ -8,7 +8,8 @@ from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMu
 from wtforms.validators import InputRequired, Optional, ValidationError
 from wtforms.widgets import CheckboxInput, ListWidget
 
-from app.annual_report.services import Answer, Recipient, Upload
+from app.annual_report.services import Upload
+from app.annual_report.services.sending import Answer, Recipient
 from app.documents.domain import ACCEPT
 from app.kernel import forms
 from app.kernel.forms import Day, EmailAddress, Form, LongText, StrongForm, Text, chosen_id

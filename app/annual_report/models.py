@@ -8,8 +8,8 @@ from typing import cast
 from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
-from app.annual_report.domain import life
-from app.annual_report.domain.life import DocumentState, Kind, Way
+from app.annual_report import domain
+from app.annual_report.domain import DocumentState, Kind, Way
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, stay_once_set
 from app.kernel.db import Base, in_enum
@@ -86,12 +86,12 @@ class YearDocument(Base):
     @property
     def title(self) -> str:
         """Return "Årsredovisning 2024"."""
-        return life.title(self.kind, self.year)
+        return domain.title(self.kind, self.year)
 
     @property
     def path(self) -> str:
         """Return the address of its page."""
-        return life.path(self.kind, self.year)
+        return domain.path(self.kind, self.year)
 
 
 class YearSection(Base):

@@ -7,9 +7,8 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
-from app.annual_report import queries
-from app.annual_report.domain import life
-from app.annual_report.domain.life import DocumentState, Kind, Signatory
+from app.annual_report import domain, queries
+from app.annual_report.domain import DocumentState, Kind, Signatory
 from app.annual_report.models import YearDocument, YearSending
 from app.association.queries import get_association, seats_at
 from app.association.services import name_of
@@ -56,8 +55,8 @@ def covering(
     parts = [
         "Hej",
         (
-            f"Här kommer {life.THE_KIND[found.kind]} för {found.year} från {association}. "
-            f"Styrelsen fastställde den i {life.decided_in(found.paragraph_label, adopted_on)}."
+            f"Här kommer {domain.THE_KIND[found.kind]} för {found.year} från {association}. "
+            f"Styrelsen fastställde den i {domain.decided_in(found.paragraph_label, adopted_on)}."
         ),
         found.replaces and f"Den är rättad och ersätter den som fastställdes i {found.replaces}.",
         _asked(session, found, member_id),
@@ -103,7 +102,7 @@ def withdrawn(old: YearDocument, why: str) -> Letter:
         [(one.name, one.address) for one in old.sendings],
         f"{old.title} rättas",
         f"{why}\n\nDen rättade versionen skickas när styrelsen har fastställt den.{wait}",
-        f"ni har fått {life.THE_KIND[old.kind]}",
+        f"ni har fått {domain.THE_KIND[old.kind]}",
     )
 
 

@@ -7,9 +7,9 @@ from datetime import date
 from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
-from app.annual_report.domain import life
+from app.annual_report import domain
+from app.annual_report.domain import REGULARS, DocumentState, Kind, Signatory, Way
 from app.annual_report.domain.journey import Standing
-from app.annual_report.domain.life import REGULARS, DocumentState, Kind, Signatory, Way
 from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
 from app.association.models import MemberOrganisation
@@ -112,7 +112,7 @@ def awaited(session: Session, found: YearDocument) -> list[Signatory]:
     """Return who has yet to sign; nobody but for an adopted årsredovisning (rule F22)."""
     if found.kind is not Kind.ANNUAL or found.adopted_on is None or found.signed_on:
         return []
-    return life.awaited(
+    return domain.awaited(
         regulars(session, found.adopted_on),
         regulars(session, clock.today()),
         {one.person_id for one in found.signatures},
@@ -263,7 +263,7 @@ def signed_tables(session: Session, year: int) -> tuple[Table, ...]:
 def frozen_tables(session: Session, kind: Kind, year: int) -> Frozen | None:
     """Return the tables that a document was frozen with, while they should be today's."""
     found = find(session, kind, year)
-    if found is None or not life.follows_books(kind, found.state):
+    if found is None or not domain.follows_books(kind, found.state):
         return None
     return Frozen(found.title, found.path, tuple(tables_in(frozen_paper(found).chapters)))
 

@@ -2,8 +2,8 @@
 
 from flask import Flask
 
-from app.books import cli, domain, policies
-from app.books.routes import files, pages, typed, years
+from app.books import cli, domain
+from app.books.routes import pages
 from app.kernel import errors, menu
 
 
@@ -18,7 +18,7 @@ def init_app(app: Flask) -> None:
         "Bokföring",
         "books.index",
         order=39,
-        needed=policies.SEE_BOOKS,
+        needed=domain.SEE_BOOKS,
         lists=("books.bring",),
         covers=("books.",),
     )

@@ -4,8 +4,8 @@ from flask import Flask
 
 from app.applications.queries.frame import budgeted
 from app.books.services import line_users, planned_initiatives
-from app.budget import domain, policies, queries
-from app.budget.routes import consulting, contributions, outlook, versions
+from app.budget import domain, queries, routes
+from app.budget.routes import consulting, contributions, versions
 from app.budget.services import adopting
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
@@ -21,7 +21,7 @@ _PLACES = (
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    for part in (outlook, versions, contributions, consulting):
+    for part in (routes, versions, contributions, consulting):
         app.register_blueprint(part.pages)
     budgeted.subscribe(queries.adopted_words)
     decision_recorded.subscribe(adopting.follow_decision)
@@ -36,7 +36,7 @@ def init_app(app: Flask) -> None:
             label,
             f"{name}.index",
             order=order,
-            needed=policies.SEE_BUDGET,
+            needed=domain.SEE_BUDGET,
             lists=(f"{name}.year",),
             covers=(f"{name}.", *more),
         )

@@ -13,8 +13,9 @@ from app.books import queries as books
 from app.books import services as bookkeeping
 from app.books.domain import Chart
 from app.budget import queries as budgets
+from app.budget import services
 from app.budget.domain.plan import Item
-from app.budget.services import adopting, drafting
+from app.budget.services import adopting
 from app.economy import queries as economy
 from app.economy.services import adjusting
 from app.followup import services as followup
@@ -71,10 +72,10 @@ def adopt_budget(session: Session, actor: Actor, year: int, found: list[Initiati
         row = budgets.budget_year(session, year)
         return row.version_id if row else 0
 
-    row = drafting.begin(session, actor=actor, year=year)
+    row = services.begin(session, actor=actor, year=year)
     amounts = {Item("individual", one.name, one.id): (_GRANT * 100, 0, 0) for one in found}
     amounts[Item("state")] = (_FEES * 100, 0, 0)
-    drafting.write(session, actor=actor, row=row, version=version(), amounts=amounts)
+    services.write(session, actor=actor, row=row, version=version(), amounts=amounts)
     day = date(year - 1, 11, 25)
     adopting.enter_decision(
         session, actor=actor, row=row, version=version(), day=day, reference="§ 39"

@@ -4,8 +4,8 @@ from flask import Flask
 
 from app.applications.queries.frame import back_already
 from app.applications.services.agreeing import agreement_signed, left_behind
-from app.economy import domain, notifications, policies, queries
-from app.economy.routes import accounts, panels, paying, requesting
+from app.economy import domain, notifications, queries, routes
+from app.economy.routes import accounts, paying, requesting
 from app.economy.services import adjusting
 from app.followup.queries import committed, moved, released
 from app.followup.services import initiative_panels
@@ -24,19 +24,19 @@ def init_app(app: Flask) -> None:
     released.subscribe(queries.released)
     moved.subscribe(queries.moved)
     back_already.subscribe(queries.back_already)
-    left_behind.subscribe(panels.former_requests)
+    left_behind.subscribe(routes.former_requests)
     decision_recorded.subscribe(adjusting.follow_decision)
     agreement_signed.subscribe(adjusting.follow_agreement)
     awaited.subscribe(notifications.awaited)
-    tasks.subscribe(panels.tasks)
-    initiative_panels.subscribe(panels.initiative_panel)
-    case_panels.subscribe(panels.case_panel)
+    tasks.subscribe(routes.tasks)
+    initiative_panels.subscribe(routes.initiative_panel)
+    case_panels.subscribe(routes.case_panel)
     menu.add_place(
         app,
         "Ekonomi",
         "Utbetalningar",
         "payments.index",
         order=40,
-        needed=policies.FOLLOW_PAYMENTS,
+        needed=domain.FOLLOW_PAYMENTS,
         covers=("payments.", "requisitions.", "money."),
     )

@@ -14,8 +14,7 @@ from app.documents import services as documents
 from app.documents.engine import Properties
 from app.documents.kinds import RAPPORT
 from app.figures import queries
-from app.figures.documents import word
-from app.figures.documents.workbook import workbook
+from app.figures.documents import Block, context, workbook
 from app.figures.domain import UNKNOWN, Choice, Count
 from app.figures.domain.exhibits import Paper, Table
 from app.figures.domain.goals import Outcome
@@ -115,6 +114,6 @@ def keep_as_word(
     )
 
 
-def _for_word(session: Session, paper: Paper) -> tuple[word.Block, Properties]:
-    data = word.context(paper, association.get_association(session), "Styrelsen")
+def _for_word(session: Session, paper: Paper) -> tuple[Block, Properties]:
+    data = context(paper, association.get_association(session), "Styrelsen")
     return data, RAPPORT.properties(data, datetime.combine(paper.day, time(12), UTC))

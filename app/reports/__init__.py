@@ -7,9 +7,8 @@ from app.followup.services import initiative_panels, public_panels, reports_begu
 from app.kernel import errors, menu
 from app.kernel.hooks import tasks
 from app.reminders.services import awaited
-from app.reports import domain, queries, routes
+from app.reports import domain, notifications, queries, routes
 from app.reports.routes import panels, results
-from app.reports.services import reminding
 
 
 def init_app(app: Flask) -> None:
@@ -17,7 +16,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.register_blueprint(results.pages)
-    awaited.subscribe(reminding.awaited)
+    awaited.subscribe(notifications.awaited)
     reported.subscribe(queries.used_so_far)
     reports_begun.subscribe(queries.begun)
     tasks.subscribe(panels.tasks)

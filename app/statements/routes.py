@@ -11,7 +11,7 @@ from app.kernel.errors import NotFound
 from app.kernel.spreadsheets import XLSX
 from app.kernel.web import Answer, download
 from app.statements import queries
-from app.statements.domain import HEADINGS, SEE_STATEMENTS, Kind, Statements, behind
+from app.statements.domain import HEADINGS, SEE_STATEMENTS, Kind, Statements, operations
 
 pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
 
@@ -39,7 +39,7 @@ def year(year: int) -> Answer:
 def accounts(year: int, key: str) -> Answer:
     """Show the accounts behind an amount that no page of the books has; ``till`` picks a book."""
     books = queries.ending_on(db.session(), known_year(year), request.args.get("till", ""))
-    found = behind.accounts(db.required(books), db.required(behind.AMOUNTS.get(key)))
+    found = operations.accounts(db.required(books), db.required(operations.AMOUNTS.get(key)))
     return render_template("statements/behind.html", year=year, accounts=found)
 
 

@@ -3,14 +3,15 @@
 from flask import Flask
 
 from app.kernel import errors, menu
+from app.year import routes
 from app.year.domain import SEE_YEAR
 from app.year.domain.exports import SENTENCES
-from app.year.routes import audit, exports, workspace
+from app.year.routes import audit, exports
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    app.register_blueprint(workspace.pages)
+    app.register_blueprint(routes.pages)
     app.register_blueprint(audit.pages)
     app.register_blueprint(exports.pages)
     errors.add_sentences(SENTENCES)

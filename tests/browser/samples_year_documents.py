@@ -8,7 +8,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.annual_report import queries
-from app.annual_report.domain.life import KIND_PATHS
+from app.annual_report.domain import KIND_PATHS
 from app.annual_report.models import YearDocument
 
 Values = dict[str, Any]

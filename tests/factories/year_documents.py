@@ -7,9 +7,10 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.annual_report import queries, services
-from app.annual_report.domain import Kind, life, outline
+from app.annual_report import domain, queries, services
+from app.annual_report.domain import Kind, outline
 from app.annual_report.models import YearDocument
+from app.annual_report.services import adopting, signing, writing
 from app.books import queries as book_queries
 from app.books import services as books
 from app.books.domain import Chart
@@ -53,14 +54,14 @@ def write(session: Session, world: World, found: YearDocument, key: str, text: s
     """Write the section with a key."""
     one = next(one for one in found.sections if one.key == key)
     at = {"document_id": found.id, "section_id": one.id, "version": one.version_id}
-    services.write(session, actor=office(world), **at, heading=one.heading, text=text)
+    writing.write(session, actor=office(world), **at, heading=one.heading, text=text)
 
 
 def written(
     session: Session, world: World, kind: Kind = Kind.ANNUAL, year: int = 2016
 ) -> YearDocument:
     """Begin a document and write the sections that it must have."""
-    found = services.begin(session, actor=office(world), kind=kind, year=year)
+    found = writing.begin(session, actor=office(world), kind=kind, year=year)
     for one in outline.OUTLINES[kind]:
         if one.required:
             write(session, world, found, one.key, f"Om {one.heading.lower()} {{{{ar}}}}.")
@@ -72,14 +73,14 @@ def frozen(session: Session, world: World) -> YearDocument:
     book(session, world)
     found = written(session, world)
     write(session, world, found, "events", "Resultatet blev {{resultat}}.")
-    services.freeze(session, actor=office(world), document_id=found.id)
+    adopting.freeze(session, actor=office(world), document_id=found.id)
     return found
 
 
 def place(session: Session, world: World, found: YearDocument) -> None:
     """Put a proposal on the agenda of a meeting of today."""
     meeting = meetings.create_meeting(session, world, held_on=clock.today())
-    services.place(session, actor=office(world), document_id=found.id, meeting_id=meeting.id)
+    adopting.place(session, actor=office(world), document_id=found.id, meeting_id=meeting.id)
 
 
 def decide(session: Session, found: YearDocument, clauses: Sequence[str] = (), **other) -> None:
@@ -89,7 +90,7 @@ def decide(session: Session, found: YearDocument, clauses: Sequence[str] = (), *
         session,
         actor=None,
         case_id=found.case_id,
-        clauses=clauses or life.proposal(found.kind, found.year),
+        clauses=clauses or domain.proposal(found.kind, found.year),
         **came | other,
     )
 
@@ -106,7 +107,7 @@ def on_paper(session: Session, world: World, found: YearDocument, part: slice) -
     """Let some of those who are awaited sign on paper."""
     who = [one.person_id for one in queries.awaited(session, found)[part]]
     at = {"actor": office(world), "document_id": found.id}
-    services.sign_on_paper(session, **at, person_ids=who, day=clock.today(), scan=SCAN)
+    signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), scan=SCAN)
 
 
 def signed(session: Session, world: World) -> YearDocument:

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import Enum
 
-from app.annual_report.domain.life import DocumentState, Kind
+from app.annual_report.domain import DocumentState, Kind
 from app.kernel.words import counted, day_words, listed
 
 

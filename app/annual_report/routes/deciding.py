@@ -1,18 +1,28 @@
-"""From a draft to a signed document: freezing, the agenda, the §, the signatures."""
+"""A document's way from draft to ansvarsfrihet: frozen, adopted, signed, sent and audited."""
 
 from flask import render_template, request
 
 from app.accounts import queries as accounts
-from app.annual_report import forms, queries, services
-from app.annual_report.domain import DocumentState
+from app.annual_report import forms, queries, routes, services
+from app.annual_report.domain import (
+    HAND_IN_AUDIT,
+    READ_DOCUMENT,
+    SIGN_DOCUMENT,
+    WRITE_DOCUMENT,
+    DocumentState,
+    Kind,
+)
 from app.annual_report.models import YearDocument
-from app.annual_report.policies import SIGN_DOCUMENT, WRITE_DOCUMENT
-from app.annual_report.routes.loading import BOTH, ONE, done, load, only_in, pages
-from app.annual_report.routes.workspace import flaw_lines
+from app.annual_report.routes import BOTH, ONE, done, flaw_lines, load, only_in, pages
+from app.annual_report.services import adopting, sending, signing, writing
 from app.annual_report.services.adopting import meetings_ahead
+from app.annual_report.services.sending import Recipient
+from app.budget import queries as budget
 from app.kernel import db, ui, web
-from app.kernel.authz import acting, requires
+from app.kernel.authz import PUBLIC, acting, requires
+from app.kernel.errors import NotFound
 from app.kernel.web import Answer
+from app.kernel.words import counted
 from app.release import queries as release
 
 _RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett mejl om det."
@@ -28,7 +38,7 @@ def freeze(year: int, name: str) -> Answer:
     """Show what is left to do, and freeze the document."""
     found, form = _in(year, name, DocumentState.DRAFTING), forms.FreezeForm()
     if form.validate_on_submit() and form.does(
-        services.freeze,
+        adopting.freeze,
         actor=acting(),
         document_id=found.id,
         release_reason=form.release_reason.data or "",
@@ -54,7 +64,7 @@ def reopen(year: int, name: str) -> Answer:
     if request.method != "POST":
         return render_template("annual_report/reopen.html", found=found)
     with db.transaction() as session:
-        services.reopen(session, actor=acting(), document_id=found.id)
+        adopting.reopen(session, actor=acting(), document_id=found.id)
     return done("Dokumentet är upplåst och följer dagens siffror igen.", found)
 
 
@@ -66,7 +76,7 @@ def place(year: int, name: str) -> Answer:
     form = forms.PlaceForm(data={"meeting_id": ahead[0].meeting_id if ahead else None})
     form.meeting_id.choices = {str(one.meeting_id): ui.swedish_date(one.held_on) for one in ahead}
     if form.validate_on_submit() and form.does(
-        services.place, actor=acting(), document_id=found.id, meeting_id=form.meeting_id.data
+        adopting.place, actor=acting(), document_id=found.id, meeting_id=form.meeting_id.data
     ):
         return done(f"Ärendet står på dagordningen den {ui.long_date(found.meeting_on)}.", found)
     told = "Kallelsen är skickad. Ledamöterna ser ärendet när du skickar en ny."
@@ -84,7 +94,7 @@ def decision(year: int, name: str) -> Answer:
         return web.see_other("annual_report.document", year=year, name=name)
     adopts = form.adopts.data == "yes"
     if form.validate_on_submit() and form.does(
-        services.state_decision, actor=acting(), document_id=found.id, adopts=adopts
+        adopting.state_decision, actor=acting(), document_id=found.id, adopts=adopts
     ):
         return done("Dokumentet är fastställt." if adopts else "Dokumentet är upplåst.", found)
     return form.rendered("annual_report/decision.html", found=found, came=came)
@@ -105,7 +115,7 @@ def sign(year: int, name: str) -> Answer:
         return web.see_other("annual_report.document", year=year, name=name)
     form = forms.SignForm(data={"sha256": db.required(found.frozen).sha256})
     if form.validate_on_submit() and form.does(
-        services.sign,
+        signing.sign,
         actor=actor,
         document_id=found.id,
         sha256=form.sha256.data or "",
@@ -133,7 +143,7 @@ def on_paper(year: int, name: str) -> Answer:
     found, form = _in(year, name, DocumentState.ADOPTED), forms.PaperForm()
     form.person_ids.choices = _names(found)
     if form.validate_on_submit() and form.does(
-        services.sign_on_paper,
+        signing.sign_on_paper,
         actor=acting(),
         document_id=found.id,
         person_ids=form.person_ids.data or (),
@@ -151,7 +161,7 @@ def excuse(year: int, name: str) -> Answer:
     found, form = _in(year, name, DocumentState.ADOPTED), forms.ExcuseForm()
     form.person_id.choices = _names(found)
     if form.validate_on_submit() and form.does(
-        services.excuse,
+        signing.excuse,
         actor=acting(),
         document_id=found.id,
         person_id=form.person_id.data,
@@ -167,7 +177,7 @@ def take_back(year: int, name: str, signature_id: int) -> Answer:
     """Take back what the office has noted about a signature."""
     found = load(year, name, WRITE_DOCUMENT)
     with db.transaction() as session:
-        services.take_back(session, actor=acting(), document_id=found.id, signature_id=signature_id)
+        signing.take_back(session, actor=acting(), document_id=found.id, signature_id=signature_id)
     return done("Anteckningen är borttagen, och underskriften väntas igen.", found)
 
 
@@ -178,10 +188,136 @@ def correct(year: int, name: str) -> Answer:
     decided = DocumentState.ADOPTED, DocumentState.SIGNED, DocumentState.AUDITED
     found, form = only_in(load(year, name, WRITE_DOCUMENT), *decided), forms.CorrectionForm()
     if form.validate_on_submit() and form.does(
-        services.begin_correction,
+        writing.begin_correction,
         actor=acting(),
         document_id=found.id,
         reason=form.reason.data or "",
     ):
         return done("En rättad version är påbörjad.", found)
     return form.rendered("annual_report/correct.html", found=found)
+
+
+_AUDITED = (DocumentState.AUDITED, DocumentState.CLOSED)
+
+
+def _send_form(found: YearDocument) -> forms.SendForm:
+    """Offer members and auditors; those who have not got these very papers are ticked."""
+    session = db.session()
+    addresses = budget.addresses(session) | queries.last_addresses(session)
+    members = {
+        f"m{one.member_id}": Recipient(one.name, addresses.get(one.member_id, ""), one.member_id)
+        for one in queries.discharges(session, found.year)
+    }
+    auditors = {
+        f"r{one.person_id}": Recipient(f"{one.name}, revisor", one.email)
+        for one in queries.auditors(session)
+    }
+    have = {one.name for one in found.sendings if one.audit_id == found.audit_id}
+    usual = members if found.audit_id or found.kind is Kind.PLAN else members | auditors
+    ticked = [key for key, one in usual.items() if one.name not in have]
+    return forms.send_form(members | auditors, ticked)
+
+
+@pages.route(f"{ONE}/skicka", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def send(year: int, name: str) -> Answer:
+    """Mail the document to members and auditors."""
+    found = load(year, name, WRITE_DOCUMENT)
+    if found.final_id is None:
+        return web.see_other("annual_report.document", year=year, name=name)
+    form = _send_form(found)
+    if form.validate_on_submit():
+        letters = form.makes(
+            sending.send,
+            actor=acting(),
+            document_id=found.id,
+            recipients=form.recipients(),
+            message=form.message.data or "",
+        )
+        if letters:
+            return done(f"{counted(letters, 'Ett brev', 'brev')} skickas nu.", found)
+        if letters == 0:
+            return done("Mottagarna har redan fått samma handlingar i dag.", found)
+    file = queries.best_file(db.session(), found)
+    changed = services.changed_since(db.session(), found)
+    return form.rendered("annual_report/send.html", found=found, file=file, changed=changed)
+
+
+@pages.route(f"{ONE}/revisionsberattelse", methods=BOTH)
+@requires(HAND_IN_AUDIT)
+def audit(year: int, name: str) -> Answer:
+    """Hand in the revisionsberättelse."""
+    found = only_in(load(year, name, HAND_IN_AUDIT), DocumentState.SIGNED, *_AUDITED)
+    form = forms.AuditForm()
+    if form.validate_on_submit() and form.does(
+        sending.take_audit,
+        actor=acting(),
+        document_id=found.id,
+        day=form.day.data,
+        file=forms.upload(form.file),
+    ):
+        return done("Revisionsberättelsen är lämnad och registrerad.", found)
+    return form.rendered("annual_report/audit.html", found=found)
+
+
+@pages.get(f"{ONE}/ansvarsfrihet")
+@requires(READ_DOCUMENT)
+def discharges(year: int, name: str) -> Answer:
+    """Show each member's decision on ansvarsfrihet."""
+    found = only_in(load(year, name, READ_DOCUMENT), *_AUDITED)
+    return render_template(
+        "annual_report/discharges.html",
+        found=found,
+        answers=queries.members_answers(db.session(), found),
+        may_write=acting().may(WRITE_DOCUMENT),
+    )
+
+
+@pages.route(f"{ONE}/ansvarsfrihet/<int:member_id>", methods=BOTH)
+@requires(WRITE_DOCUMENT)
+def discharge(year: int, name: str, member_id: int) -> Answer:
+    """Note, correct or take back one member's decision."""
+    found = only_in(load(year, name, WRITE_DOCUMENT), *_AUDITED)
+    rows = queries.discharges(db.session(), year)
+    row = db.required(next((one for one in rows if one.member_id == member_id), None))
+    granted = {True: "yes", False: "no", None: None}[row.granted]
+    form = forms.DischargeForm(
+        data={"granted": granted, "day": row.decided_on, "remark": row.remark}
+    )
+    at = {"document_id": found.id, "member_id": member_id}
+    if request.form.get("do") == "remove":
+        with db.transaction() as session:
+            sending.remove_discharge(session, actor=acting(), **at)
+        return done(f"Beslutet från {row.name} är borttaget.", found, "discharges")
+    if form.validate_on_submit() and form.does(
+        sending.note_discharge, actor=acting(), answer=form.answer(), **at
+    ):
+        return done(f"Beslutet från {row.name} är infört.", found, "discharges")
+    return form.rendered("annual_report/discharge.html", found=found, row=row)
+
+
+@pages.post(f"{ONE}/publicera")
+@requires(WRITE_DOCUMENT)
+def publish(year: int, name: str) -> Answer:
+    """Put the document on the web, or take it off."""
+    found, shown = load(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes"
+    with db.transaction() as session:
+        sending.publish(session, actor=acting(), document_id=found.id, public=shown)
+    return done("Dokumentet är publicerat." if shown else "Dokumentet visas inte längre.", found)
+
+
+@pages.get("/arsredovisningar")
+@requires(PUBLIC)
+def public() -> Answer:
+    """List what the association has published."""
+    return render_template("annual_report/public.html", published=queries.published(db.session()))
+
+
+@pages.get(f"/arsredovisningar/{routes.YEAR}/{routes.NAME}")
+@requires(PUBLIC)
+def public_file(year: int, name: str) -> Answer:
+    """Give a published document, as the sealed PDF once there is one."""
+    found = queries.find(db.session(), routes.kind_of(name), year)
+    if found is None or found.published_on is None:
+        raise NotFound
+    return web.download_stored(queries.best_file(db.session(), found))

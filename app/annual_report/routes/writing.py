@@ -3,12 +3,11 @@
 from flask import jsonify, render_template, request
 
 from app.annual_report import forms, queries, services
-from app.annual_report.domain import DocumentState, outline
+from app.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
 from app.annual_report.domain.composing import Draft, Written
 from app.annual_report.models import YearDocument
-from app.annual_report.policies import WRITE_DOCUMENT
-from app.annual_report.routes.loading import BOTH, ONE, done, load, only_in, pages
-from app.annual_report.routes.workspace import section_state
+from app.annual_report.routes import BOTH, ONE, done, load, only_in, pages, section_state
+from app.annual_report.services import writing
 from app.figures.domain import prose
 from app.kernel import db, history, web
 from app.kernel.authz import acting, requires
@@ -47,7 +46,7 @@ def section(year: int, name: str, section_id: int) -> Answer:
     form = forms.SectionForm(obj=row, data={"version": row.version_id})
     act = request.form.get("do", "")
     if form.validate_on_submit() and form.does(
-        services.write,
+        writing.write,
         actor=acting(),
         document_id=found.id,
         section_id=section_id,
@@ -96,7 +95,7 @@ def new_section(year: int, name: str) -> Answer:
     form.after_id.choices = {str(one.id): one.heading for one in found.sections}
     if form.validate_on_submit() and (
         made := form.makes(
-            services.add_section,
+            writing.add_section,
             actor=acting(),
             document_id=found.id,
             heading=form.heading.data or "",
@@ -118,9 +117,7 @@ def remove_section(year: int, name: str, section_id: int) -> Answer:
         told = "Texten går att läsa under Händelser efteråt."
         return _asking(found, f"Ta bort avsnittet ”{heading}”?", told, "Ta bort avsnittet")
     with db.transaction() as session:
-        services.remove_section(
-            session, actor=acting(), document_id=found.id, section_id=section_id
-        )
+        writing.remove_section(session, actor=acting(), document_id=found.id, section_id=section_id)
     return done(f"Avsnittet ”{heading}” är borttaget.", found)
 
 
@@ -133,7 +130,7 @@ def discard(year: int, name: str) -> Answer:
         told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
         return _asking(found, "Ta bort utkastet?", told, "Ta bort utkastet")
     with db.transaction() as session:
-        services.discard(session, actor=acting(), document_id=found.id)
+        writing.discard(session, actor=acting(), document_id=found.id)
     return web.see_done("Utkastet är borttaget.", "annual_report.index")
 
 
@@ -153,7 +150,7 @@ def order(year: int, name: str) -> Answer:
         one = queries.section(found, chosen_id(number)).id
         wanted = outline.moved([row.id for row in found.sections], one, -1 if act == "up" else 1)
     with db.transaction() as session:
-        services.order_sections(session, actor=acting(), document_id=found.id, order=wanted)
+        writing.order_sections(session, actor=acting(), document_id=found.id, order=wanted)
     if web.wants_json():
         numbers = services.draft_of(session, found, annexes=False).numbers
         return jsonify(rows={one: {"number": numbers.get(one, "")} for one in wanted})
@@ -171,7 +168,7 @@ def annexes(year: int, name: str) -> Answer:
         one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
     }
     if form.validate_on_submit() and form.does(
-        services.choose_annexes,
+        writing.choose_annexes,
         actor=acting(),
         document_id=found.id,
         annexes=form.annexes.data or (),
@@ -186,7 +183,7 @@ def period(year: int, name: str) -> Answer:
     """Choose which part of the year a delårsrapport is about."""
     found, until = _draft(year, name), request.form.get("until", "")
     with db.transaction() as session:
-        services.choose_period(session, actor=acting(), document_id=found.id, until=until)
+        writing.choose_period(session, actor=acting(), document_id=found.id, until=until)
     return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
 
 
@@ -197,7 +194,7 @@ def checks(year: int, name: str) -> Answer:
     found = _draft(year, name)
     form = forms.ExplainForm()
     if form.validate_on_submit() and form.does(
-        services.explain,
+        writing.explain,
         actor=acting(),
         document_id=found.id,
         key=form.key.data or "",

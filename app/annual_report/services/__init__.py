@@ -1,20 +1,206 @@
-"""Everything that can be done with the documents of the year."""
+"""What the services share: the lock, the log, files that come in, and the document as of today."""
 
-from app.annual_report.services.adopting import freeze, place, reopen, state_decision
-from app.annual_report.services.auditing import Answer, note_discharge, remove_discharge, take_audit
-from app.annual_report.services.drafts import changed_since, draft_of, paper_of
-from app.annual_report.services.recording import Upload
-from app.annual_report.services.replacing import begin_correction
-from app.annual_report.services.sending import Recipient, publish, send
-from app.annual_report.services.signing import excuse, sign, sign_on_paper, take_back
-from app.annual_report.services.writing import (
-    add_section,
-    begin,
-    choose_annexes,
-    choose_period,
-    discard,
-    explain,
-    order_sections,
-    remove_section,
-    write,
-)
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import date
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from app.annual_report import documents, domain, queries
+from app.annual_report.domain import DOCUMENT_MACHINE, DocumentEvent, DocumentState, Kind
+from app.annual_report.domain.composing import Draft, Written
+from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex
+from app.annual_report.models import YearDocument
+from app.budget import queries as budget
+from app.documents.services import check_upload, store
+from app.figures.domain import keeping
+from app.figures.domain.exhibits import Chapter, Paper, as_annex, tables_in
+from app.indicators.services import report_chapters
+from app.kernel import clock, db, history
+from app.kernel.actor import Actor
+from app.kernel.errors import DomainError
+from app.kernel.words import day_words
+from app.registry import services as registry
+from app.registry.domain import Direction
+from app.social_accounts import domain as social_domain
+from app.social_accounts import queries as social
+from app.statements.domain import Lack, Statements, checks
+from app.statements.queries import statements
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
+
+note = history.Noting("year_document")
+
+
+def locked_in(session: Session, document_id: int, state: DocumentState) -> YearDocument:
+    """Return a draft or a proposal, locked until the commit.
+
+    Raises:
+        DomainError: ``year_document.frozen`` or ``.not_proposed`` when it is in another state.
+    """
+    found = queries.document(session, document_id, locked=True)
+    if found.state is state:
+        return found
+    if state is DocumentState.DRAFTING:
+        raise DomainError("year_document.frozen")
+    raise DomainError("year_document.not_proposed")
+
+
+def advance(
+    session: Session,
+    actor: Actor | None,
+    found: YearDocument,
+    event: DocumentEvent,
+    sentence: str,
+    **details: Any,
+) -> None:
+    """Take a document one step further."""
+    history.advance(
+        session,
+        actor=actor,
+        subject=found,
+        machine=DOCUMENT_MACHINE,
+        event=event,
+        facts=None,
+        sentence=sentence,
+        **details,
+    )
+
+
+def check_day(day: date, first: date) -> None:
+    """Refuse a day before the first possible one, or one that has not been.
+
+    Raises:
+        DomainError: ``year_document.day_outside`` on ``day``.
+    """
+    if not first <= day <= clock.today():
+        raise DomainError("year_document.day_outside", field="day", first=day_words(first))
+
+
+@dataclass(frozen=True, slots=True)
+class Upload:
+    """A file as it was handed in."""
+
+    filename: str
+    content: bytes
+
+
+def take_in(
+    session: Session,
+    actor: Actor | None,
+    found: YearDocument,
+    file: Upload,
+    *,
+    what: str,
+    sender: str,
+) -> FileVersion:
+    """Keep a file and register it as come in today, in the document's case (rule O1).
+
+    Raises:
+        DomainError: on ``file`` when it is not what its name says.
+    """
+    stored = store(
+        session,
+        actor=actor,
+        kind="bilaga",
+        title=what,
+        filename=file.filename,
+        media_type=check_upload(file.filename, file.content),
+        content=file.content,
+    )
+    registry.register_record(
+        session,
+        actor=actor,
+        case_id=db.required(found.case_id),
+        content=what,
+        direction=Direction.IN,
+        counterpart=sender,
+        file_version_ids=[stored.id],
+    )
+    return stored
+
+
+_BEFORE_THE_BOARD = {DocumentState.DRAFTING, DocumentState.PROPOSED}
+
+
+def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> Draft:
+    """Return the text with today's figures; a page about one section does without ``annexes``."""
+    signed = queries.signed_tables(session, found.year - 1)
+    computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
+    goals = social.goals_table(session, found.year, results=found.kind is not Kind.PLAN)
+    if goals and found.kind is Kind.ANNUAL and not social.is_final(session, found.year):
+        text = f"Resultaten av förbundets mål för {found.year} är inte fastställda."
+        open_goals = Lack(text, f"/mal/{found.year}", stops=False)
+        computed = replace(computed, lacks=(*computed.lacks, open_goals))
+    chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
+    return Draft(
+        [
+            Written(one.id, one.key, one.heading, one.level, one.text, one.from_year)
+            for one in found.sections
+        ],
+        computed,
+        goals,
+        {one: _annex(session, one, computed) for one in chosen},
+        found.explanations,
+    )
+
+
+def _annex(session: Session, annex: Annex, computed: Statements) -> tuple[Chapter, ...]:
+    heading, year = ANNEX_WORDS[annex], computed.year
+    if annex is Annex.INITIATIVES:
+        parts = computed.exhibits.get("initiatives")
+        return (Chapter(heading, parts),) if parts else ()
+    if annex is Annex.VIEWS:
+        return tuple(budget.views_chapters(session, year))
+    if annex is Annex.INDICATORS:
+        chapters = report_chapters(session, year)
+    else:
+        papers = social_domain.Document
+        which = papers.ACCOUNTS if annex is Annex.SOCIAL else papers.SCORECARD
+        chapters = social.chapters(session, year, which)
+    return as_annex(heading, chapters) if chapters else ()
+
+
+def paper_of(session: Session, found: YearDocument) -> Paper:
+    """Return a draft as it stands now, and any other document as it was frozen."""
+    if found.state is not DocumentState.DRAFTING:
+        return queries.frozen_paper(found)
+    today = clock.today()
+    board = queries.regulars(session, today)
+    return documents.paper(found, draft_of(session, found), board, today, documents.DRAFT)
+
+
+def plan_for_members(session: Session, year: int) -> Paper | None:
+    """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
+    found = queries.of_year(session, year).get(Kind.PLAN)
+    if found is None:
+        return None
+    if found.state is DocumentState.DRAFTING:
+        draft = draft_of(session, found)
+        if draft.finds(found.path) or any(one.stops for one in draft.flaws):
+            return None
+    return paper_of(session, found) if found.state in _BEFORE_THE_BOARD else None
+
+
+class Changes(NamedTuple):
+    """What today's figures would print otherwise: tables by caption, and the chief amounts."""
+
+    captions: Sequence[str]
+    amounts: Sequence[str]
+
+
+def changed_since(session: Session, found: YearDocument) -> Changes | None:
+    """Return what has changed since a document was frozen, if anything."""
+    if not domain.follows_books(found.kind, found.state):
+        return None
+    now = draft_of(session, found).tables
+    if keeping.digest(now) == found.figures_sha256:
+        return None
+    frozen = queries.frozen_paper(found)
+    then = [*tables_in((*frozen.chapters, *frozen.annexes))]
+    captions = keeping.changed(then, now)
+    return Changes(captions, [*checks.moved(then, now)]) if captions else None

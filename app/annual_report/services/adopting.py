@@ -7,15 +7,12 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.annual_report import documents, notifications, queries
-from app.annual_report.domain import DocumentEvent, DocumentState, Kind, life
-from app.annual_report.domain.life import Meaning
+from app.annual_report import documents, domain, notifications, queries
+from app.annual_report.domain import DocumentEvent, DocumentState, Kind, Meaning
 from app.annual_report.models import YearDocument
-from app.annual_report.services import signing
-from app.annual_report.services.drafts import draft_of
-from app.annual_report.services.recording import advance, locked_in, note
+from app.annual_report.services import advance, draft_of, locked_in, note, signing
 from app.association import queries as association
-from app.budget import services as budget
+from app.budget.services import adopting as budget
 from app.figures.domain import keeping
 from app.figures.services import keep_as_word
 from app.kernel import clock, db
@@ -151,13 +148,16 @@ def _forget_paragraph(found: YearDocument) -> None:
 
 
 def _matter(session: Session, found: YearDocument) -> AgendaMatter:
-    background = life.background(found.kind, found.year)
+    background = domain.background(found.kind, found.year)
     replacing = f"låta den rättade versionen ersätta den som fastställdes i {found.replaces}"
     return AgendaMatter(
         db.required(found.case_id),
         found.title,
         background=f"{queries.withdrawn(session, found)} {background}".strip(),
-        clauses=(*life.proposal(found.kind, found.year), *([replacing] if found.replaces else [])),
+        clauses=(
+            *domain.proposal(found.kind, found.year),
+            *([replacing] if found.replaces else []),
+        ),
         papers=(Paper(found.title, db.required(found.frozen_id)),),
     )
 
@@ -216,9 +216,9 @@ def record(session: Session, _actor: Actor | None, came: DecisionRecorded) -> No
     found = queries.document(session, found.id, locked=True)
     if found.adopted_on is not None:
         return
-    meant = life.meaning(found.kind, found.year, came.clauses)
+    meant = domain.meaning(found.kind, found.year, came.clauses)
     had_it = found.meeting_on is not None and found.meeting_on == came.meeting_on
-    where = life.decided_in(came.paragraph_label, came.meeting_on)
+    where = domain.decided_in(came.paragraph_label, came.meeting_on)
     if found.meeting_on is not None and not had_it:
         note(session, None, found, "overtaken", f"tog emot {where}; ärendet tas upp på nytt")
         return
@@ -256,7 +256,7 @@ def state_decision(session: Session, *, actor: Actor, document_id: int, adopts: 
 def _send_back(
     session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
 ) -> None:
-    where = life.decided_in(came.paragraph_label, came.meeting_on)
+    where = domain.decided_in(came.paragraph_label, came.meeting_on)
     why = f"Styrelsen beslutade i {where} att {' och att '.join(came.clauses)}".rstrip(".") + "."
     sentence = f"låste upp dokumentet, som inte fastställdes i {where}"
     _reopen(session, actor, found, sentence, sent_back=why if came.clauses else "")
@@ -266,7 +266,7 @@ def _adopt(
     session: Session, actor: Actor | None, found: YearDocument, came: DecisionRecorded
 ) -> None:
     day = came.meeting_on
-    where = life.decided_in(came.paragraph_label, day)
+    where = domain.decided_in(came.paragraph_label, day)
     found.adopted_on = date(day.year, day.month, day.day)
     sentence = f"förde in att styrelsen fastställde dokumentet i {where}"
     advance(session, actor, found, DocumentEvent.ADOPT, sentence)

@@ -1,22 +1,26 @@
-"""A final document on its way out: by mail to auditors and members, and on the web."""
+"""A final document among others: sent and published, audited, answered by the members (F25)."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass
+from datetime import date
+from hashlib import sha256
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.annual_report import notifications, queries
-from app.annual_report.models import YearDocument, YearSending
-from app.annual_report.services.recording import note
+from app.annual_report.domain import DocumentEvent, DocumentState
+from app.annual_report.models import Discharge, YearDocument, YearSending
+from app.annual_report.services import Upload, advance, check_day, note, take_in
 from app.kernel import clock, db, outbox
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
-from app.kernel.words import listed
+from app.kernel.words import day_words, listed
 from app.registry import services as registry
 from app.registry.domain import Direction
+from app.reminders.services.arriving import arrived
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -122,3 +126,118 @@ def publish(session: Session, *, actor: Actor, document_id: int, public: bool) -
         found.published_on = clock.today() if public else None
         sentence = "publicerade dokumentet" if public else "tog bort dokumentet från webben"
         note(session, actor, found, "published" if public else "unpublished", sentence)
+
+
+def take_audit(
+    session: Session, *, actor: Actor, document_id: int, day: date, file: Upload
+) -> None:
+    """Register the revisionsberättelse; another takes its place until a member has answered.
+
+    Raises:
+        DomainError: ``year_document.not_signed``, ``.audit_stays``; on ``day``; on ``file``.
+    """
+    found = queries.document(session, document_id, locked=True)
+    if found.signed_on is None:
+        raise DomainError("year_document.not_signed")
+    same = found.audit is not None and found.audit.sha256 == sha256(file.content).hexdigest()
+    if same and found.audited_on == day:
+        return
+    if found.discharges:
+        raise DomainError("year_document.audit_stays")
+    check_day(day, db.required(found.adopted_on))
+    what = f"Revisionsberättelse för {found.year}"
+    sender = "Revisorerna" if office(actor, None) else actor.name
+    if not same:
+        found.audit = take_in(session, actor, found, file, what=what, sender=sender)
+    found.audited_on = day
+    if found.state is DocumentState.SIGNED:
+        advance(session, actor, found, DocumentEvent.AUDIT, "lämnade revisionsberättelsen")
+    else:
+        note(session, actor, found, "audit_replaced", "bytte ut revisionsberättelsen")
+    arrived(session, actor=actor, text=f"{what} har kommit.", place=found.path)
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """What a member decided, and when; without a new ``extract`` the earlier one stays."""
+
+    day: date
+    granted: bool
+    remark: str = ""
+    extract: Upload | None = None
+
+
+def _member(session: Session, document_id: int, member_id: int) -> tuple[YearDocument, str]:
+    found = queries.document(session, document_id, locked=True)
+    if found.audit_id is None:
+        raise DomainError("year_document.not_audited")
+    names = {one.member_id: one.name for one in queries.discharges(session, found.year)}
+    return found, db.required(names.get(member_id))
+
+
+def _answer_of(found: YearDocument, member_id: int) -> Discharge | None:
+    return next((one for one in found.discharges if one.member_id == member_id), None)
+
+
+def note_discharge(
+    session: Session, *, actor: Actor, document_id: int, member_id: int, answer: Answer
+) -> None:
+    """Note or correct a member's decision; the year is closed when all have answered (rule F25).
+
+    Raises:
+        DomainError: ``year_document.not_audited``; on ``day``, ``remark`` or ``file``.
+        NotFound: when it was no member that year.
+    """
+    found, name = _member(session, document_id, member_id)
+    check_day(answer.day, db.required(found.adopted_on))
+    if not answer.granted and not answer.remark.strip():
+        raise DomainError("year_document.no_remark", field="remark")
+    row = _answer_of(found, member_id)
+    replaced = [("Anmärkning", row.remark)] if row and row.remark else []
+    extract = row.extract if row else None
+    file = answer.extract
+    if file and not (extract and extract.sha256 == sha256(file.content).hexdigest()):
+        what = f"Beslut om ansvarsfrihet för {found.year}"
+        extract = take_in(session, actor, found, file, what=what, sender=name)
+    if row is None:
+        row = Discharge(member_id=member_id)
+        found.discharges.append(row)
+    row.decided_on, row.granted = answer.day, answer.granted
+    row.remark, row.extract = answer.remark.strip(), extract
+    did = "beviljade" if answer.granted else "inte beviljade"
+    sentence = f"förde in att {name} {did} ansvarsfrihet den {day_words(answer.day)}"
+    note(session, actor, found, "discharge_noted", sentence, replaced=replaced)
+    _close(session, found)
+
+
+def close_answered(session: Session) -> None:
+    """Close what waited only for somebody who turned out to be no member; the worker does."""
+    for one in queries.in_state(session, DocumentState.AUDITED):
+        if one.discharges and _all_in(session, one):
+            _close(session, queries.document(session, one.id, locked=True))
+
+
+def _all_in(session: Session, found: YearDocument) -> bool:
+    return all(one.decided_on for one in queries.discharges(session, found.year))
+
+
+def _close(session: Session, found: YearDocument) -> None:
+    if _all_in(session, found) and found.state is DocumentState.AUDITED:
+        sentence = "avslutade året, eftersom alla medlemmar har svarat"
+        advance(session, None, found, DocumentEvent.CLOSE, sentence)
+
+
+def remove_discharge(session: Session, *, actor: Actor, document_id: int, member_id: int) -> None:
+    """Take back a decision that was noted by mistake; its extract stays in the register.
+
+    Raises:
+        DomainError: ``year_document.not_audited``.
+    """
+    found, name = _member(session, document_id, member_id)
+    row = _answer_of(found, member_id)
+    if row is None:
+        return
+    found.discharges.remove(row)
+    note(session, actor, found, "discharge_removed", f"tog bort beslutet från {name}")
+    if found.state is DocumentState.CLOSED:
+        advance(session, actor, found, DocumentEvent.UNCLOSE, "öppnade året igen")

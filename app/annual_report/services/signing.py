@@ -6,11 +6,10 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.accounts.services.strong import confirm_strongly
-from app.annual_report import documents, queries
-from app.annual_report.domain import DocumentEvent, DocumentState, life
-from app.annual_report.domain.life import Signatory, Way
+from app.annual_report import documents, domain, queries
+from app.annual_report.domain import DocumentEvent, DocumentState, Signatory, Way
 from app.annual_report.models import YearDocument, YearSignature
-from app.annual_report.services.recording import Upload, advance, check_day, note, take_in
+from app.annual_report.services import Upload, advance, check_day, note, take_in
 from app.documents.services import check_upload, fault
 from app.figures.services import keep_as_word
 from app.kernel import clock, db
@@ -151,7 +150,7 @@ def _finish(session: Session, actor: Actor | None, found: YearDocument) -> None:
         year=found.year + 1,
         kind=DutyKind.ANNUAL_REPORT,
         done_on=found.signed_on,
-        reference=life.decided_in(found.paragraph_label, db.required(found.adopted_on)),
+        reference=domain.decided_in(found.paragraph_label, db.required(found.adopted_on)),
     )
     arrived(session, actor=actor, text=f"{found.title} är underskriven.", place=found.path)
 

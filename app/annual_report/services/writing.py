@@ -1,4 +1,4 @@
-"""Beginning a document of the year, and writing it."""
+"""Beginning a document of the year, or a corrected one, and writing it."""
 
 from collections.abc import Collection, Sequence
 from datetime import timedelta
@@ -7,15 +7,17 @@ from sqlalchemy import update
 from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
-from app.annual_report import queries
-from app.annual_report.domain import DocumentState, Kind, life, outline
+from app.annual_report import domain, notifications, queries
+from app.annual_report.domain import DocumentState, Kind, outline
 from app.annual_report.models import YearDocument, YearSection
-from app.annual_report.services.drafts import draft_of
-from app.annual_report.services.recording import locked_in, note
+from app.annual_report.services import draft_of, locked_in, note
 from app.kernel import clock, db, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words, listed
+from app.planning.domain import DutyKind
+from app.planning.services import unmark_duty
+from app.reminders.services import queue_letter
 from app.statements.queries import part_years
 
 _LABELS = {"heading": "Rubrik", "text": "Text"}
@@ -30,8 +32,8 @@ def begin(session: Session, *, actor: Actor, kind: Kind, year: int) -> YearDocum
     """
     if found := queries.find(session, kind, year):
         return found
-    if year > life.last_year_to_begin(kind, clock.today()):
-        raise DomainError("year_document.too_early", title=life.title(kind, year).lower())
+    if year > domain.last_year_to_begin(kind, clock.today()):
+        raise DomainError("year_document.too_early", title=domain.title(kind, year).lower())
     earlier = queries.before(session, kind, year)
     made = YearDocument(
         kind=kind,
@@ -256,3 +258,45 @@ def explain(session: Session, *, actor: Actor, document_id: int, key: str, text:
     replaced = [("Förklaring", before)] if before else []
     sentence = f"{did} avvikelsen: {failed[key].text}"
     note(session, actor, found, "explained", sentence, replaced=replaced)
+
+
+def begin_correction(
+    session: Session, *, actor: Actor, document_id: int, reason: str
+) -> YearDocument:
+    """Set an adopted document aside, and begin a draft with its text for a new decision.
+
+    Raises:
+        DomainError: ``year_document.not_adopted``, ``.answered``; on ``reason``.
+    """
+    old = queries.document(session, document_id, locked=True)
+    if old.adopted_on is None:
+        raise DomainError("year_document.not_adopted")
+    if old.discharges:
+        raise DomainError("year_document.answered")
+    if not reason.strip():
+        raise DomainError("year_document.no_cause", field="reason")
+    old.replaced_on, old.published_on = clock.today(), None
+    note(session, actor, old, "replaced", f"började rätta dokumentet: {reason.strip()}")
+    session.flush()
+    made = YearDocument(
+        kind=old.kind,
+        year=old.year,
+        until=old.until,
+        annexes=list(old.annexes),
+        explanations=dict(old.explanations),
+        clauses=[],
+        replaces=domain.decided_in(old.paragraph_label, old.adopted_on),
+        sections=[
+            YearSection(
+                position=at, key=one.key, heading=one.heading, level=one.level, text=one.text
+            )
+            for at, one in enumerate(old.sections)
+        ],
+    )
+    session.add(made)
+    sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
+    note(session, actor, made, "begun", sentence, reason=reason.strip())
+    queue_letter(session, notifications.withdrawn(old, queries.withdrawn(session, made)), old)
+    if old.kind is Kind.ANNUAL and old.signed_on:
+        unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
+    return made

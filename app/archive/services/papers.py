@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.annual_report import queries as annual
-from app.annual_report.domain.life import Way
+from app.annual_report.domain import Way
 from app.archive import domain, queries
 from app.association import queries as association
 from app.correction import queries as correction

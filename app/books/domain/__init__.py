@@ -1,8 +1,13 @@
-"""The life of a book that has been read, and what Klubba says no with. Pure."""
+"""The life of a book that has been read, who may do what, and what Klubba says no with. Pure."""
 
 from enum import StrEnum
 
+from app.kernel.actor import auditor, board, office, permission
 from app.kernel.machine import Machine, Transition
+
+SEE_BOOKS = permission("books.see", office, board, auditor)
+FETCH_FILE = permission("books.fetch", office, auditor)  # its vouchers may name people
+KEEP_BOOKS = permission("books.keep", office)
 
 
 class BookState(StrEnum):

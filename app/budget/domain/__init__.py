@@ -1,8 +1,13 @@
-"""What the parts of the budget have in common, and what they say no with. Pure."""
+"""What the parts of the budget have in common, who may do what, and the refusals. Pure."""
 
 from app.books.domain.outcome import whole_kronor
 from app.figures.domain.exhibits import Cell, Unit
 from app.figures.domain.showing import number
+from app.kernel.actor import auditor, board, office, permission
+
+SEE_BUDGET = permission("budget.see", office, board, auditor)
+HANDLE_BUDGET = permission("budget.handle", office)
+
 
 FIRST_YEAR = 2004  # the law on coordination is from 2003
 YEARS_AHEAD = 3

@@ -1,19 +1,23 @@
-"""Pages of the year's money, and what they have in common."""
+"""Ekonomi: the table of a year and the posts behind its cells; what the year's pages share."""
 
 from collections.abc import Callable
+from dataclasses import replace
 from typing import Any
 
-from flask import flash, url_for
+from flask import Blueprint, flash, render_template, request, url_for
 
-from app.budget import queries
-from app.budget.forms import ActForm
-from app.budget.policies import HANDLE_BUDGET
+from app.budget import queries, services
+from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET
+from app.budget.domain.outlook import COLUMN_WORDS, Column
+from app.budget.forms import ActForm, ForecastForm, Sent, TieForm
+from app.budget.queries import outlook
 from app.figures.domain.exhibits import Table
 from app.figures.services import as_workbook
-from app.kernel import db
-from app.kernel.authz import acting
+from app.kernel import clock, db
+from app.kernel.authz import acting, requires
+from app.kernel.errors import NotFound
 from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download
+from app.kernel.web import Answer, download, see_done
 
 BOTH = ("GET", "POST")
 
@@ -42,3 +46,116 @@ def press(
 def as_excel(title: str, *tables: Table) -> Answer:
     """Give tables as a workbook."""
     return download(as_workbook(title, tables), filename=f"{title}.xlsx", media_type=XLSX)
+
+
+pages = Blueprint("outlook", __name__, url_prefix="/ekonomi")
+_ROW = "/<int:year>/rader/<key>"
+
+
+@pages.get("")
+@requires(SEE_BUDGET)
+def index() -> Answer:
+    """Show this year."""
+    return _page(clock.today().year)
+
+
+@pages.get("/<int:year>")
+@requires(SEE_BUDGET)
+def year(year: int) -> Answer:
+    """Show a year's money in one table."""
+    return _page(year)
+
+
+def _page(year: int) -> Answer:
+    session, around = db.session(), of_year("outlook.year", year)
+    money = outlook.Money.of(session, year - 1, year)
+    found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
+    shown = {one.item.initiative_id for one in found.entries}
+    return render_template(
+        "budget/outlook.html",
+        found=found,
+        money=found.table(lambda row, column: f"{rows}{row}#{column}"),
+        hindsight=money.hindsight(year),
+        unknown=[one for one in money.known.paid_unknown if one.initiative_id in shown],
+        **around,
+    )
+
+
+@pages.get(_ROW)
+@requires(SEE_BUDGET)
+def row(year: int, key: str) -> Answer:
+    """Show what each cell of a row is made of."""
+    return _Row(year, key).page()
+
+
+@pages.post(_ROW)
+@requires(HANDLE_BUDGET)
+def tie(year: int, key: str) -> Answer:
+    """Join a row of the budget with the initiative that it is, or part them again."""
+    shown = _Row(year, key)
+    form, name = shown.tie_form(request.form), db.required(shown.row.planned).name
+    if form.validate_on_submit() and form.does(
+        services.tie, actor=acting(), year=year, name=name, same_as=form.same_as.data
+    ):
+        how = f"ihop med {form.same_as.data}" if form.same_as.data else "för sig"
+        return see_done(f"{name} räknas {how}.", ".year", year=year)
+    return shown.page(tie=form)
+
+
+@pages.post(f"{_ROW}/prognos")
+@requires(HANDLE_BUDGET)
+def expect(year: int, key: str) -> Answer:
+    """Give a row the office's own forecast, or take it away."""
+    shown, form = _Row(year, key), ForecastForm()
+    entry, why = db.required(shown.row.entry), form.why.data or ""
+    if form.validate_on_submit() and form.does(
+        services.expect, actor=acting(), year=year, entry=entry, ore=form.ore.data, why=why
+    ):
+        return see_done(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
+    return shown.page(forecast=form)
+
+
+class _Row:
+    """One row of a year, and the two things that the office can say of it."""
+
+    def __init__(self, year: int, key: str) -> None:
+        self.whole = outlook.outlook(db.session(), queries.known_year(year))
+        found = next((one for one in self.whole.rows if one.key == key and one.parts), None)
+        if found is None:
+            raise NotFound("Raden har inga belopp det året.")
+        self.row = found
+
+    def tie_form(self, sent: Sent = None) -> TieForm:
+        tied = self.row.planned.same_as if self.row.planned else ""
+        form, names = TieForm(sent, same_as=tied), filter(None, (tied, *self.whole.unbudgeted))
+        form.same_as.choices = {"": "Ingen annan"} | {one: one for one in names}
+        return form
+
+    def page(self, tie: TieForm | None = None, forecast: ForecastForm | None = None) -> Answer:
+        entry, handles = self.row.entry, acting().may(HANDLE_BUDGET)
+        judged = entry.of(Column.JUDGED) if entry else ()
+        own = {"ore": judged[-1].ore, "why": judged[-1].text} if judged else {}
+        ties, expects = tie or self.tie_form(), forecast or ForecastForm(None, **own)
+        expects.why.flags.optional = False  # but for when the forecast is taken away
+        return (tie or expects).rendered(
+            "budget/row.html",
+            year=self.whole.year,
+            row=self.row,
+            columns=COLUMN_WORDS,
+            ties=handles
+            and self.row.planned
+            and (self.row.planned.same_as or self.whole.unbudgeted)
+            and ties,
+            expects=handles and entry and not self.whole.closed and expects,
+        )
+
+
+@pages.get("/<int:year>/budgetuppfoljning.xlsx")
+@requires(SEE_BUDGET)
+def workbook(year: int) -> Answer:
+    """Give the table, and on a second sheet all that it is made of."""
+    money = outlook.Money.of(db.session(), year - 1, queries.known_year(year))
+    found = money.outlook(year)
+    title, table = f"Budgetuppföljning {year}", found.table()
+    remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
+    return as_excel(title, replace(table, caption=title, remark=remark), found.grounds)

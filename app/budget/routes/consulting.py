@@ -6,9 +6,9 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request
 
 from app.budget import documents, forms, queries, routes
+from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.domain.consulting import STANCE_WORDS, summary
 from app.budget.models import Consultation, MemberView
-from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.services import consulting
 from app.documents.domain import DOCX
 from app.figures.services import as_word

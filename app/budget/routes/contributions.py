@@ -5,10 +5,9 @@ from datetime import timedelta
 from flask import Blueprint, render_template, request
 
 from app.budget import forms, queries
-from app.budget.domain import sharing
+from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET, sharing
 from app.budget.domain.sharing import Basis
 from app.budget.models import ContributionYear
-from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.routes import BOTH, as_excel, of_year, press
 from app.budget.services import contributing
 from app.economy import queries as economy

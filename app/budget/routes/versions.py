@@ -10,14 +10,13 @@ from typing import TYPE_CHECKING, Any
 from flask import Blueprint, flash, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.budget import documents, forms, queries, routes
-from app.budget.domain import pasting, weighing
+from app.budget import documents, forms, queries, routes, services
+from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET, pasting, weighing
 from app.budget.domain import plan as rules
 from app.budget.domain.plan import BudgetState, Plan
 from app.budget.models import Budget
-from app.budget.policies import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.queries import outlook
-from app.budget.services import adopting, drafting
+from app.budget.services import adopting
 from app.documents.domain import DOCX
 from app.figures.services import as_word
 from app.kernel import clock, db, history, texts
@@ -132,7 +131,7 @@ def _cautions(session: Session, plan: Plan) -> Iterator[tuple[str, str, int]]:
 def begin(year: int) -> Answer:
     """Begin a version, and go on to write it."""
     done = "Utkastet är påbörjat med det som redan är känt. Ändra beloppen och spara."
-    routes.press(done, drafting.begin, versioned=False, year=year)
+    routes.press(done, services.begin, versioned=False, year=year)
     row = db.required(queries.open_version(db.session(), year))
     return see_other(".write", year=year, number=row.number)
 
@@ -165,7 +164,7 @@ def write(year: int, number: int) -> Answer:
     elif posted and act == "save" and form.validate_on_submit():
         typed = form.typed()
         if not form.summary_errors and form.does(
-            drafting.write, actor=acting(), row=row, version=form.seen, **typed
+            services.write, actor=acting(), row=row, version=form.seen, **typed
         ):
             if apart := pasting.apart(form.stated.data or "", queries.plan_of(session, row)):
                 flash(apart, "warning")
@@ -230,7 +229,7 @@ def enter(year: int, number: int) -> Answer:
 _ACTS: dict[str, tuple[str, Callable[..., None]]] = {
     "las-upp": ("Versionen är ett utkast igen.", adopting.withdraw),
     "ta-tillbaka": ("Versionen är ett utkast igen.", adopting.take_back),
-    "ta-bort": ("Utkastet är borttaget.", drafting.discard),
+    "ta-bort": ("Utkastet är borttaget.", services.discard),
     "faststall": ("Budgeten är fastställd.", partial(adopting.interpret, adopts=True)),
     "faststall-inte": ("Budgeten är inte fastställd.", partial(adopting.interpret, adopts=False)),
 }

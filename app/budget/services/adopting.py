@@ -11,8 +11,8 @@ from app.budget import documents, queries
 from app.budget.domain import consulting
 from app.budget.domain.plan import BudgetState, Plan
 from app.budget.models import Budget, BudgetYear
+from app.budget.services import case_of, locked, log
 from app.budget.services.consulting import close
-from app.budget.services.drafting import case_of, locked, log
 from app.figures.services import keep_as_word
 from app.kernel import clock
 from app.kernel.actor import Actor

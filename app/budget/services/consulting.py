@@ -12,7 +12,7 @@ from app.budget import documents, notifications, queries
 from app.budget.domain import consulting
 from app.budget.domain.consulting import NEEDS_TEXT, STANCE_WORDS, Answer
 from app.budget.models import BudgetYear, Consultation, MemberView
-from app.budget.services.drafting import case_of, locked
+from app.budget.services import case_of, locked
 from app.economy.domain import refuse_personal_numbers
 from app.figures.domain.exhibits import Paper
 from app.figures.services import keep_as_word

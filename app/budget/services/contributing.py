@@ -5,11 +5,10 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.budget import documents, notifications, queries
+from app.budget import documents, notifications, queries, services
 from app.budget.domain import sharing
 from app.budget.domain.sharing import Basis, EntryKind, Request
 from app.budget.models import Contribution, ContributionEntry, ContributionYear
-from app.budget.services import drafting
 from app.documents.kinds.budget import MEDLEMSBIDRAG
 from app.economy.domain import account_number, refuse_personal_numbers
 from app.kernel import clock, db, history
@@ -23,7 +22,7 @@ _note = history.Noting("contribution")
 
 
 def _locked(session: Session, year: int, version: int) -> ContributionYear | None:
-    drafting.wait_for(session, year)
+    services.wait_for(session, year)
     found = queries.contribution_year(session, year)
     if version != (found.version_id if found else 0):
         raise DomainError("budget.changed")
@@ -72,7 +71,7 @@ def share_out(
         _check_covered(found, row, "total")
     each = ", ".join(f"{one.name} {kronor(one.by_key)}" for one in queries.standings(found))
     _log(session, actor, found, "shared", f"fördelade {kronor(ore)} för {year}: {each}")
-    drafting.follow_contributions(session, actor, year)
+    services.follow_contributions(session, actor, year)
     return found
 
 
@@ -97,7 +96,7 @@ def decide(
     _check_covered(found, row, "decided")
     did = f"antecknade att {row.member.name} bidrar med {kronor(ore)}"
     _log(session, actor, found, "decided", f"{did}: {reference}" if reference else did)
-    drafting.follow_contributions(session, actor, year)
+    services.follow_contributions(session, actor, year)
 
 
 def request(

@@ -10,6 +10,7 @@ from PIL import Image, ImageDraw
 from app.annual_report import queries, services
 from app.annual_report.domain import Kind, outline
 from app.annual_report.models import YearDocument
+from app.annual_report.services import adopting, sending, signing, writing
 from app.association import queries as association
 from app.devtools.demo import at, earlier_years
 from app.devtools.demo.play import Player
@@ -34,15 +35,15 @@ def account_for_the_year(player: Player) -> None:
     session, office = player.session, player.cast.director
     with at(ADOPTED_ON - timedelta(days=14)):
         documents.take_stationery(session, actor=office, files={domain.LOGOTYPE: _logotype()})
-        found = services.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
+        found = writing.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
         _write(found, which)
-        services.freeze(**which)
+        adopting.freeze(**which)
     _adopt(player, which)
     with at(_SIGNED_ON):
         board = [one.person_id for one in queries.awaited(session, found)]
         scan = _letter("Underskrifter")
-        services.sign_on_paper(person_ids=board, day=_SIGNED_ON, scan=scan, **which)
+        signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, scan=scan, **which)
     _audit(player, which)
 
 
@@ -65,21 +66,21 @@ def _letter(title: str) -> services.Upload:
 def _write(found: YearDocument, which: dict[str, Any]) -> None:
     for section in found.sections:
         if text := earlier_years.WRITTEN["sections"].get(section.key):
-            services.write(
+            writing.write(
                 section_id=section.id,
                 version=section.version_id,
                 heading=section.heading,
                 text=text,
                 **which,
             )
-    services.choose_annexes(annexes=outline.ANNEXES[Kind.ANNUAL], **which)
+    writing.choose_annexes(annexes=outline.ANNEXES[Kind.ANNUAL], **which)
 
 
 def _adopt(player: Player, which: dict[str, Any]) -> None:
     """Hold a meeting about it, as far as minutes that nobody can appeal any more."""
     with at(ADOPTED_ON - timedelta(days=11)):
         meeting = player.plan(ADOPTED_ON)
-        services.place(meeting_id=meeting.id, **which)
+        adopting.place(meeting_id=meeting.id, **which)
         player.summon(meeting)
     with at(ADOPTED_ON, 8):
         player.open(meeting)
@@ -92,16 +93,16 @@ def _audit(player: Player, which: dict[str, Any]) -> None:
     session, auditor = player.session, player.cast.people["margareta"]
     members = association.members(session)
     with at(_SIGNED_ON):
-        services.send(recipients=[services.Recipient(auditor.name, auditor.email)], **which)
+        sending.send(recipients=[sending.Recipient(auditor.name, auditor.email)], **which)
     with at(_AUDITED_ON):
-        services.take_audit(day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
+        sending.take_audit(day=_AUDITED_ON, file=_letter("Revisionsberättelse"), **which)
         recipients = [
-            services.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
+            sending.Recipient(one.name, f"registrator-{one.id}@klubba.example", one.id)
             for one in members
         ]
-        services.send(recipients=recipients, **which)
+        sending.send(recipients=recipients, **which)
     for member in members:
         if day := _DISCHARGED.get(member.name):
             with at(day + timedelta(days=7)):
-                answer = services.Answer(day, granted=True, extract=_letter("Protokollsutdrag"))
-                services.note_discharge(member_id=member.id, answer=answer, **which)
+                answer = sending.Answer(day, granted=True, extract=_letter("Protokollsutdrag"))
+                sending.note_discharge(member_id=member.id, answer=answer, **which)

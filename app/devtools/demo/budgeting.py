@@ -7,14 +7,14 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.books.domain.lines import INDIVIDUAL, STATE
-from app.budget import queries
+from app.budget import queries, services
 from app.budget.domain import plan as rules
 from app.budget.domain.consulting import Answer, Stance
 from app.budget.domain.plan import YEARS, Amounts, Item
 from app.budget.domain.sharing import Basis, Request, read_key
 from app.budget.models import Budget
 from app.budget.queries import outlook
-from app.budget.services import adopting, consulting, contributing, drafting
+from app.budget.services import adopting, consulting, contributing
 from app.devtools.demo import at, earlier_years
 from app.devtools.seed_files import read
 from app.kernel import clock, db
@@ -92,7 +92,7 @@ class _Desk:
         keys = {members[name]: read_key(key, basis) for name, key in _WRITTEN["keys"].items()}
         ore = 100 * self.written["contributions"]
         contributing.share_out(session, ore=ore, basis=basis, keys=keys, **self.of_contributions)
-        row = drafting.begin(session, actor=self.actor, year=self.year)
+        row = services.begin(session, actor=self.actor, year=self.year)
         own: Amounts = {
             Item(line, name): tuple(100 * kronor for _ in YEARS)
             for line, name, kronor in self.written["rows"]
@@ -100,7 +100,7 @@ class _Desk:
         paid = {one.line: one.decided for one in queries.contributions(session, self.year)}
         amounts = rules.with_contributions(rules.with_granted(self.opened(own), granted), paid)
         written = {"amounts": amounts, "comment": comment, "reserved": _WRITTEN["reserved"]}
-        drafting.write(session, row=row, **written, **self.of_budget)
+        services.write(session, row=row, **written, **self.of_budget)
         return row
 
     def opened(self, own: Amounts) -> Amounts:
@@ -173,7 +173,7 @@ def _go_on(desk: _Desk, today: date) -> None:
     if (day := date(desk.year, 6, 12)) < today:
         with at(day):
             session = desk.session
-            row = drafting.begin(session, actor=desk.actor, year=desk.year)
+            row = services.begin(session, actor=desk.actor, year=desk.year)
             amounts = dict(queries.plan_of(session, row).amounts)
             first, *planned = amounts[Item(INDIVIDUAL)]
             amounts[Item(INDIVIDUAL)] = (first + _RAISED, *planned)
@@ -182,5 +182,5 @@ def _go_on(desk: _Desk, today: date) -> None:
             }
             amounts, comment = rules.with_granted(amounts, granted), desk.written["revised"]
             written = {"amounts": amounts, "comment": comment, "reserved": row.reserved}
-            drafting.write(session, row=row, **written, **desk.of_budget)
+            services.write(session, row=row, **written, **desk.of_budget)
             desk.adopt(row, day, "§ 21")

@@ -10,7 +10,7 @@ from app.economy import queries
 from app.economy.domain import Asked
 from app.economy.domain.account import spread
 from app.economy.models import PaymentRequest
-from app.economy.services import adjusting, paying, requesting
+from app.economy.services import adjusting, requesting
 from app.followup import queries as followup
 from app.followup.models import Initiative
 from app.kernel.actor import Actor, Role
@@ -35,9 +35,9 @@ def pay(session: Session, cast: Cast, today: date) -> None:
         with at(today - timedelta(days=9)):
             row = _checked(session, clerk, found, ore, "januari–juni")
             requesting.approve(session, actor=director, row=row, version=row.version_id)
-            listed = paying.make_list(session, actor=clerk)
+            listed = requesting.make_list(session, actor=clerk)
         with at(day := today - timedelta(days=6)):
-            paying.mark_list_paid(session, actor=clerk, listed=listed, day=day)
+            requesting.mark_list_paid(session, actor=clerk, listed=listed, day=day)
     for found, ore in ready[1:2] or ready:
         with at(today - timedelta(days=1)):
             _checked(session, clerk, found, ore // 200 * 100, "juli–september")

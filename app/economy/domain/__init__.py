@@ -1,4 +1,4 @@
-"""The life of a request for payment, who takes its steps, and the words for it. Pure."""
+"""The life of a request for payment, who may do what with money, and the words for it. Pure."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -6,7 +6,8 @@ from enum import StrEnum
 
 from app.applications.domain.answering import check_bankgiro, check_plusgiro
 from app.economy.domain.account import Key
-from app.kernel.actor import Role
+from app.followup.domain import owner, owns
+from app.kernel.actor import Role, auditor, board, has_role, office, permission
 from app.kernel.errors import DomainError
 from app.kernel.finding import numbers_shown
 from app.kernel.machine import Machine, Transition
@@ -222,3 +223,19 @@ SENTENCES = {
     "payment.unknown": "Registrera först vad insatsen har fått. Sedan går den att slutreglera.",
     "payment.not_final": "Insatsen slutregleras en gång, när slutrapporten är godkänd.",
 }
+
+
+_presides = has_role(*PRESIDIUM)
+
+SEE_PAYMENTS = permission("economy.see", office, board, auditor)
+# The door in the menu; the board comes by the initiative, or by what it is asked to approve.
+FOLLOW_PAYMENTS = permission("economy.follow", office, auditor)
+# As with the application, whoever takes part reads without a seat: letters go to them.
+READ_MONEY = permission("economy.read", office, board, auditor, owns)
+# Invoices and payrolls name people: they are for those who check them.
+READ_EVIDENCE = permission("economy.evidence", office, _presides, auditor, (owner, owns))
+WRITE_REQUEST = permission("economy.request", office, (owner, owns))
+# An office of one person has the board's chair for its second pair of eyes (rule PAY).
+APPROVE_REQUEST = permission("economy.approve", office, _presides)
+ACT_ON_REQUEST = permission("economy.act", *WRITE_REQUEST.grants, *APPROVE_REQUEST.grants)
+HANDLE_MONEY = permission("economy.handle", office)

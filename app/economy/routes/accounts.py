@@ -10,12 +10,12 @@ from flask import Blueprint, abort, flash, render_template, request
 
 from app.association import queries as association
 from app.documents.domain import in_a_name
-from app.economy import documents, forms, queries
+from app.economy import documents, forms, queries, routes
+from app.economy.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY
 from app.economy.domain import account as rules
 from app.economy.domain.account import Account
 from app.economy.models import Payment
-from app.economy.policies import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY
-from app.economy.routes import approves, panels, places
+from app.economy.routes import approves, places
 from app.economy.services import adjusting
 from app.followup import queries as followup
 from app.kernel import clock, db, history
@@ -45,7 +45,7 @@ def show(initiative_id: int) -> Answer:
         for one, years in queries.lowering(session, found).items()
         if years and one.awaits_agreement
     ]
-    summary = panels.summary(session, found, actor)
+    summary = routes.summary(session, found, actor)
     return render_template(
         "economy/account.html",
         initiative=found,

@@ -3,11 +3,10 @@
 from flask import Blueprint, flash, render_template, request
 
 from app.economy import documents, forms, queries
-from app.economy.domain import WITH_ASSOCIATION, RequestState
+from app.economy.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.economy.models import PaymentList, PaymentRequest
-from app.economy.policies import HANDLE_MONEY, SEE_PAYMENTS
 from app.economy.routes import address, places
-from app.economy.services import paying
+from app.economy.services import requesting
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound, sentence
@@ -50,7 +49,7 @@ def index() -> Answer:
         "economy/index.html",
         waiting=[_link(one) for one in waiting],
         approved=[_link(one) for one in approved if one.payment and not one.payment.list_id],
-        to_list=sum(one.ore for one in approved if paying.can_be_listed(session, one)),
+        to_list=sum(one.ore for one in approved if requesting.can_be_listed(session, one)),
         lists=queries.payment_lists(session, year),
         claims=queries.claims(session),
         payments=paid,
@@ -94,7 +93,7 @@ def year_workbook() -> Answer:
 def make_list() -> Answer:
     """Put what is approved on a new list."""
     form = forms.StepForm()
-    made = form.makes(paying.make_list, actor=acting())
+    made = form.makes(requesting.make_list, actor=acting())
     if made is None:
         flash(form.refusal_sentences[0], "info")
         return see_other(".index")
@@ -114,7 +113,7 @@ def list_paid(number: int) -> Answer:
     """Note that the accounting firm has paid the list."""
     listed, form = queries.payment_list(db.session(), number), forms.PaidForm()
     if form.validate_on_submit() and form.does(
-        paying.mark_list_paid, actor=acting(), listed=listed, day=form.day.data
+        requesting.mark_list_paid, actor=acting(), listed=listed, day=form.day.data
     ):
         return see_done("Listan är antecknad som betald.", ".show_list", number=number)
     return _list_page(listed, form)

@@ -1,24 +1,26 @@
 """Pages of one request: writing it, reading it, and each step up to its payment."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from datetime import timedelta
 from typing import Any
 
 from flask import Blueprint, abort, flash, request, url_for
+from sqlalchemy.orm import Session
 
 from app.documents import services as files
 from app.documents.domain import DOCX
-from app.economy import documents, domain, forms, policies, queries, routes
+from app.economy import documents, domain, forms, queries, routes
 from app.economy.domain import RequestEvent, RequestState
 from app.economy.domain.account import Account, Key, spread, unpayable
 from app.economy.models import PaymentRequest
-from app.economy.routes.cautions import cautions
-from app.economy.services import paying, requesting
+from app.economy.services import requesting
 from app.followup import queries as followup
 from app.kernel import clock, db, history
-from app.kernel.actor import Permission
+from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
+from app.kernel.money import kronor
 from app.kernel.web import Answer, download, see_done, see_other
 from app.registry.domain import READ_REGISTER
 
@@ -43,7 +45,11 @@ _STEPS = {
     _E.CHECK: _Step(forms.CheckForm, requesting.check, "Lämna {} till attest", "granskad"),
     _E.APPROVE: _Step(forms.StepForm, requesting.approve, "Attestera {}", "attesterad"),
     _E.PAY: _Step(
-        forms.PaidForm, paying.mark_paid, "Anteckna som betald", "utbetald", "Pengarna har betalats"
+        forms.PaidForm,
+        requesting.mark_paid,
+        "Anteckna som betald",
+        "utbetald",
+        "Pengarna har betalats",
     ),
     _E.RETURN: _Step(
         forms.NoteForm,
@@ -56,7 +62,7 @@ _STEPS = {
     _E.STOP: _Step(forms.StopForm, requesting.stop, "Stoppa utbetalningen", "stoppad", "Stoppa"),
     _E.UNPAY: _Step(
         forms.NoteForm,
-        paying.mark_unpaid,
+        requesting.mark_unpaid,
         "Anteckna som obetald",
         "antecknad som obetald",
         "Betalningen gick inte igenom, eller dagen är fel",
@@ -70,7 +76,7 @@ _STEPS = {
 def _load(initiative_id: int, number: int, needed: Permission) -> PaymentRequest:
     """Return a request; what has never been sent is its writers' own."""
     session = db.session()
-    if needed is not policies.ACT_ON_REQUEST:
+    if needed is not domain.ACT_ON_REQUEST:
         for row in queries.requests(session, followup.initiative(session, initiative_id)):
             if row.number == number and _was_mine(row):
                 return row
@@ -94,11 +100,11 @@ def _is_closed(row: PaymentRequest) -> bool:
 
 
 @pages.route("/rekvirera", methods=["GET", "POST"])
-@requires(policies.WRITE_REQUEST)
+@requires(domain.WRITE_REQUEST)
 def write(initiative_id: int) -> Answer:
     """Write the next request, filled in from the agreement, or change the one that is begun."""
     session, actor = db.session(), acting()
-    found = followup.initiative_for(session, actor, initiative_id, policies.WRITE_REQUEST)
+    found = followup.initiative_for(session, actor, initiative_id, domain.WRITE_REQUEST)
     if not routes.writes(session, actor, found):
         abort(403)
     row = queries.open_request(session, found)
@@ -111,7 +117,7 @@ def write(initiative_id: int) -> Answer:
     form = _request_form(
         row, money, spread(likely, due.ore), queries.payee(session, found), found.owner
     )
-    form.file.flags.optional = not actor.may(policies.HANDLE_MONEY)
+    form.file.flags.optional = not actor.may(domain.HANDLE_MONEY)
     if form.validate_on_submit() and form.fits(unpayable(money, form.amounts)):
         saved = form.makes(
             requesting.save,
@@ -165,17 +171,17 @@ def _request_form(
 
 
 @pages.get("/rekvisitioner/<int:number>")
-@requires(policies.READ_MONEY)
+@requires(domain.READ_MONEY)
 def show(initiative_id: int, number: int) -> Answer:
     """Show a request, with the steps that this reader can take."""
-    return _page(_load(initiative_id, number, policies.READ_MONEY))
+    return _page(_load(initiative_id, number, domain.READ_MONEY))
 
 
 @pages.post("/rekvisitioner/<int:number>")
-@requires(policies.ACT_ON_REQUEST)
+@requires(domain.ACT_ON_REQUEST)
 def step(initiative_id: int, number: int) -> Answer:
     """Take the step that the button names."""
-    row = _load(initiative_id, number, policies.ACT_ON_REQUEST)
+    row = _load(initiative_id, number, domain.ACT_ON_REQUEST)
     event = next((one for one in _STEPS if one == request.form.get("do")), None)
     if event is None or event not in _permitted(row):
         abort(403)
@@ -195,7 +201,7 @@ def _permitted(row: PaymentRequest) -> set[RequestEvent]:
         found |= {_E.SEND, _E.WITHDRAW}
     if routes.approves(session, actor):
         found |= {_E.CHECK, _E.APPROVE, _E.RETURN, _E.REFUSE, _E.STOP}
-    if actor.may(policies.HANDLE_MONEY):
+    if actor.may(domain.HANDLE_MONEY):
         found |= {_E.PAY, _E.UNPAY}
     return found
 
@@ -219,7 +225,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         for event, one in _STEPS.items()
         if reasons.get(event) == [] and not held.get(event)
     ]
-    inside = actor.may(policies.READ_MONEY, followup.access(session, found))
+    inside = actor.may(domain.READ_MONEY, followup.access(session, found))
     grants = documents.grants_of(session, row)
     judged = row.state in domain.NEXT_STEP and _E.RETURN in reasons
     new_giro = judged and row.giro not in queries.payee(session, found).giros
@@ -238,7 +244,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         in_turn=queries.in_turn(session, row) if row.state in domain.NEXT_STEP else [],
         grants=grants,
         places=routes.places(grants),
-        reads_files=actor.may(policies.READ_EVIDENCE, followup.access(session, found))
+        reads_files=actor.may(domain.READ_EVIDENCE, followup.access(session, found))
         or _was_mine(row),
         inside=inside,
         closed=_is_closed(row),
@@ -280,10 +286,10 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
 
 
 @pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
-@requires(policies.READ_MONEY)
+@requires(domain.READ_MONEY)
 def word(initiative_id: int, number: int) -> Answer:
     """Give the request in Word."""
-    row = _load(initiative_id, number, policies.READ_MONEY)
+    row = _load(initiative_id, number, domain.READ_MONEY)
     if _is_closed(row):
         abort(403)
     name, content = requesting.in_word(db.session(), row)
@@ -291,13 +297,79 @@ def word(initiative_id: int, number: int) -> Answer:
 
 
 @pages.get("/rekvisitioner/<int:number>/underlag/<int:file_id>")
-@requires(policies.READ_EVIDENCE)
+@requires(domain.READ_EVIDENCE)
 def evidence(initiative_id: int, number: int, file_id: int) -> Answer:
     """Give one of the request's files."""
-    row = _load(initiative_id, number, policies.READ_EVIDENCE)
+    row = _load(initiative_id, number, domain.READ_EVIDENCE)
     if _is_closed(row):
         abort(403)
     file = next((one.file_version for one in row.files if one.id == file_id), None)
     if file is None:
         raise NotFound
     return download(files.content(file), filename=file.filename, media_type=file.media_type)
+
+
+_OVERDUE = timedelta(days=30)
+
+
+def cautions(session: Session, actor: Actor, row: PaymentRequest, money: Account) -> list[str]:
+    """Return a sentence for each."""
+    return [*_payee(session, actor, row), *_amount(session, row, money), *_evidence(session, row)]
+
+
+def _payee(session: Session, actor: Actor, row: PaymentRequest) -> Iterator[str]:
+    found = row.initiative
+    if row.payee != found.owner:
+        yield f"Pengarna går till {row.payee}, men huvudman är nu {found.owner}."
+    elif row.giro not in queries.payee(session, found).giros:
+        checked = f" {row.checked_by.name} har stämt av det." if row.checked_by else ""
+        yield f"{row.giro} står inte i ansökan och har inte använts förut.{checked}"
+    for seat in queries.presidium(session):
+        member = (seat.member_organisation or "").casefold()
+        if seat.person_id == actor.person_id and member and member in row.payee.casefold():
+            yield (
+                f"Du företräder {seat.member_organisation}, som får pengarna. Lämna rekvisitionen "
+                "till någon annan om du är jävig."
+            )
+    for claim in queries.claims(session, found):
+        yield f"Huvudmannen har {kronor(claim.outstanding)} kvar att betala tillbaka."
+
+
+def _amount(session: Session, row: PaymentRequest, money: Account) -> Iterator[str]:
+    found = row.initiative
+    for change, years in queries.lowering(session, found).items():
+        for year in sorted(years & {key.year for key in row.amounts}):
+            yield f"En ansökan om {change.kind_words.lower()} sänker beloppen för {year}."
+    for key, used in queries.reported(session, found).items():
+        if key in row.amounts and (after := money.line(key).taken + row.amounts[key]) > used:
+            yield (
+                f"{key}: enligt senaste rapporten har {kronor(used)} använts, men sammanlagt "
+                f"{kronor(after)} skulle bli utbetalt."
+            )
+    due = queries.due_now(session, found, money)
+    if row.ore > due.ore:
+        yield f"Beloppet är {kronor(row.ore - due.ore)} mer än utbetalningsplanen anger hittills."
+    if money.owed and not queries.claims(session, found):
+        yield f"{kronor(money.owed)} för mycket är utbetalt för andra kostnader. Slutreglera först."
+    if money.unknown:
+        yield (
+            "Det är inte registrerat vad insatsen har fått tidigare. Kontrollera i bokföringen att "
+            "pengarna inte redan har betalats."
+        )
+    elif not money.parts and due.day and clock.today() - due.day > _OVERDUE:
+        yield (
+            f"Planens första utbetalning var {due.day}, men ingen är registrerad. Kontrollera i "
+            "bokföringen att pengarna inte redan har betalats."
+        )
+
+
+def _evidence(session: Session, row: PaymentRequest) -> Iterator[str]:
+    own = {one.file_version.sha256 for one in row.files}
+    if not own:
+        yield "Inget underlag är bifogat."
+    for other in queries.requests(session, row.initiative):
+        same = own & {one.file_version.sha256 for one in other.files}
+        alike = (other.amounts, other.purpose) == (row.amounts, row.purpose)
+        if other.payment and not other.payment.struck_on and (same or alike):
+            what = "underlag" if same else "belopp och text"
+            yield f"Rekvisition {other.number} hade samma {what}."

@@ -19,8 +19,8 @@ from app.reminders import queries as sent_reminders
 from app.reminders import services as reminders
 from app.reports import documents, queries
 from app.reports.domain import HANDLE_REPORTS, SEE_ALL
+from app.reports.notifications import awaited_of
 from app.reports.queries import Schedule, results
-from app.reports.services.reminding import awaited_of
 
 pages = Blueprint("results", __name__, url_prefix="/rapporter")
 _QUARTERS = (

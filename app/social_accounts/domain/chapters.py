@@ -1,15 +1,18 @@
-"""Styrkort and socialt bokslut as chapters: the same goals and figures, told twice. Pure."""
+"""Styrkort and socialt bokslut as chapters, and the fields that their prose may hold. Pure."""
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from app.figures.domain import Gender, showing
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, Verdict
+from app.figures.domain.prose import Field
 from app.kernel.words import counted
 from app.social_accounts.domain import gender
 from app.social_accounts.domain.examples import PARTS
 from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import ASKED, NOTHING, Area, goals_in
+from app.social_accounts.domain.participants import Participants
 
 _EQUIVALENTS = (
     "En helårsekvivalent motsvarar en person som försörjs ett helt år av sjukpenning, sjuk- eller "
@@ -134,3 +137,36 @@ def accounts(
     if examples:
         yield Chapter("Goda exempel")
         yield from map(example, examples)
+
+
+# Called as in the årsredovisning, so that a text can be moved between the two.
+_COUNTED = {
+    "deltagare": (("participants", Gender.ALL), "Antal deltagare"),
+    "deltagare.kvinnor": (("participants", Gender.WOMEN), "Antal kvinnor bland deltagarna"),
+    "deltagare.man": (("participants", Gender.MEN), "Antal män bland deltagarna"),
+    "deltagare.nya": (("new", Gender.ALL), "Antal nya deltagare"),
+    "deltagare.avslutade": (("ended", Gender.ALL), "Antal deltagare som har avslutats"),
+}
+
+
+def fields(
+    year: int,
+    goals: Mapping[int, Outcome],
+    participants: Participants | None,
+    measures: Sequence[Compared],
+) -> dict[str, Field]:
+    """Return the fields by name; ``goals`` are by id. What is hidden has no value (rule SMALL)."""
+
+    def every() -> Iterator[Field]:
+        yield Field("ar", "Året", str(year))
+        for name, (cell, explanation) in _COUNTED.items():
+            shown = participants.shown[cell] if participants else None
+            yield Field(name, explanation, None if shown is None else showing.number(shown))
+        index = gender.index(measures)
+        yield Field("index", "Jämställdhetsindex", None if index is NOTHING else index.words)
+        yield Field("mal", "Hur många mål som är uppnådda", summary([*goals.values()]))
+        for key, goal in goals.items():
+            result = None if goal.result == NOTHING.words else goal.result
+            yield Field(f"mal.{key}", f"Resultatet för ”{goal.text}”", result)
+
+    return {one.name: one for one in every()}

@@ -17,8 +17,8 @@ from app.kernel.actor import OFFICE
 from app.kernel.words import listed
 from app.social_accounts.domain import DOCUMENT_WORDS, Document, equivalents, goals
 from app.social_accounts.domain import chapters as telling
+from app.social_accounts.domain.chapters import fields
 from app.social_accounts.domain.examples import CHAIRS, ExampleState
-from app.social_accounts.domain.fields import fields
 from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import Area
 from app.social_accounts.models import EquivalentsFile, GoalArea, GoalYear, GoodExample

@@ -9,8 +9,7 @@ from app.books.domain.outcome import Outcome
 from app.budget.domain.plan import LUMP, is_contribution
 from app.figures.domain.exhibits import Table
 from app.kernel.words import day_words
-from app.statements.domain import HEADINGS, Part
-from app.statements.domain.sheet import Column, Item, heading, table, total
+from app.statements.domain import HEADINGS, Column, Item, Part, heading, table, total
 
 _OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
 _PRINTED = tuple(one.value for one in Section if one is not Section.CLOSING)

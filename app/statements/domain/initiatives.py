@@ -10,8 +10,7 @@ from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, summ
 from app.figures.domain.showing import HIDDEN, number, share
 from app.kernel.words import day_words
 from app.reports.domain.results import COLUMNS, Line, Results
-from app.statements.domain import Lack, Part
-from app.statements.domain.sheet import UNKNOWN
+from app.statements.domain import UNKNOWN, Lack, Part
 
 _RARE = {"others", "volume"}
 _NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."

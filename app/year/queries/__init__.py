@@ -26,7 +26,7 @@ from app.planning import queries as planning
 from app.planning.domain import DutyKind
 from app.planning.models import DutyDone
 from app.statements.domain import Kind
-from app.year.domain.steps import Facts, Written, duty_year
+from app.year.domain import Facts, Written, duty_year
 
 _EVENTS = 100
 

@@ -27,9 +27,9 @@ from app.reports import queries as reports
 from app.reports.queries.results import Situation, situation
 from app.statements import queries as statements
 from app.statements.domain.checks import OVERTAKEN
-from app.year.domain import export_facts, exports
-from app.year.domain.export_facts import Fact, Facts, of_books
+from app.year.domain import exports
 from app.year.domain.export_forms import INITIATIVE, TOOLS
+from app.year.domain.exports import Fact, Facts, of_books
 from app.year.models import ExportTool, ExportValue
 
 _METHODS = {"sus": "Med uppgifter om deltagarna", "sus_volume": "Bara antal", "own": "Egen"}
@@ -86,11 +86,11 @@ def export(session: Session, name: str, year: int) -> Export:
         plan, decided = budget.plan(session, year), Counter[str]()
         for one in budget.contributions(session, year):
             decided[one.line] += one.decided
-        facts = export_facts.association_facts(outcome, plan, decided, parties)
+        facts = exports.association_facts(outcome, plan, decided, parties)
         initiatives = [*_initiatives(session, year, outcome, plan), *_projects(outcome, plan)]
         lacks += _lacks_of_efforts(outcome, plan)
     else:
-        facts = export_facts.scb_facts(outcome, parties) if outcome else {}
+        facts = exports.scb_facts(outcome, parties) if outcome else {}
     faults = statements.closing(session, year, overview=False).faults if outcome else ()
     lacks += [(one.text, "statements.year") for one in faults if one.key == OVERTAKEN]
     rows, wanted = value_rows(session, name, year), layout(session, name)
@@ -108,7 +108,7 @@ def _lacks_of_books(outcome: Outcome | None) -> Iterator[tuple[str, str]]:
 def _lacks_of_efforts(outcome: Outcome | None, plan: Plan | None) -> Iterator[tuple[str, str]]:
     if plan is None or not plan.adopted:
         yield "Året har ingen fastställd budget.", "budget.year"
-    efforts = filter(export_facts.is_effort, outcome.costs if outcome else ())
+    efforts = filter(exports.is_effort, outcome.costs if outcome else ())
     if loose := sum(one.ore for one in efforts if not (one.initiative_id or one.object_name)):
         yield (
             f"{kronor(loose)} i insatskostnader är inte bokfört på någon enskild insats.",
@@ -142,7 +142,7 @@ def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.In
     if outcome is None:
         return
     booked = Counter[str]()
-    for post in filter(export_facts.is_effort, outcome.costs):
+    for post in filter(exports.is_effort, outcome.costs):
         if not post.initiative_id:
             booked[post.object_name] += post.ore
     loose = booked.pop("", 0)

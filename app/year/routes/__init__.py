@@ -1,17 +1,33 @@
-"""What the pages of the year have in common."""
+"""Året: the steps of a year, the next one, what is missing, and the ways to its parts."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from flask import current_app, url_for
+from flask import Blueprint, current_app, flash, render_template, url_for
 from werkzeug.exceptions import HTTPException
 
-from app.annual_report.domain import life
-from app.kernel import db
-from app.kernel.authz import way
+from app.annual_report import domain as life
+from app.annual_report import queries as documents
+from app.annual_report.domain import journey
+from app.books import queries as books
+from app.budget import queries as budget
+from app.budget.domain.plan import STATE_TAGS
+from app.budget.queries import known_year
+from app.kernel import clock, db
+from app.kernel.authz import acting, requires, way
 from app.kernel.hooks import PanelLink
-from app.year import queries
+from app.kernel.web import Answer, see_done, see_other
+from app.kernel.words import day_words, listed
+from app.planning import services as planning
+from app.planning.domain import NOT_OURS
+from app.statements import queries as statements
+from app.statements.domain import Kind, Statements, checks
+from app.year import domain, queries
+from app.year.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, Stage, Want
+from app.year.queries import Year
 
 if TYPE_CHECKING:
     from app.annual_report.models import YearDocument
@@ -44,3 +60,210 @@ def other_years(endpoint: str, year: int) -> list[dict[str, object]]:
         {"label": one, "href": url_for(endpoint, year=one), "current": one == year}
         for one in queries.years(db.session(), year)
     ]
+
+
+pages = Blueprint("year", __name__, url_prefix="/aret")
+_WAIVER = f"/<int:year>/galler-inte/<any({', '.join(domain.DUTY_OF)}):stage>"
+
+
+@pages.get("")
+@requires(SEE_YEAR)
+def index() -> Answer:
+    """Lead to the year that has something to do."""
+    today = clock.today()
+    near = [queries.of_year(db.session(), today.year + at).facts for at in (-1, 0, 1)]
+    return see_other("year.show", year=domain.most_pressing(near, today))
+
+
+@pages.get("/<int:year>")
+@requires(SEE_YEAR)
+def show(year: int) -> Answer:
+    """Show how far a year has come, and what is missing."""
+    session, handles = db.session(), acting().may(HANDLE_YEAR)
+    found = queries.of_year(session, known_year(year))
+    booked = found.facts.booked_to is not None
+    closing = statements.closing(session, year, overview=False) if booked else None
+    facts = replace(found.facts, disagrees=closing is not None and closing.disagrees)
+    every = domain.steps(facts)
+    now = domain.current(every)
+    wants = [*_wants(found, facts, now.stage)] if now else []
+    early = now is not None and now.opens_on > facts.today
+    besides = [*_besides(found, closing, now.stage if now else None)]
+    missing = [*(() if early else wants), *besides]
+    # While the present step is not due, what can be done meanwhile is the next thing.
+    meanwhile = next((one for one in besides if one.label), None) if early else None
+    return render_template(
+        "year/show.html",
+        year=year,
+        years=other_years("year.show", year),
+        steps=every,
+        now=now,
+        early=early,
+        late=now is not None and now.day is not None and now.day < facts.today,
+        first=wants[0] if wants and handles else None,
+        meanwhile=meanwhile if handles else None,
+        missing=missing if handles else [replace(one, href="") for one in missing],
+        parts=parts(found, closing),
+        waivable=now is not None and domain.can_be_waived(facts, now.stage),
+        waived={one: domain.WAIVED_WORDS[one] for one in domain.waived(facts) if handles},
+        entries=queries.events(session, year) if acting().may(AUDIT_YEAR) else None,
+    )
+
+
+def _wants(found: Year, facts: Facts, stage: Stage) -> Iterator[Want]:
+    if stage is Stage.BUDGET and found.budgets and found.budgets[0].heard:
+        text = "Paragrafen om budgeten är justerad, men säger något annat än förslaget."
+        yield Want(text, f"/budget/{facts.year}", "Ange vad styrelsen beslutade")
+    in_books = stage in {Stage.INTERIM, Stage.CLOSING} and not facts.is_booked
+    waiting = books.waiting(db.session(), facts.year) if in_books else None
+    if waiting:
+        text = f"En fil för {facts.year} är inläst, men den används inte ännu."
+        yield Want(text, waiting.place, "Gör klart bokföringen")
+    yield from (
+        one for one in domain.wants(facts, stage) if not (waiting and one.href == "/bokforing")
+    )
+    yield from _of_document(found, stage)
+
+
+def _of_document(found: Year, stage: Stage) -> Iterator[Want]:
+    """Yield the next step of the document that a step is done by, once it is begun."""
+    kind = domain.DOCUMENT_OF.get(stage)
+    document = found.documents.get(kind) if kind else None
+    if document is None:
+        return
+    if document.state is life.DocumentState.DRAFTING:
+        text = f"{document.title} är ett utkast. {documents.sent_back(db.session(), document)}"
+        yield Want(text.strip(), document.path, "Fortsätt skriva")
+        return
+    step = journey.next_step(documents.standing(db.session(), document))
+    if step.stage and step.page:
+        yield Want(step.text, f"{document.path}/{step.page}", step.label)
+    elif step.stage:
+        yield Want(step.text, document.path, f"Öppna {life.THE_KIND[document.kind]}")
+
+
+def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> Iterator[Want]:
+    """Yield what should be seen to, though the present step does not wait for it."""
+    facts = found.facts
+    for since in closing.faults if closing and stage else ():
+        if since.key == checks.OVERTAKEN:
+            yield Want(since.text, since.href, kind="warning")
+    if closing and stage and not facts.reached(closing.kind, life.DocumentState.PROPOSED):
+        planning_left = stage in {Stage.PLAN, Stage.CONSULTATION, Stage.BUDGET}
+        for one in closing.faults if planning_left else closing.remarks:
+            yield Want(one.text, one.href or f"/aret/{facts.year}/bokslut", kind="warning")
+    for own in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
+        kind = domain.DOCUMENT_OF[own]
+        decided = facts.reached(kind, life.DocumentState.ADOPTED)
+        if decided or (kind is Kind.PLAN and facts.budget_adopted_on):
+            for want in _of_document(found, own):
+                text = f"{want.label}: {life.KIND_WORDS[kind].lower()}."
+                yield replace(want, text=text, kind="warning")
+    owing = budget.contributions(db.session(), facts.year) if facts.today.year == facts.year else ()
+    if unasked := [one.name for one in owing if one.to_request and not one.requested]:
+        text = f"Årets bidrag är inte begärt från {listed(unasked)}."
+        yield Want(text, f"/bidrag/{facts.year}", "Begär medlemmarnas bidrag", "warning")
+
+
+@pages.post(_WAIVER)
+@requires(HANDLE_YEAR)
+def waive(year: int, stage: str) -> Answer:
+    """Note that a step does not concern the association that year."""
+    kind = domain.DUTY_OF[Stage(stage)]
+    with db.transaction() as session:
+        facts = queries.of_year(session, known_year(year)).facts
+        if allowed := domain.can_be_waived(facts, Stage(stage)):
+            planning.mark_duty(
+                session,
+                actor=acting(),
+                year=domain.duty_year(year, kind),
+                kind=kind,
+                done_on=facts.today,
+                reference=NOT_OURS,
+            )
+    if allowed or facts.duties[kind].reference == NOT_OURS:
+        return see_done("Det är noterat.", "year.show", year=year)
+    flash("Steget är redan påbörjat eller gjort, så det kan inte hoppas över.", "error")
+    return see_other("year.show", year=year)
+
+
+@pages.post(f"{_WAIVER}/angra")
+@requires(HANDLE_YEAR)
+def unwaive(year: int, stage: str) -> Answer:
+    """Take back that a step does not concern the association; what is really done stays."""
+    kind = domain.DUTY_OF[Stage(stage)]
+    with db.transaction() as session:
+        if queries.of_year(session, known_year(year)).facts.duties[kind].reference != NOT_OURS:
+            return see_other("year.show", year=year)
+        planning.unmark_duty(session, actor=acting(), year=domain.duty_year(year, kind), kind=kind)
+    return see_done("Noteringen är tillbakatagen.", "year.show", year=year)
+
+
+def _document(found: Year, kind: Kind) -> PanelLink:
+    """Return a document; the office is led to begin one, unless its time is over."""
+    if kind in found.documents:
+        return document_link(found.documents[kind])
+    in_time = kind is Kind.ANNUAL or not found.facts.is_over
+    path = life.path(kind, found.facts.year) if in_time and acting().may(HANDLE_YEAR) else ""
+    return PanelLink(life.KIND_WORDS[kind], path, state="Inte påbörjad")
+
+
+def _tables(name: str, year: int, closing: Statements | None) -> PanelLink:
+    word, mark = "", ""
+    if closing and closing.disagrees:
+        word, mark = "Stämmer inte", "missing"
+    elif closing:
+        word, mark = ("Att se över", "warning") if closing.faults else ("Stämmer", "done")
+    return PanelLink(name, url_for("statements.year", year=year), "Tabeller och noter", word, mark)
+
+
+def _before(found: Year) -> Iterator[PanelLink]:
+    year, talks = found.facts.year, found.consultation
+    yield PanelLink("Medlemmarnas bidrag", f"/bidrag/{year}")
+    mark, word = STATE_TAGS[found.budgets[0].state] if found.budgets else ("", "Inte påbörjad")
+    version = f"Version {found.budgets[0].number}" if found.budgets[1:] else ""
+    yield PanelLink("Budget", f"/budget/{year}", version, word, mark)
+    yield PanelLink("Förbundets mål", way("social_accounts.year", year=year))
+    if talks:
+        note = f"{sum(bool(one.answer) for one in talks.views)} av {len(talks.views)} har svarat"
+        word, mark = ("Avslutat", "done") if talks.closed_on else ("Pågår", "current")
+        yield PanelLink("Medlemssamråd", f"/samrad/{year}", note, word, mark)
+    elif found.budgets and not found.facts.budget_adopted_on:
+        yield PanelLink("Medlemssamråd", f"/samrad/{year}", state="Inte utskickat")
+    yield _document(found, Kind.PLAN)
+
+
+def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
+    facts, year = found.facts, found.facts.year
+    yield PanelLink("Ekonomi", f"/ekonomi/{year}", "Budget, beviljat, bokfört och prognos")
+    if facts.booked_to:
+        note = f"Inläst till och med den {day_words(facts.booked_to)}"
+        yield PanelLink("Bokföring", f"/bokforing/{year}", note)
+    else:
+        yield PanelLink("Bokföring", "/bokforing", state="Inte inläst")
+    if closing and closing.kind is Kind.INTERIM:
+        yield _tables("Delårsbokslut", year, closing)
+    yield PanelLink("Indikatorer", way("indicators.year", year=year))
+    if facts.wants_interim or Kind.INTERIM in found.documents:
+        yield _document(found, Kind.INTERIM)
+
+
+def _after(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
+    year = found.facts.year
+    if closing is None or closing.kind is Kind.ANNUAL:
+        yield _tables("Bokslut", year, closing)
+    yield _document(found, Kind.ANNUAL)
+    yield PanelLink("Revision", way("audit.show", year=year), "Underlag för revisorerna")
+    yield PanelLink("Uppföljning Finsam", way("exports.page", year=year, name="finsam"))
+    yield PanelLink("Räkenskapssammandrag till SCB", way("exports.page", year=year, name="scb"))
+
+
+def parts(found: Year, closing: Statements | None) -> dict[str, list[PanelLink]]:
+    """Return the pages of the year that this reader may open, by heading."""
+    every = {"Inför året": _before(found)}
+    if found.facts.year <= found.facts.today.year:
+        every |= {"Under året": _during(found, closing), "Efter året": _after(found, closing)}
+    return {
+        name: [one for one in links if one.href and opens(one.href)]
+        for name, links in every.items()
+    }

@@ -6,7 +6,7 @@ from datetime import date
 from flask import Blueprint, render_template
 
 from app.annual_report import queries as documents
-from app.annual_report.domain.life import DocumentState
+from app.annual_report.domain import DocumentState
 from app.books import queries as books
 from app.budget.queries import known_year
 from app.figures.services import as_workbook

@@ -6,13 +6,13 @@ from datetime import date
 
 import pytest
 
-from app.annual_report import queries, services
+from app.annual_report import queries
 from app.annual_report.domain import DocumentState, Kind
-from app.annual_report.services import adopting
+from app.annual_report.services import adopting, sending
 from app.books.domain.lines import STATE
 from app.budget import queries as budgets
+from app.budget import services as drafting
 from app.budget.domain.plan import Item
-from app.budget.services import drafting
 from app.kernel import clock as kernel_clock
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
@@ -86,9 +86,9 @@ def test_a_tabled_one_waits_for_the_next_meeting(db_session, world, director, pr
 def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposal, refusal):
     at = {"actor": director, "document_id": proposal.id}
     (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
-    services.reopen(db_session, **at)
-    services.freeze(db_session, **at)
-    services.place(db_session, **at, meeting_id=meeting.id)
+    adopting.reopen(db_session, **at)
+    adopting.freeze(db_session, **at)
+    adopting.place(db_session, **at, meeting_id=meeting.id)
     assert (proposal.frozen.number, annexes(db_session, proposal)) == (2, [proposal.frozen_id])
     registry.matter_moved(db_session, proposal.case_id, date(2017, 3, 1))
     assert proposal.meeting_on == date(2017, 3, 1)
@@ -96,8 +96,8 @@ def test_it_follows_its_item_and_the_item_its_file(db_session, director, proposa
     meetings.remove_item(db_session, actor=director, meeting=meeting, item_id=item.id)
     registry.matter_moved(db_session, proposal.case_id, date(2017, 3, 2))
     assert proposal.meeting_on is None
-    assert refusal(services.place, proposal, meeting_id=999) == "no_meeting"
-    assert refusal(services.state_decision, proposal, adopts=True) == "no_paragraph"
+    assert refusal(adopting.place, proposal, meeting_id=999) == "no_meeting"
+    assert refusal(adopting.state_decision, proposal, adopts=True) == "no_paragraph"
 
 
 @pytest.mark.parametrize(("said", "state"), [("yes", "Fastställd"), ("no", "Utkast")])
@@ -116,8 +116,8 @@ def test_rule_dec_a_version_that_the_board_never_had_is_not_adopted_by_itself(
 ):
     held_on = kernel_clock.today()
     clock.move(days=1)
-    services.reopen(db_session, actor=director, document_id=proposal.id)
-    services.freeze(db_session, actor=director, document_id=proposal.id)
+    adopting.reopen(db_session, actor=director, document_id=proposal.id)
+    adopting.freeze(db_session, actor=director, document_id=proposal.id)
     make.decide(db_session, proposal, meeting_on=held_on)
     assert (proposal.state, proposal.paragraph_label) == (DocumentState.PROPOSED, "§ 7")
 
@@ -131,11 +131,11 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     drafting.write(db_session, actor=director, row=row, version=version, amounts=amounts)
     found = make.written(db_session, world, Kind.PLAN, 2018)
     at = {"actor": director, "document_id": found.id}
-    services.freeze(db_session, **at)
+    adopting.freeze(db_session, **at)
     assert row.held
-    services.reopen(db_session, **at)
+    adopting.reopen(db_session, **at)
     assert not row.held
-    services.freeze(db_session, **at)
+    adopting.freeze(db_session, **at)
     assert "Siffrorna har ändrats" not in office.get(found.path).words
     make.place(db_session, world, found)
     make.decide(db_session, found)
@@ -160,13 +160,13 @@ def test_a_delarsrapport_is_frozen_adopted_and_sent(
     office.post(f"{found.path}/period", data={"until": "2017-03-31"})
     assert "jan–mar 2017" in office.get(f"{found.path}/text").words
     office.post(f"{found.path}/period", data={"until": "2017-01-31"})
-    services.freeze(db_session, actor=director, document_id=found.id)
+    adopting.freeze(db_session, actor=director, document_id=found.id)
     make.place(db_session, world, found)
     make.decide(db_session, found)
     assert found.final.data["underrubrik"] == "1 januari–31 januari 2017"
     assert (found.final.data["underskrifter"], queries.awaited(db_session, found)) == ([], [])
-    to = [services.Recipient("Revisorn", "revisor@example.org")]
-    services.send(db_session, actor=director, document_id=found.id, recipients=to)
+    to = [sending.Recipient("Revisorn", "revisor@example.org")]
+    sending.send(db_session, actor=director, document_id=found.id, recipients=to)
     assert "Dokumentet är fastställt och skickat." in office.get(found.path).words
     assert outbox()[-1].attachments[0]["filename"] == "Delårsrapport 2017.docx"
 
@@ -177,8 +177,8 @@ def test_a_file_that_is_exchanged_after_the_kallelse_says_so_and_the_board_is_to
     at = {"actor": director, "document_id": proposal.id}
     (meeting,) = meeting_queries.meetings_about(db_session, proposal.case_id)
     meeting.state = MeetingState.SUMMONED
-    services.reopen(db_session, **at)
-    services.freeze(db_session, **at)
+    adopting.reopen(db_session, **at)
+    adopting.freeze(db_session, **at)
     item = meeting_queries.item_about(db_session, meeting_id=meeting.id, case_id=proposal.case_id)
     ask = {"item_id": item.id, "file_version_id": proposal.frozen_id}
     title = meeting_queries.annex_of_document(db_session, **ask).title

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from app.annual_report import notifications, queries, services
 from app.annual_report.domain import DocumentState, Kind
-from app.annual_report.services import adopting, auditing, signing
+from app.annual_report.services import adopting, sending, signing, writing
 from app.archive import services as exporting
 from app.archive.services.papers import bundles
 from app.association.models import Seat
@@ -89,20 +89,20 @@ def test_what_the_office_notes_is_checked_and_can_be_taken_back(
         ({"day": date(2017, 2, 14)}, "day_outside"),
         ({"scan": services.Upload("a.txt", b"Bo")}, "not_scan"),
     ):
-        assert refusal(services.sign_on_paper, found, **paper | wrong) == code
-    assert refusal(services.excuse, found, person_id=ids[0], reason=" ") == "no_reason"
+        assert refusal(signing.sign_on_paper, found, **paper | wrong) == code
+    assert refusal(signing.excuse, found, person_id=ids[0], reason=" ") == "no_reason"
     for one in ids[:4]:
-        services.excuse(db_session, actor=director, document_id=found.id, person_id=one, reason="x")
-    assert refusal(services.excuse, found, person_id=ids[4], reason="x") == "nobody_signs"
-    assert refusal(services.send, found, recipients=[]) == "not_final"
-    assert refusal(services.take_audit, found, day=TODAY, file=make.AUDIT) == "not_signed"
-    assert refusal(services.remove_discharge, found, member_id=1) == "not_audited"
+        signing.excuse(db_session, actor=director, document_id=found.id, person_id=one, reason="x")
+    assert refusal(signing.excuse, found, person_id=ids[4], reason="x") == "nobody_signs"
+    assert refusal(sending.send, found, recipients=[]) == "not_final"
+    assert refusal(sending.take_audit, found, day=TODAY, file=make.AUDIT) == "not_signed"
+    assert refusal(sending.remove_discharge, found, member_id=1) == "not_audited"
     office.post(f"{REPORT}/underskrifter/{found.signatures[0].id}/ta-bort")
     assert "underskrift av Bo Almqvist och Mats Lundvall" in office.get(REPORT).words
     db_session.expire_all()
     make.on_paper(db_session, world, found, slice(None))
     noted = found.signatures[0].id
-    assert refusal(services.take_back, found, signature_id=noted) == "signature_stays"
+    assert refusal(signing.take_back, found, signature_id=noted) == "signature_stays"
 
 
 @pytest.mark.both_databases
@@ -142,7 +142,7 @@ def test_rule_f25_it_is_sent_audited_and_answered_by_every_member(
     waiting = notifications.awaited(db_session, TODAY)
     assert [one.who for one in waiting] == [one.name for one in world.members[1:]]
     assert "har inte fått ert beslut" in waiting[0].letter(TODAY).text
-    assert refusal(services.take_audit, found, day=TODAY, file=make.SCAN) == "audit_stays"
+    assert refusal(sending.take_audit, found, day=TODAY, file=make.SCAN) == "audit_stays"
     for one in ids[1:]:
         office.post(f"{REPORT}/ansvarsfrihet/{one}", data=answer)
     closed = f"prövat ansvarsfriheten. {world.members[0].name} har inte beviljat den."
@@ -176,13 +176,13 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     office, browser_of, db_session, world, refusal, outbox
 ):
     old = make.signed(db_session, world)
-    to = [services.Recipient("Revisorn", "revisor@example.org")]
-    services.send(db_session, actor=make.office(world), document_id=old.id, recipients=to)
+    to = [sending.Recipient("Revisorn", "revisor@example.org")]
+    sending.send(db_session, actor=make.office(world), document_id=old.id, recipients=to)
     make.book(db_session, world, costs=925_000)
     for path in ("/aret/2016", "/aret/2016/revision", REPORT, f"{REPORT}/text"):
         told = office.get(path).words.replace("\u00a0", " ")
         assert "Årets resultat: 100 000 kr i dokumentet, 75 000 kr i dag." in told
-    assert refusal(services.begin_correction, old, reason=" ") == "no_cause"
+    assert refusal(writing.begin_correction, old, reason=" ") == "no_cause"
     form = office.get(f"{REPORT}/ratta").form() | {"reason": "En faktura saknades"}
     for _ in range(2):
         office.post(f"{REPORT}/ratta", data=form)
@@ -194,21 +194,21 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     db_session.expire_all()
     new = queries.find(db_session, Kind.ANNUAL, 2016)
     assert planning.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
-    assert refusal(services.publish, old, public=True) == "replaced"
-    assert refusal(services.begin_correction, new, reason="Igen") == "not_adopted"
-    assert refusal(services.discard, new) == "has_case"
+    assert refusal(sending.publish, old, public=True) == "replaced"
+    assert refusal(writing.begin_correction, new, reason="Igen") == "not_adopted"
+    assert refusal(writing.discard, new) == "has_case"
 
-    services.freeze(db_session, actor=make.office(world), document_id=new.id)
+    adopting.freeze(db_session, actor=make.office(world), document_id=new.id)
     (matter,) = adopting.waiting(db_session)
     assert (why in matter.background, "ersätta" in matter.clauses[-1]) == (True, True)
     make.decide(db_session, old, paragraph_label="§ 8")
     make.decide(db_session, new, paragraph_label="§ 9")
-    services.state_decision(db_session, actor=make.office(world), document_id=new.id, adopts=True)
+    adopting.state_decision(db_session, actor=make.office(world), document_id=new.id, adopts=True)
     make.on_paper(db_session, world, new, slice(None))
     assert new.final.data["lage"].endswith(
         "Ersätter den version som fastställdes i § 7 den 15 februari 2017"
     )
-    services.send(db_session, actor=make.office(world), document_id=new.id, recipients=to)
+    sending.send(db_session, actor=make.office(world), document_id=new.id, recipients=to)
     assert outbox()[-1].heading.startswith("Rättad årsredovisning 2016")
     assert "i dokumentet" not in office.get("/aret/2016").words
     assert (old.paragraph_label, old.state) == ("§ 7", DocumentState.SIGNED)
@@ -221,21 +221,21 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
 def answered(session, world, members):
     found = make.signed(session, world)
     at = {"actor": make.office(world), "document_id": found.id}
-    services.take_audit(session, **at, day=TODAY, file=make.AUDIT)
+    sending.take_audit(session, **at, day=TODAY, file=make.AUDIT)
     for one in members:
-        answer = services.Answer(TODAY, granted=True, extract=make.SCAN)
-        services.note_discharge(session, **at, member_id=one.id, answer=answer)
+        answer = sending.Answer(TODAY, granted=True, extract=make.SCAN)
+        sending.note_discharge(session, **at, member_id=one.id, answer=answer)
     return found
 
 
 def test_rule_f25_a_member_that_joined_later_is_not_waited_for(office, db_session, world, refusal):
     found, late = answered(db_session, world, world.members[:-1]), world.members[-1]
-    assert refusal(services.begin_correction, found, reason="Fel") == "answered"
-    auditing.close_answered(db_session)
+    assert refusal(writing.begin_correction, found, reason="Fel") == "answered"
+    sending.close_answered(db_session)
     assert found.state is DocumentState.AUDITED
     page = f"/forbundet/medlemmar/{late.id}"
     office.post(page, data=office.get(page).form() | {"joined_on": "2017-01-01"})
-    auditing.close_answered(db_session)
+    sending.close_answered(db_session)
     assert found.state is DocumentState.CLOSED
 
 
@@ -245,8 +245,8 @@ def test_the_sealed_pdf_is_what_is_sent_published_and_archived(
     found = answered(db_session, world, world.members[:1])
     make_pdfs(db_session, bundles(db_session, 2017))
     pdf, at = queries.sealed(db_session, found).file_version, {"document_id": found.id}
-    to = [services.Recipient(one.name, "r@medlem.example", one.id) for one in world.members[:2]]
-    services.send(db_session, actor=make.office(world), **at, recipients=to)
+    to = [sending.Recipient(one.name, "r@medlem.example", one.id) for one in world.members[:2]]
+    sending.send(db_session, actor=make.office(world), **at, recipients=to)
     office.post(f"{REPORT}/publicera", data={"public": "yes"})
     first, second = [one for one in outbox() if "och revisionsberättelse" in one.heading]
     assert first.attachments[0]["sha256"] == pdf.sha256
@@ -285,7 +285,7 @@ def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world)
 
 def test_an_unsigned_report_is_corrected_too(db_session, world, director):
     at = {"document_id": make.adopted(db_session, world).id, "reason": "Fel i not 2"}
-    made = services.begin_correction(db_session, actor=director, **at)
+    made = writing.begin_correction(db_session, actor=director, **at)
     assert queries.find(db_session, Kind.ANNUAL, 2016) is made
     assert notifications.awaited(db_session, TODAY) == []
 

@@ -7,8 +7,9 @@ from io import BytesIO
 import pytest
 from docx import Document
 
-from app.annual_report import queries, services
+from app.annual_report import queries
 from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.services import adopting, writing
 from app.kernel import history
 from tests.factories import year_documents as make
 from tests.integration.annual_report.conftest import REPORT
@@ -92,10 +93,8 @@ def test_own_sections_are_added_moved_and_removed(office, db_session, world, ref
     assert "Goda exempel" in office.get(f"{own}/ta-bort").heading
     office.post(f"{own}/ta-bort")
     assert "Så här stod det innan Text Ett exempel." in office.get(REPORT).words
-    assert refusal(services.remove_section, found, section_id=first) == "usual_section"
-    assert (
-        refusal(services.add_section, found, heading=" ", level=1, after_id=first) == "no_heading"
-    )
+    assert refusal(writing.remove_section, found, section_id=first) == "usual_section"
+    assert refusal(writing.add_section, found, heading=" ", level=1, after_id=first) == "no_heading"
 
 
 def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_session, world):
@@ -121,7 +120,7 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
 
 
 def test_rule_add_nothing_is_frozen_without_books(db_session, world, refusal):
-    assert refusal(services.freeze, make.written(db_session, world)) == "flawed"
+    assert refusal(adopting.freeze, make.written(db_session, world)) == "flawed"
 
 
 def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
@@ -138,7 +137,7 @@ def test_rule_last_a_failed_check_is_explained_in_a_note_that_is_printed(
     for text in ("Fel.", "", "En faktura för {{ar}} kom sent."):
         office.post(f"{found.path}/avvikelser", data=page.form() | {"text": text})
     assert "En faktura för 2017 kom sent." in printed(office.get(f"{found.path}/dokument.docx"))
-    assert refusal(services.explain, found, key="annan", text="Nej") == "check_gone"
+    assert refusal(writing.explain, found, key="annan", text="Nej") == "check_gone"
 
 
 def test_rule_gdpr_a_personnummer_is_not_frozen_without_a_reason(office, db_session, world):
@@ -174,6 +173,6 @@ def test_what_is_frozen_stands_until_it_is_reopened(office, browser_of, db_sessi
     assert "blir ett utkast" in office.get(f"{REPORT}/las-upp").words
     office.post(f"{REPORT}/las-upp")
     assert "Resultatet blev 50 000 kr." in office.get(f"{REPORT}/text").words
-    assert refusal(services.discard, found) == "has_case"
-    assert refusal(services.reopen, found) == "not_proposed"
+    assert refusal(writing.discard, found) == "has_case"
+    assert refusal(adopting.reopen, found) == "not_proposed"
     assert found.state is DocumentState.DRAFTING

@@ -15,8 +15,8 @@ from werkzeug.test import encode_multipart
 
 from app.books import queries, services
 from app.books.domain.outcome import Place
+from app.budget import services as drafting
 from app.budget.domain.plan import Item
-from app.budget.services import drafting
 from app.economy import queries as economy
 from app.economy.services import adjusting
 from app.kernel.actor import Role

@@ -6,6 +6,7 @@ import pytest
 
 from app.budget import queries, services
 from app.budget.domain.plan import Item
+from app.budget.services import adopting
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.registry import services as registry
@@ -167,20 +168,20 @@ def test_of_two_who_write_the_second_sees_both_amounts(desk):
 
 def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_it_held(desk):
     session, who = desk.session, {"actor": desk.actor}
-    assert services.hold(session, year=2018, **who) is None
+    assert adopting.hold(session, year=2018, **who) is None
     desk.draft()
-    held = services.hold(session, year=2018, **who)
+    held = adopting.hold(session, year=2018, **who)
     assert "Lås upp dokumentet först" in desk.press("las-upp").words
-    services.release(session, budget_id=held, **who)
+    adopting.release(session, budget_id=held, **who)
     assert desk.plan().state == "draft"
 
-    services.hold(session, year=2018, **who)
+    adopting.hold(session, year=2018, **who)
     case = registry.open_case(session, heading="Verksamhetsplan", **who)
     record = decide(desk, "anta planen", case_id=case.id)
     came = DecisionRecorded(case.id, record.id, record.dated, "Styrelsen", "§ 9", ())
     for _ in range(2):
-        services.adopt_by(session, actor=None, budget_id=held, decision=came)
-    services.release(session, budget_id=held, **who)
+        adopting.adopt_by(session, actor=None, budget_id=held, decision=came)
+    adopting.release(session, budget_id=held, **who)
 
     assert (desk.plan().words, desk.frames()) == (
         "version 1, fastställd 2017-02-15, § 9",

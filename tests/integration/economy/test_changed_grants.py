@@ -12,7 +12,7 @@ from app.applications.services import agreeing, drafting, proposing
 from app.economy import queries
 from app.economy.domain import Asked
 from app.economy.domain.account import Key
-from app.economy.services import adjusting, paying, requesting
+from app.economy.services import adjusting, requesting
 from app.kernel.errors import DomainError
 from tests.factories import board
 from tests.factories.applications import full_answers
@@ -61,7 +61,7 @@ def test_rule_pay_a_lowered_line_holds_payments_from_the_attested_paragraph(stor
     with pytest.raises(DomainError, match="over_line"):
         approve(story, second)
     assert "mer än de 10 000 kr" in story.office.get(second.place).words
-    assert paying.can_be_listed(story.session, first)
+    assert requesting.can_be_listed(story.session, first)
     unsigned = "räknas här först när den är undertecknad"
     assert unsigned in story.office.get("/rapporter/laget?ar=2017").words
     story.agree(change)
@@ -73,7 +73,7 @@ def test_rule_pay_a_change_is_not_signed_below_what_has_been_approved(story):
     change = story.send(story.write("cancel"))
     row = approve(story, checked(story, 100_000))
     story.decide(change)
-    assert not paying.can_be_listed(story.session, row)
+    assert not requesting.can_be_listed(story.session, row)
     with pytest.raises(DomainError, match="paid"):
         story.offer(change)
     requesting.stop(story.session, actor=story.actor, row=row, version=row.version_id, note="Nej")
@@ -126,7 +126,7 @@ def test_the_former_owners_request_stays_hers_and_its_account_is_not_suggested(s
     assert story.owner.get(f"{row.place}/rekvisition.docx").status_code == 200
     assert story.owner.post(row.place, data={"do": "withdraw"}).status_code == 404
     day = row.payment.made_on
-    paying.mark_paid(story.session, actor=story.actor, row=row, version=row.version_id, day=day)
+    requesting.mark_paid(story.session, actor=story.actor, row=row, version=row.version_id, day=day)
     assert story.user.email in {one.recipient for one in outbox() if "utbetald" in one.heading}
     story.sign_in(story.office, story.world.director)
     money = f"/insatser/{row.initiative_id}/pengar"
@@ -160,7 +160,7 @@ def test_an_advance_follows_the_boards_move_between_lines(story, topic, more):
     session, found = story.session, story.initiative
     row = approve(story, checked(story, 150_000))
     day = row.payment.made_on
-    paying.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
+    requesting.mark_paid(session, actor=story.actor, row=row, version=row.version_id, day=day)
     amounts = {"ore_2017_1": "110 000", "text_2": "Tolk", "ore_2017_2": str(40_000 + more)}
     change = story.send(story.write(topic, amounts))
 

@@ -14,7 +14,7 @@ from sqlalchemy.exc import DBAPIError
 from app.association.models import Seat
 from app.economy import queries
 from app.economy.models import PaymentRequest
-from app.economy.services import adjusting, paying, requesting
+from app.economy.services import adjusting, requesting
 from app.kernel import clock
 from app.kernel.actor import Role
 from app.registry import services as registry
@@ -210,7 +210,7 @@ def test_rule_pay_clicks_at_once_pay_once(app, desk):
     for act, code in (
         (approve, "payment.changed"),
         (release, "payment.changed"),
-        (lambda session: paying.make_list(session, actor=actor), "payment.none_to_list"),
+        (lambda session: requesting.make_list(session, actor=actor), "payment.none_to_list"),
     ):
         assert list(map(str, at_once(app, act))) == [code, code]
     assert [one.free for one in desk.money.lines] == [0, 0]

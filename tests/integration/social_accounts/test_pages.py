@@ -15,8 +15,9 @@ from app.applications.domain.tailoring import Rhythm
 from app.books import queries as books
 from app.books import services as bookkeeping
 from app.books.domain import Chart
+from app.budget import services
 from app.budget.domain.plan import Item
-from app.budget.services import adopting, drafting
+from app.budget.services import adopting
 from app.indicators import services as indicators
 from app.indicators.domain.entries import Entry, Source, fingerprint
 from app.kernel.actor import Role
@@ -227,10 +228,10 @@ def book(session, office):
 
 
 def adopt_budget(session, office):
-    row = drafting.begin(session, actor=office, year=2016)
+    row = services.begin(session, actor=office, year=2016)
     which = {"actor": office, "row": row}
-    year = drafting.locked(session, 2016)
-    drafting.write(
+    year = services.locked(session, 2016)
+    services.write(
         session, amounts={Item("rent"): (80_000, 0, 0)}, version=year.version_id, **which
     )
     session.flush()

@@ -10,7 +10,7 @@ from openpyxl import load_workbook
 
 from app.books import services as books
 from app.books.domain import Chart
-from app.budget.services import drafting
+from app.budget import services
 from app.devtools import bench_figures
 from app.economy.models import Payment
 from app.kernel.actor import Role
@@ -89,7 +89,7 @@ def test_not_ours_is_noted_once_and_can_be_taken_back(client, sign_in, db_sessio
 
     done = {"year": 2017, "kind": DutyKind.ANNUAL_REPORT, "done_on": date(2017, 2, 1)}
     duties.mark_duty(db_session, actor=office, reference="§ 4", **done)
-    drafting.begin(db_session, actor=office, year=2018)
+    services.begin(db_session, actor=office, year=2018)
     client.post("/aret/2016/galler-inte/arsredovisning/angra")
     assert planning.asked(db_session, 2017)[0].reference == "§ 4"
     page = client.post("/aret/2018/galler-inte/plan", follow_redirects=True)

@@ -7,9 +7,17 @@ from datetime import date
 
 import pytest
 
-from app.annual_report.domain import DocumentState, Kind, composing, journey, life, outline
+from app.annual_report import domain
+from app.annual_report.domain import (
+    DocumentState,
+    Kind,
+    Meaning,
+    Signatory,
+    composing,
+    journey,
+    outline,
+)
 from app.annual_report.domain.composing import Draft, Written
-from app.annual_report.domain.life import Meaning, Signatory
 from app.annual_report.domain.outline import Annex
 from app.figures.domain import keeping, prose
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Signer, Table, Unit
@@ -27,7 +35,7 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
 @pytest.mark.parametrize(
     ("clauses", "meant"),
     [
-        (life.proposal(Kind.ANNUAL, 2024), Meaning.ADOPTS),
+        (domain.proposal(Kind.ANNUAL, 2024), Meaning.ADOPTS),
         (["Godkänna  årsredovisning 2024."], Meaning.ADOPTS),
         (["fastställa årsredovisningen", "justera paragrafen omedelbart"], Meaning.ADOPTS),
         (["fastställa årsredovisningen för 2023"], Meaning.UNCLEAR),
@@ -40,19 +48,19 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
     ],
 )
 def test_rule_dec_only_plain_words_adopt_a_document(clauses, meant):
-    assert life.meaning(Kind.ANNUAL, 2024, clauses) is meant
+    assert domain.meaning(Kind.ANNUAL, 2024, clauses) is meant
 
 
 @pytest.mark.parametrize("kind", Kind)
 def test_what_is_proposed_adopts(kind):
-    assert life.meaning(kind, 2024, life.proposal(kind, 2024)) is Meaning.ADOPTS
+    assert domain.meaning(kind, 2024, domain.proposal(kind, 2024)) is Meaning.ADOPTS
 
 
 def test_rule_f22_those_who_decided_and_still_sit_are_awaited():
     left, stays, new = (Signatory(n, f"Namn {n}", "ledamot") for n in range(3))
-    assert life.awaited([left, stays], [stays, new], answered=[], signed=0) == [stays]
-    assert life.awaited([left, stays], [stays, new], answered=[1], signed=1) == []
-    assert life.awaited([left], [new], answered=[], signed=0) == [new]
+    assert domain.awaited([left, stays], [stays, new], answered=[], signed=0) == [stays]
+    assert domain.awaited([left, stays], [stays, new], answered=[1], signed=1) == []
+    assert domain.awaited([left], [new], answered=[], signed=0) == [new]
 
 
 def test_fields_are_filled_however_they_are_typed():

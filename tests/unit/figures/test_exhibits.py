@@ -6,7 +6,7 @@ from io import BytesIO
 import openpyxl
 import pytest
 
-from app.figures.documents.workbook import workbook
+from app.figures.documents import workbook
 from app.figures.domain.exhibits import (
     Cell,
     Chapter,

@@ -15,16 +15,7 @@ from app.figures.domain import Count, Gender, Measure, with_usual
 from app.figures.domain.goals import Outcome as Goal
 from app.figures.domain.goals import Verdict
 from app.reports.domain.results import results
-from app.statements.domain import (
-    Frozen,
-    Kind,
-    Statements,
-    accounts,
-    behind,
-    checks,
-    fields,
-    operations,
-)
+from app.statements.domain import Frozen, Kind, Statements, accounts, checks, fields, operations
 from app.statements.domain.initiatives import Earlier, Participation, Reported, annex, unsettled
 from app.statements.domain.operations import Expected
 from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
@@ -248,8 +239,8 @@ def test_an_amount_that_is_no_line_leads_to_accounts_whose_sum_it_is(row):
     more |= {"administration": 11}
     now = booked(2024, on_initiative(1, 600), state=1000, rent=100, suppliers=100, **more)
     cell = checks.Cells(tables(now, LAST, names=NAMES)).at(row)
-    amount = behind.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
-    shown = behind.accounts(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
+    amount = operations.AMOUNTS[cell.href.removeprefix("/aret/2024/bokslut/")]
+    shown = operations.accounts(accounts.Books(now, LAST, LINES), amount).rows[-1].cells[-1].value
     assert shown == (-cell.value if row == "costs.total" else cell.value)
 
 

@@ -6,7 +6,7 @@ from app.association.domain import PartyType
 from app.books.domain.lines import all_lines, member_line
 from app.books.domain.outcome import Outcome, Post
 from app.budget.domain.plan import BudgetState, Item, Plan
-from app.year.domain.export_facts import association_facts, scb_facts
+from app.year.domain.exports import association_facts, scb_facts
 
 LINES = all_lines([member_line(1, "Regionen"), member_line(2, "Norsjö"), member_line(3, "Malå")])
 PARTIES = {"member-1": PartyType.REGION} | dict.fromkeys(

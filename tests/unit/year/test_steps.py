@@ -6,12 +6,12 @@ from datetime import date
 
 import pytest
 
-from app.annual_report.domain.life import DocumentState as State
+from app.annual_report.domain import DocumentState as State
 from app.planning.domain import NOT_OURS, DutyKind, duties
 from app.statements.domain import Kind
-from app.year.domain import steps
+from app.year import domain
+from app.year.domain import Facts, Stage, Written
 from app.year.domain.audit import balances
-from app.year.domain.steps import Facts, Stage, Written
 from tests.factories.statements import booked, printed
 
 DAY = date(2025, 11, 20)
@@ -25,7 +25,7 @@ def facts(today, *, year=2026, done=None, began=date.min, **given):
         one.kind: one
         for during in (year - 1, year + 1)
         for one in duties(during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began)
-        if steps.duty_year(year, one.kind) == during
+        if domain.duty_year(year, one.kind) == during
     }
     documents = {kind: given.pop(kind) for kind in Kind if kind in given}
     return Facts(year, date.fromisoformat(today), asked, documents, **given)
@@ -92,16 +92,16 @@ TALKED = {DutyKind.CONSULTATION: "Ärende 1"}
     ],
 )
 def test_the_steps_follow_what_there_is(found, stepper, first):
-    every = steps.steps(found)
-    now = steps.current(every)
+    every = domain.steps(found)
+    now = domain.current(every)
     assert "".join(SIGNS[one.state] for one in every) == stepper
     assert (
-        next((one.label for one in (steps.wants(found, now.stage) if now else ())), None) == first
+        next((one.label for one in (domain.wants(found, now.stage) if now else ())), None) == first
     )
 
 
 def test_a_step_says_its_last_day_until_it_is_done():
-    dates = {one.label: one.date for one in steps.steps(facts("2026-02-01", **BUDGET))}
+    dates = {one.label: one.date for one in domain.steps(facts("2026-02-01", **BUDGET))}
     assert (dates["Budget"], dates["Delår"]) == ("20 nov 2025", "")
     assert dates["Årsredovisning"] == "senast 31 mars 2027"
 
@@ -117,16 +117,16 @@ def test_a_step_says_its_last_day_until_it_is_done():
 )
 def test_the_door_opens_on_the_year_that_has_something_to_do(today, last, wanted):
     years = [facts(today, year=2025, **last), facts(today, **BUDGET), facts(today, year=2027)]
-    assert steps.most_pressing(years, date.fromisoformat(today)) == wanted
+    assert domain.most_pressing(years, date.fromisoformat(today)) == wanted
 
 
 def test_only_what_is_not_begun_can_be_waived():
     begun = facts("2025-10-01", has_budget=True, done={DutyKind.CONSULTATION: NOT_OURS})
-    assert [one for one in Stage if steps.can_be_waived(begun, one)] == [
+    assert [one for one in Stage if domain.can_be_waived(begun, one)] == [
         Stage.CLOSING,
         Stage.REPORT,
     ]
-    assert steps.waived(begun) == [Stage.CONSULTATION]
+    assert domain.waived(begun) == [Stage.CONSULTATION]
 
 
 def test_the_auditor_gets_every_account_as_it_is_booked():

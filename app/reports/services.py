@@ -18,14 +18,13 @@ from app.kernel.actor import Actor, office
 from app.kernel.editing import ensure_current, shown
 from app.kernel.errors import DomainError
 from app.kernel.finding import numbers_shown
-from app.kernel.money import kronor
 from app.registry import services as registry
 from app.registry.domain import Direction
 from app.reminders.services.arriving import arrived
 from app.reports import documents, domain, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
 from app.reports.domain.checking import faults
-from app.reports.domain.sheet import Question, Sheet, Sort, touched
+from app.reports.domain.sheet import Sheet, touched
 from app.reports.models import ProgressReport, ReportVersion
 from app.reports.queries import Schedule
 

@@ -1,1 +1,0 @@
-"""Exhibits as files: Word and Excel."""
