@@ -23,6 +23,7 @@ from wtforms.validators import (
 from wtforms.widgets import HiddenInput, TextInput
 
 from app.kernel import db, money, reading, texts
+from app.kernel.authz import acting
 from app.kernel.errors import DomainError, EditConflict, sentences
 from app.kernel.partly import Wrong, put_back, wrong_in
 from app.kernel.web import Answer, wants_json
@@ -136,6 +137,10 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         with self.refusals(), db.transaction() as session:
             act(session, *args, **given)
         return not self.summary_errors
+
+    def submits(self, act: Callable[..., Any], /, **more: Any) -> bool:
+        """Do it with what is ``given``, as who is signed in, once the form is sent and right."""
+        return self.validate_on_submit() and self.does(act, actor=acting(), **self.given | more)
 
     def makes(
         self, act: Callable[Concatenate[Session, P], T], *args: P.args, **given: P.kwargs

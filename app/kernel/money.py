@@ -1,8 +1,13 @@
 """Money: whole öre inside, Decimal kronor at the edges, never a float. Pure."""
 
+from collections import Counter
+from collections.abc import Iterable
 from decimal import Decimal
+from typing import TypeVar
 
 from app.kernel.errors import DomainError
+
+K = TypeVar("K")
 
 HARD_SPACE = "\u00a0"
 
@@ -31,3 +36,11 @@ def kronor(ore: int, *, unit: bool = True) -> str:
     text = f"{text},{rest:02d}" if rest else text
     sign = "−" if ore < 0 else ""
     return f"{sign}{text}{HARD_SPACE}kr" if unit else f"{sign}{text}"
+
+
+def summed(amounts: Iterable[tuple[K, int]]) -> Counter[K]:
+    """Add up öre by key, in the order that the keys come; nought and less are kept."""
+    found: Counter[K] = Counter()
+    for key, ore in amounts:
+        found[key] += ore
+    return found

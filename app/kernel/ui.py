@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime, time
 from functools import cache, lru_cache
 from pathlib import Path
@@ -202,3 +202,15 @@ def _serve_assets(app: Flask) -> None:
 
 def _fingerprint(*files: Path) -> str:
     return hashlib.sha256(b"".join(file.read_bytes() for file in files)).hexdigest()[:10]
+
+
+def stepper(dates: Mapping[str, str], now: int) -> list[dict[str, str]]:
+    """Return steps, given as their dates by label, of which the one at ``now`` is the present."""
+    return [
+        {
+            "label": label,
+            "date": day,
+            "state": "done" if at < now else "current" if at == now else "coming",
+        }
+        for at, (label, day) in enumerate(dates.items())
+    ]
