@@ -142,13 +142,9 @@ def refuse_newer(version: str) -> None:
 
 def upgrade(engine: Engine) -> None:
     """Migrate a database to the schema of this version of the program."""
-    from alembic import command  # noqa: PLC0415 -- 11 MB that no server needs
-
-    url = engine.url.render_as_string(hide_password=False)
     if file := sqlite_file(engine):
         storage.make_directory(file.parent)
-    engine.dispose()
-    command.upgrade(schema.alembic_config(url), "head")
+    schema.migrate(engine)
 
 
 def _numbers() -> list[str]:

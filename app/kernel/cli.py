@@ -53,18 +53,17 @@ def upgrade(revision: str) -> None:
         make_private(Path(file).parent)
     fault = schema.look(db.engine())
     if fault and fault.advice == causes.UPGRADE:
-        _migrate(url, revision)
+        _migrate(revision)
         fault = schema.look(db.engine()) if revision == "head" else None
     if fault:
         raise click.ClickException(str(fault))
 
 
-def _migrate(url: str, revision: str) -> None:
-    from alembic import command  # noqa: PLC0415
+def _migrate(revision: str) -> None:
     from alembic.util import CommandError  # noqa: PLC0415
 
     try:
-        command.upgrade(schema.alembic_config(url), revision)
+        schema.migrate(db.engine(), revision)
     except CommandError as error:
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:

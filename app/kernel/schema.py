@@ -16,7 +16,7 @@ from importlib.util import find_spec
 from types import ModuleType
 from typing import TYPE_CHECKING
 
-from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, make_url, text
+from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, inspect, make_url, text
 from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import ROOT
@@ -49,6 +49,8 @@ _SHOWN = 5
 _SECONDS = "5"  # that a server may take before we start without knowing
 _VALUE = re.compile(r"'((?:[^']|'')*)'")
 
+_NUMBER = """CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL,
+    CONSTRAINT alembic_version_pkc PRIMARY KEY (version_num))"""
 _COLUMNS = {
     "sqlite": """SELECT m.name, p.name, p."notnull" FROM sqlite_master AS m
         JOIN pragma_table_info(m.name) AS p WHERE m.type = 'table' AND m.name NOT LIKE 'sqlite%'""",
@@ -86,6 +88,23 @@ class Fault:
 def wanted() -> str:
     """Return the migration that this program needs."""
     return (ROOT / "migrations" / ".current-alembic-head").read_text("utf-8").strip()
+
+
+def migrate(engine: Engine, revision: str = "head") -> None:
+    """Bring a database to a migration; one without tables gets the newest schema at once.
+
+    That is made from the models, ten times as fast; tests/migrations holds the two ways equal.
+    """
+    with engine.begin() as connection:
+        if revision == "head" and not inspect(connection).get_table_names():
+            db.Base.metadata.create_all(connection, checkfirst=False)
+            connection.execute(text(_NUMBER))
+            connection.execute(text("INSERT INTO alembic_version VALUES (:n)"), {"n": wanted()})
+            return
+    from alembic import command  # noqa: PLC0415 -- as above
+
+    engine.dispose()
+    command.upgrade(alembic_config(engine.url.render_as_string(hide_password=False)), revision)
 
 
 def look(engine: Engine) -> Fault | None:

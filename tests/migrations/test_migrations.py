@@ -16,7 +16,7 @@ from sqlalchemy import Engine, text
 
 from app import CAPABILITIES
 from app.config import ROOT
-from app.kernel import schema
+from app.kernel import backup_database, schema
 from app.kernel.db import make_engine
 from app.kernel.schema import alembic_config
 from tests.support import postgres
@@ -51,13 +51,18 @@ def schema_of(engine: Engine) -> list[str]:
         return dump(connection)
 
 
+def rows_of(engine: Engine) -> dict[str, int]:
+    with engine.connect() as connection:
+        return backup_database.rows(connection)
+
+
 def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_way_down(
     empty: str, engine: Engine
 ):
     before = schema_of(engine)
 
     command.upgrade(alembic_config(empty), "head")
-    migrated = schema_of(engine)
+    migrated, rows = schema_of(engine), rows_of(engine)
     command.upgrade(alembic_config(empty), "head")
     assert schema_of(engine) == migrated != before
     command.downgrade(alembic_config(empty), "base")
@@ -65,7 +70,10 @@ def test_migrating_gives_the_models_schema_also_twice_and_leaves_nothing_on_the_
 
     with engine.begin() as connection:
         connection.execute(text("DROP TABLE alembic_version"))
-    schema.metadata(CAPABILITIES).create_all(engine)
+    schema.migrate(engine)  # a new database is made from the models
+    assert (migrated, rows) == (schema_of(engine), rows_of(engine))
+    command.downgrade(alembic_config(empty), "-1")
+    schema.migrate(engine)  # and migrates like any other from there
     assert migrated == schema_of(engine)
 
 
