@@ -62,7 +62,7 @@ def foreign_templates(root: Path = ROOT) -> list[str]:
 
 def _templates_named(path: Path) -> Iterator[tuple[int, str]]:
     """Yield every text that ends in .html; of a text with braces, what stands before them."""
-    tree = _tree(path)
+    tree = _tree(path, ".html")
     inside = {
         id(part)
         for node in ast.walk(tree)
@@ -103,7 +103,7 @@ def other_committers(root: Path = ROOT) -> list[str]:
         f"{path.relative_to(root)}:{node.lineno}"
         for path in sorted((root / "app").rglob("*.py"))
         if path != root / "app" / "kernel" / "db.py"
-        for node in ast.walk(_tree(path))
+        for node in ast.walk(_tree(path, ".commit", ".rollback"))
         if isinstance(node, ast.Call)
         and isinstance(node.func, ast.Attribute)
         and node.func.attr in {"commit", "rollback"}
@@ -115,14 +115,14 @@ def trespassers(root: Path = ROOT) -> list[str]:
 
     A name that only a type annotation needs gives nothing away.
     """
-    found = []
+    found, owners = [], capabilities(root)
     for path in sorted((root / "app").rglob("*.py")):
         parts = path.relative_to(root / "app").with_suffix("").parts
         if parts[0] in {"devtools", "factory"}:
             continue
-        for line, module in _imports(path):
+        for line, module in _imports(path, *PRIVATE):
             match module.split("."):
-                case ["app", owner, part, *_] if owner in capabilities(root) and part in PRIVATE:
+                case ["app", owner, part, *_] if owner in owners and part in PRIVATE:
                     related = part == "models" and len(parts) > 1 and parts[1] in MAY_SEE_MODELS
                     if owner != parts[0] and not related:
                         found.append(f"{path.relative_to(root)}:{line} imports {module}")
@@ -136,7 +136,7 @@ def users_of_devtools(root: Path = ROOT) -> list[str]:
         for path in sorted((root / "app").rglob("*.py"))
         if path.relative_to(root).parts[:2] != ("app", "devtools")
         and path != root / "app" / "factory.py"
-        for line, module in _imports(path)
+        for line, module in _imports(path, "devtools")
         if module.startswith("app.devtools")
     ]
 
@@ -235,12 +235,14 @@ def _lines_with(pattern: re.Pattern[str], root: Path, *folders: str) -> list[str
     ]
 
 
-def _tree(path: Path) -> ast.Module:
-    return ast.parse(path.read_text())
+def _tree(path: Path, *sought: str) -> ast.Module:
+    """Parse a file; one that has none of the sought words is taken for empty, which is quicker."""
+    text = path.read_text()
+    return ast.parse(text if not sought or any(word in text for word in sought) else "")
 
 
 def _calls(path: Path, name: str) -> Iterator[ast.Call]:
-    for node in ast.walk(_tree(path)):
+    for node in ast.walk(_tree(path, name)):
         if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name:
             yield node
 
@@ -250,9 +252,9 @@ def _literal(call: ast.Call) -> str:
     return first.value if isinstance(first, ast.Constant) and isinstance(first.value, str) else ""
 
 
-def _imports(path: Path) -> Iterator[tuple[int, str]]:
+def _imports(path: Path, *sought: str) -> Iterator[tuple[int, str]]:
     """Yield what a file imports when it runs, with line numbers."""
-    for node in _running(_tree(path)):
+    for node in _running(_tree(path, *sought)):
         if isinstance(node, ast.Import):
             yield from ((node.lineno, alias.name) for alias in node.names)
         elif isinstance(node, ast.ImportFrom) and node.module:
@@ -261,10 +263,11 @@ def _imports(path: Path) -> Iterator[tuple[int, str]]:
 
 
 def _running(node: ast.AST) -> Iterator[ast.AST]:
-    """Walk the tree past the blocks that only a type checker reads."""
+    """Walk the statements, past the blocks that only a type checker reads."""
     yield node
     for child in ast.iter_child_nodes(node):
-        if not (isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"):
+        typing = isinstance(child, ast.If) and getattr(child.test, "id", "") == "TYPE_CHECKING"
+        if not (typing or isinstance(child, ast.expr)):
             yield from _running(child)
 
 

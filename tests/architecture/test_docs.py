@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import tomllib
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -23,6 +24,7 @@ def texts(folder: Path) -> list[str]:
     return [path.read_text() for path in files]
 
 
+@cache
 def ids_named_in(folder: Path) -> frozenset[str]:
     """Return the known rule ids that stand in comments, docstrings or names of tests."""
     found: frozenset[str] = frozenset()
