@@ -22,6 +22,7 @@ from app.config import Settings
 from app.kernel import db
 from app.kernel.actor import Role
 from tests.factories import surveys
+from tests.kills import descendants
 from tests.support import database, gunicorn, people, postgres
 
 _HEADERS = {"Content-Type": "application/x-www-form-urlencoded", "Connection": "close"}
@@ -87,7 +88,10 @@ def main(answers: int, kinds: tuple[str, ...]) -> None:
 
 
 def _processor_seconds() -> float:
-    return os.times().children_user + os.times().children_system
+    """Return what the servers that have ended used; they are children of a child of ours."""
+    told = [Path(f"/proc/{child}/stat").read_text() for child in descendants.children(os.getpid())]
+    ticks = sum(int(one) for line in told for one in line.rpartition(")")[2].split()[13:15])
+    return ticks / os.sysconf("SC_CLK_TCK")
 
 
 def _measure(kind: str, answers: int) -> bool:
@@ -103,7 +107,7 @@ def _measure(kind: str, answers: int) -> bool:
     right = counts == expected(answers)
     click.echo(
         f"{kind}: {answers} answers in {seconds:.1f} s ({used:.1f} s of processor time in "
-        "gunicorn, with its start); within a minute: "
+        "gunicorn); within a minute: "
         f"{'yes' if seconds <= _MINUTE else 'NO'}; every count right: {'yes' if right else 'NO'}"
     )
     return right

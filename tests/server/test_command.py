@@ -10,9 +10,12 @@ import sys
 import urllib.request
 
 import pytest
+from click.testing import CliRunner
 
 import app
+from app.command import running
 from app.config import ROOT
+from tests.support import processes
 
 KLUBBA = [sys.executable, "-P", "-m", "app.command"]
 
@@ -23,10 +26,8 @@ def environment(tmp_path):
     return {**os.environ, "PYTHONPATH": str(ROOT), "KLUBBA_HOME": str(tmp_path / "vårt förbund")}
 
 
-def told(environment, *words, cwd=None):
-    return subprocess.run(
-        [*KLUBBA, *words], env=environment, cwd=cwd, capture_output=True, text=True, check=False
-    )
+def told(environment, *words):
+    return processes.run(processes.KLUBBA, *words, env=environment)
 
 
 def free_port():
@@ -94,18 +95,19 @@ def test_a_port_that_is_none_is_refused_in_one_line(environment, port):
     assert "PORT ska vara ett tal" in done.stderr
 
 
-def test_a_port_that_is_taken_is_refused_with_what_to_do(environment):
+def test_a_port_that_is_taken_is_refused_with_what_to_do(monkeypatch):
+    monkeypatch.setattr(running, "_PATIENCE", 0.2)
     with socket.socket() as other:
         other.bind(("127.0.0.1", 0))
         other.listen()
         port = other.getsockname()[1]
         answers = [
-            told(environment, "run", "--port", str(port)),
-            told({**environment, "PORT": str(port)}, "web"),
+            CliRunner().invoke(running.run, ["--port", str(port)]),
+            CliRunner().invoke(running.web, env={"PORT": str(port)}),
         ]
 
     for done in answers:
-        assert (done.returncode, f"Porten {port} är upptagen" in done.stderr) == (1, True)
+        assert (done.exit_code, f"Porten {port} är upptagen" in done.stderr) == (1, True)
 
 
 @pytest.mark.slow

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 import secrets
 import shlex
@@ -16,7 +17,7 @@ import pytest
 from app.config import ROOT
 from app.documents.pdf import office
 from tests.server.test_command import free_port
-from tests.support import database, postgres
+from tests.support import database, postgres, processes
 
 FILES = ROOT / "docs" / "production"
 PROGRAM = f"{sys.executable} -P -m app.command"
@@ -30,6 +31,14 @@ def commands(unit: str, folder) -> dict[str, list[str]]:
         name: shlex.split(line)
         for name, line in re.findall(r"^(Exec\w+)=(.+)$", text, re.MULTILINE)
     }
+
+
+def program(words: list[str]) -> tuple[object, ...]:
+    """Return what runs a unit's line: Klubba as a fork, anything else as it is written."""
+    own = shlex.split(PROGRAM)
+    if words[: len(own)] == own:
+        return processes.KLUBBA, *words[len(own) :]
+    return os.execvp, words[0], words
 
 
 @pytest.fixture
@@ -61,25 +70,19 @@ def environment(tmp_path):
 @pytest.mark.postgres
 def test_web_worker_and_nightly_copy_run_as_the_units_say(environment, tmp_path):
     def do(words, **values):
-        return subprocess.run(
-            words,
-            env=environment | values,
-            cwd=tmp_path,
-            check=True,
-            capture_output=True,
-            text=True,
-        ).stdout
+        done = processes.run(*program(words), env=environment | values, cwd=tmp_path)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
 
     web, worker = (commands(f"klubba-{name}.service", tmp_path) for name in ("web", "worker"))
     do(web["ExecStartPre"])
     log = tmp_path / "log"
-    with log.open("w") as out:
-        running = [
-            subprocess.Popen(
-                words["ExecStart"], env=environment, cwd=tmp_path, stdout=out, stderr=out
-            )
-            for words in (web, worker)
-        ]
+    running = [
+        processes.Process(
+            *program(unit["ExecStart"]), env=environment, cwd=tmp_path, stdout=log, stderr=log
+        )
+        for unit in (web, worker)
+    ]
     try:
         wait_for(f"http://127.0.0.1:{environment['PORT']}/halsa", running)
         code = do([*shlex.split(PROGRAM), "set-up-code"]).split()[-1].rstrip(".")
@@ -98,7 +101,7 @@ def test_web_worker_and_nightly_copy_run_as_the_units_say(environment, tmp_path)
     assert "Allt är som det lämnades" in do(restore, KLUBBA_HOME=str(tmp_path / "new machine"))
 
 
-def wait_for(address: str, running: list[subprocess.Popen[bytes]]) -> None:
+def wait_for(address: str, running: list[processes.Process]) -> None:
     deadline = time.monotonic() + 60
     while True:
         assert all(process.poll() is None for process in running), "it has ended"

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import os
 import socket
-import subprocess
-import sys
 import time
 import urllib.error
 import urllib.request
@@ -13,7 +11,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from app.config import ROOT, Settings
+from app.config import Settings
+from tests.support.processes import Process
 
 
 @dataclass
@@ -21,7 +20,7 @@ class Server:
     """A running gunicorn."""
 
     address: str
-    process: subprocess.Popen[bytes]
+    process: Process
 
     @property
     def port(self) -> int:
@@ -44,8 +43,7 @@ def running(settings: Settings, **environment: str) -> Iterator[Server]:
         "WEB_WORKERS": "1",
         **environment,
     }
-    command = [sys.executable, "-m", "gunicorn", "-c", "gunicorn.conf.py", "wsgi:app"]
-    process = subprocess.Popen(command, env=values, cwd=ROOT)
+    process = Process("gunicorn", "-c", "gunicorn.conf.py", "wsgi:app", env=values)
     server = Server(f"http://127.0.0.1:{port}", process)
     try:
         patiently(f"{server.address}/halsa", server)

@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import os
 import signal
-import subprocess
-import sys
 import threading
 import time
 from dataclasses import replace
@@ -24,8 +22,8 @@ from app.kernel.history import AuditEntry
 from app.kernel.outbox import queue_mail
 from app.kernel.storage import storage
 from app.packets.models import PdfCopy
-from tests.conftest import SECRET, settings_for
-from tests.support import tampering
+from tests.conftest import settings_for
+from tests.support import processes, tampering
 from tests.support.installations import empty_app, run, store
 
 
@@ -84,39 +82,17 @@ def test_a_backup_taken_while_somebody_writes_has_every_file_of_its_rows(
     assert len(manifest.files) >= rows
 
 
-KILLED = """
-import os, signal
-from pathlib import Path
-from app import create_app
-from app.config import Settings
-from app.kernel import backup, db
-
-def die(*_arguments, **_values):
-    os.kill(os.getpid(), signal.SIGKILL)
-
-app = create_app(Settings(os.environ["URL"], os.environ["SECRET"], Path(os.environ["FILES"])))
-setattr(backup, os.environ["AT"], die)
-with app.app_context():
-    backup.back_up(db.engine(), Path(os.environ["FILES"]), Path(os.environ["TARGET"]))
-"""
+def back_up_and_die(settings, target, at):
+    """In a process of its own: take a backup, and be killed where it comes to a function."""
+    setattr(backup, at, lambda *_, **__: os.kill(os.getpid(), signal.SIGKILL))
+    with create_app(settings).app_context():
+        backup.back_up(db.engine(), settings.storage_dir, target)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("at", ["_seal", "_digest"])
 def test_a_killed_backup_leaves_no_half_one_and_the_next_clears_up(kept, tmp_path, at):
-    settings = kept.extensions["settings"]
-    values = {
-        "URL": settings.database_url,
-        "SECRET": SECRET,
-        "FILES": str(settings.storage_dir),
-        "TARGET": str(tmp_path / "kopia"),
-        "AT": at,
-    }
-    done = subprocess.run(
-        [sys.executable, "-c", KILLED],
-        env={**os.environ, **values, "PYTHONPATH": str(Path.cwd())},
-        check=False,
-    )
+    done = processes.run(back_up_and_die, kept.extensions["settings"], tmp_path / "kopia", at)
 
     assert done.returncode == -signal.SIGKILL
     (left,) = tmp_path.iterdir()

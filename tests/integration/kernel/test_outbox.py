@@ -3,11 +3,7 @@
 from __future__ import annotations
 
 import os
-import signal
-import subprocess
-import sys
 import threading
-from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,13 +11,12 @@ import pytest
 from sqlalchemy import select, text
 
 from app.accounts.models import Person
-from app.config import ROOT
 from app.kernel import db, outbox, worker
 from app.kernel.hooks import Hook
 from app.kernel.mail import FolderMailer, mailer_for
 from app.kernel.outbox import LEASE, RETRY_AFTER, OutboxMessage, queue_mail
 from app.kernel.storage import storage
-from tests.support import smtp
+from tests.support import processes, smtp
 from tests.support.people import make_person
 from tests.support.smtp import settings_to
 
@@ -222,7 +217,7 @@ def test_a_worker_killed_in_the_middle_of_sending_loses_nothing(app, db_session,
         box.hold = threading.Event()
         with working(settings, box) as killed:
             assert box.arrived.wait(PATIENCE)
-            killed.send_signal(signal.SIGKILL)
+            killed.kill()
             killed.wait()
         box.hold.set()
 
@@ -251,7 +246,6 @@ def test_a_worker_sends_and_stops_when_told_to(app, db_session, tmp_path):
     assert rows(db_session)[0].sent_at is not None
 
 
-@contextmanager
 def working(settings, box):
     """Run the worker as the command line starts it; it never outlives the block."""
     environment = {
@@ -263,13 +257,7 @@ def working(settings, box):
         "SMTP_PORT": str(box.port),
         "SMTP_CA_FILE": box.ca_file,
     }
-    command = [sys.executable, "-m", "flask", "--app", "wsgi", "worker", "--pause", "0.1"]
-    process = subprocess.Popen(command, env=environment, cwd=ROOT)
-    try:
-        yield process
-    finally:
-        process.kill()
-        process.wait()
+    return processes.running("flask", "--app", "wsgi", "worker", "--pause", "0.1", env=environment)
 
 
 def test_without_a_server_mail_is_kept_as_files_once_each(app, db_session, clock):
@@ -331,6 +319,7 @@ def test_neither_a_silent_server_nor_a_hung_long_job_stops_other_work(app, db_se
     long.subscribe(made.set)
     monkeypatch.setattr(worker, "now_and_then", often)
     monkeypatch.setattr(worker, "long_work", long)
+    monkeypatch.setattr(worker, "GRACE", 0.2)
     with smtp.silent() as port:
         settings = replace(app.extensions["settings"], smtp_host=smtp.HOST, smtp_port=port)
         working = threading.Thread(

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import os
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from sqlalchemy import text
 
-from app.config import ROOT
 from app.kernel import schema
 from app.kernel.db import make_engine
 from app.kernel.health import State
+from tests.support import processes
 
 pytestmark = pytest.mark.slow
 FOREIGN = {
@@ -82,11 +81,7 @@ def run(tmp_path: Path):
     values = {"DATABASE_URL": url, "KLUBBA_HOME": str(tmp_path), "PORT": "0"}
 
     def start(*words: str) -> subprocess.CompletedProcess[str]:
-        command = [sys.executable, "-m", "app.command", *words]
-        environment = {**os.environ, **values}
-        return subprocess.run(
-            command, cwd=ROOT, env=environment, check=False, capture_output=True, text=True
-        )
+        return processes.run(processes.KLUBBA, *words, env=os.environ | values)
 
     assert start("db", "upgrade").returncode == 0
     return url, start

@@ -2,93 +2,63 @@
 
 from __future__ import annotations
 
+import os
 import signal
-import subprocess
-import sys
 
 import pytest
-from sqlalchemy import func, select
+from sqlalchemy import event, func, select
 
-from app.config import ROOT
+from app import create_app
 from app.documents.models import FileVersion
+from app.kernel import clock, db
+from app.kernel.actor import Actor
 from app.kernel.counters import Counter
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
-from app.minutes import services
+from app.minutes import queries, services
 from app.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
 from app.publication.models import Posting
 from app.registry.models import Record
-from tests.factories import cycle
-
-# The process does what a request does, and is killed by itself with a signal that nobody catches
-# when the named statement has been sent for the given time.
-KILLED = """
-import os, signal, sys
-from pathlib import Path
-from sqlalchemy import event
-from app import create_app
-from app.config import Settings
-from app.kernel import clock, db
-from app.kernel.actor import Actor
-from app.meetings.models import Meeting
-from app.minutes import queries, services
 from app.signing import services as signing
-from datetime import datetime
+from tests.factories import cycle
+from tests.support import processes
 from tests.support.second_factor import code_for
 
-url, files, meeting_id, act, words, now, person, password = sys.argv[1:]
-clock.start_from(datetime.fromisoformat(now))
-app = create_app(Settings(database_url=url, secret_key="x" * 40, storage_dir=Path(files)))
-engine = app.extensions["engine"]
 
-@event.listens_for(engine, "after_cursor_execute")
-def kill(connection, cursor, statement, parameters, context, many):
-    if statement.startswith(words):
-        os.kill(os.getpid(), signal.SIGKILL)
-
-@event.listens_for(engine, "commit")
-def before_commit(connection):
-    if words == "COMMIT":
-        os.kill(os.getpid(), signal.SIGKILL)
-
-with app.app_context(), db.new_session() as session, db.committing(session):
-    meeting = session.get_one(Meeting, int(meeting_id))
-    if act == "freeze":
-        services.freeze(session, actor=None, meeting=meeting)
-    else:
-        user_id, person_id = person.split(":")
-        version = queries.current_version(session, meeting.id)
-        signing.sign_in_tool(
-            session,
-            actor=Actor(int(user_id), int(person_id), "Sist"),
-            version_id=version.id,
-            password=password,
-            code=code_for(session, int(user_id)),
-            sha256=version.sha256,
-        )
-print("it was not killed")
-"""
+def freeze(session, meeting):
+    services.freeze(session, actor=None, meeting=meeting)
 
 
-def kill_in(app, meeting, act, words, person=":", password=""):
-    settings = app.extensions["settings"]
-    arguments = [
-        settings.database_url,
-        str(settings.storage_dir),
-        str(meeting.id),
-        act,
-        words,
-        cycle.AFTERNOON.isoformat(),
-        person,
-        password,
-    ]
-    done = subprocess.run(
-        [sys.executable, "-c", KILLED, *arguments],
-        cwd=ROOT,
-        capture_output=True,
-        timeout=60,
-        check=False,
+def attest(session, meeting, actor):
+    version = queries.current_version(session, meeting.id)
+    signing.sign_in_tool(
+        session,
+        actor=actor,
+        version_id=version.id,
+        password=cycle.PASSWORD,
+        code=code_for(session, actor.user_id),
+        sha256=version.sha256,
     )
+
+
+def act_and_die(settings, meeting_id, words, act, *arguments):
+    """Do what a request does; be killed, by a signal that nobody catches, at a statement."""
+    clock.start_from(cycle.AFTERNOON)
+    app = create_app(settings)
+
+    def die_at(statement):
+        if statement.startswith(words):
+            os.kill(os.getpid(), signal.SIGKILL)
+
+    engine = app.extensions["engine"]
+    event.listen(engine, "after_cursor_execute", lambda _, __, statement, *___: die_at(statement))
+    event.listen(engine, "commit", lambda _: die_at("COMMIT"))
+    with app.app_context(), db.new_session() as session, db.committing(session):
+        act(session, session.get_one(Meeting, meeting_id), *arguments)
+
+
+def kill_in(app, meeting, words, *act):
+    done = processes.run(act_and_die, app.extensions["settings"], meeting.id, words, *act)
     assert done.returncode == -signal.SIGKILL, done.stdout + done.stderr
 
 
@@ -112,7 +82,7 @@ def test_rule_num_a_kill_during_freezing_leaves_nothing_and_freezing_again_is_wh
     before = counts(db_session)
     db_session.commit()
 
-    kill_in(app, meeting, "freeze", words)
+    kill_in(app, meeting, words, freeze)
 
     db_session.expire_all()
     assert counts(db_session) == before
@@ -137,7 +107,7 @@ def test_a_kill_during_the_last_signature_leaves_no_signature_no_notice_and_no_d
     before = counts(db_session)
     db_session.commit()
 
-    kill_in(app, meeting, "attest", words, f"{last.id}:{last.person_id}", cycle.PASSWORD)
+    kill_in(app, meeting, words, attest, Actor(last.id, last.person_id, "Sist"))
 
     db_session.expire_all()
     assert counts(db_session) == before

@@ -1,0 +1,13 @@
+"""Imported by the process that ``tests.support.processes`` forks from: what every start reads."""
+
+import gc
+
+from sqlalchemy.orm import configure_mappers
+
+import app.command
+import app.factory  # noqa: F401
+from app.kernel import lemmas
+
+configure_mappers()
+lemmas.prepare()
+gc.freeze()
