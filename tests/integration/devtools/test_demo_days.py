@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, timedelta
-from unittest.mock import Mock
+from unittest.mock import MagicMock
 
 import pytest
 
@@ -15,7 +15,7 @@ from app.kernel.occasion import is_day_off
 @pytest.mark.parametrize("today", ["2026-12-23", "2018-01-06", "2018-04-13", "2019-07-05"])
 def test_every_meeting_but_todays_has_a_working_day_of_its_own(clock, today):
     clock.stop(f"{today}T12:00")
-    player = Player(Mock())
+    player = Player(MagicMock())
 
     days = [player.next_day(one.days) for one in MEETINGS]
 
