@@ -1,44 +1,22 @@
 """Applications for co-financing: from the first draft to the board's decision and agreement."""
 
+from importlib import import_module
+from pkgutil import iter_modules
+from types import ModuleType
+
 from flask import Flask
 
-from app.applications import cli, domain, policies, routes
-from app.applications.queries.applications import cases_to_register
-from app.applications.routes.tasks import (
-    applicant_tasks,
-    board_tasks,
-    deadlines,
-    handling_tasks,
-    preparation_tasks,
-)
-from app.applications.routes.workspace import application_panel, matter_panel
-from app.applications.services import (
-    calls,
-    changing,
-    deciding,
-    paper,
-    preparing,
-    proposing,
-    reminding,
-)
-from app.kernel import errors, menu, worker
+from app.applications import cli, domain, policies, queries, routes
+from app.applications.domain.changing import applied_words
+from app.applications.domain.preparing import GROUND_WORDS
+from app.applications.routes import listing, tasks, workspace
+from app.applications.routes.calls import funding
+from app.applications.services import calls, changing, deciding, paper, preparing, proposing
+from app.applications.services.reminding import awaited
+from app.kernel import errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
-from app.kernel.hooks import tasks
-from app.registry.services import (
-    case_deadlines,
-    case_panels,
-    decision_recorded,
-    matter_called,
-    matter_lost,
-    matter_moved,
-    matter_panels,
-    matter_regained,
-    matters_waiting,
-    recusal_hints,
-    returns_itself,
-    unregistered_cases,
-)
-from app.reminders.services import awaited
+from app.registry import services as registry
+from app.reminders import services as reminders
 
 _PLACES = (
     (
@@ -66,29 +44,39 @@ _PLACES = (
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(domain.SENTENCES)
-    routes.init_app(app)
+    for module in _imported(domain):
+        errors.add_sentences(getattr(module, "SENTENCES", {}))
+    _imported(routes)  # each module adds its pages
+    for blueprint in (routes.pages, funding, listing.grants):
+        app.register_blueprint(blueprint)
+    app.jinja_env.globals.update(stance_words=domain.STANCE_WORDS, ground_words=GROUND_WORDS)
+    app.add_template_filter(applied_words, "applied")
     cli.init_app(app)
-    decision_recorded.subscribe(deciding.record)
-    matter_lost.subscribe(proposing.lost)
-    matter_moved.subscribe(proposing.moved)
-    matter_regained.subscribe(proposing.regained)
-    matters_waiting.subscribe(proposing.waiting)
-    matter_called.subscribe(proposing.call_up)
-    matters_waiting.subscribe(changing.declines_waiting)
-    matter_called.subscribe(changing.call_up_decline)
-    returns_itself.subscribe(deciding.returns_itself)
-    matter_panels.subscribe(matter_panel)
-    recusal_hints.subscribe(preparing.board_hints)
-    tasks.subscribe(preparation_tasks)
-    case_panels.subscribe(application_panel)
-    case_deadlines.subscribe(deadlines)
-    unregistered_cases.subscribe(cases_to_register)
-    tasks.subscribe(handling_tasks)
-    tasks.subscribe(board_tasks)
-    tasks.subscribe(applicant_tasks)
-    awaited.subscribe(reminding.awaited)
+    registry.decision_recorded.subscribe(deciding.record)
+    registry.matter_lost.subscribe(proposing.lost)
+    registry.matter_moved.subscribe(proposing.moved)
+    registry.matter_regained.subscribe(proposing.regained)
+    registry.matters_waiting.subscribe(proposing.waiting)
+    registry.matter_called.subscribe(proposing.call_up)
+    registry.matters_waiting.subscribe(changing.declines_waiting)
+    registry.matter_called.subscribe(changing.call_up_decline)
+    registry.returns_itself.subscribe(deciding.returns_itself)
+    registry.matter_panels.subscribe(workspace.matter_panel)
+    registry.recusal_hints.subscribe(preparing.board_hints)
+    hooks.tasks.subscribe(tasks.preparation_tasks)
+    registry.case_panels.subscribe(workspace.application_panel)
+    registry.case_deadlines.subscribe(tasks.deadlines)
+    registry.unregistered_cases.subscribe(queries.cases_to_register)
+    hooks.tasks.subscribe(tasks.handling_tasks)
+    hooks.tasks.subscribe(tasks.board_tasks)
+    hooks.tasks.subscribe(tasks.applicant_tasks)
+    reminders.awaited.subscribe(awaited)
     worker.now_and_then.subscribe(calls.tidy)
     worker.now_and_then.subscribe(worker.seldom(paper.queue_pdfs))
     for door, label, endpoint, order, needed, covers in _PLACES:
         menu.add_place(app, door, label, endpoint, order=order, needed=needed, covers=covers)
+
+
+def _imported(package: ModuleType) -> list[ModuleType]:
+    found = iter_modules(package.__path__, f"{package.__name__}.")
+    return [import_module(one.name) for one in found]

@@ -1,6 +1,7 @@
 """Who may do what with applications: each permission is an OR of ANDs."""
 
-from app.applications.domain import Access, Part, states
+from app.applications import domain
+from app.applications.domain import Access, Part
 from app.kernel.actor import (
     Actor,
     Role,
@@ -60,7 +61,7 @@ def handed_in(_actor: Actor | None, obj: object | None) -> bool:
 
 def before_the_board(_actor: Actor | None, obj: object | None) -> bool:
     """Hold for an application that has reached the board."""
-    return not isinstance(obj, Access) or obj.state in states.BOARD_SEES
+    return not isinstance(obj, Access) or obj.state in domain.BOARD_SEES
 
 
 def in_its_group(actor: Actor | None, obj: object | None) -> bool:

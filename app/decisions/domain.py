@@ -4,7 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date, timedelta
 from typing import Any, NamedTuple
 
-from app.applications.domain import Outcome, states
+from app.applications import domain
+from app.applications.domain import Outcome
 from app.disclosure.domain import MASK, anchor, plain
 from app.kernel.money import kronor
 from app.kernel.words import capfirst
@@ -37,7 +38,7 @@ class Award(NamedTuple):
     def headline(self) -> str:
         """Return "Växtplats får 450 000 kr av sökta 600 000 kr"; nothing where nothing is told."""
         to = f" till {self.change.lower()}" if self.change else ""
-        if self.outcome not in states.GRANTED:
+        if self.outcome not in domain.GRANTED:
             return f"{self.name} får nej{to}"
         if self.granted_ore <= 0:
             partly = "delvis " if self.outcome is Outcome.GRANTED_IN_PART else ""

@@ -11,10 +11,11 @@ from typing import NamedTuple
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome, states
+from app.applications import domain
+from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.models import Application, Submission
-from app.applications.queries.applications import TOPIC
+from app.applications.queries import TOPIC
 from app.applications.queries.granted import goes_on_from_marked
 from app.association.models import Body, NoticeBoard
 from app.decisions.domain import Award
@@ -59,7 +60,7 @@ class AwardRow(NamedTuple):
             self.outcome,
             self.granted_ore,
             self.applied_ore,
-            finding.without_numbers(self.summary or "") if self.outcome in states.GRANTED else "",
+            finding.without_numbers(self.summary or "") if self.outcome in domain.GRANTED else "",
             self.change,
         )
 
@@ -76,7 +77,7 @@ class AwardRow(NamedTuple):
 
         Minutes that have been published decide what is told, also when they were taken away.
         """
-        return not self.published and self.outcome in states.GRANTED and bool(self.award.headline)
+        return not self.published and self.outcome in domain.GRANTED and bool(self.award.headline)
 
 
 def awards(

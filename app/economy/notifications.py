@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain.differences import day_words
 from app.economy import queries
 from app.economy.domain import NEXT_STEP, STEP_WORDS, RequestState
 from app.economy.models import Payment, PaymentRequest, RepaymentClaim
 from app.kernel.finding import without_numbers
 from app.kernel.money import kronor
 from app.kernel.settings import settings
+from app.kernel.words import day_words
 from app.reminders.services import Awaited, Letter, queue_letter
 from app.reports import queries as reports
 

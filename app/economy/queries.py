@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 
 from app.accounts.models import Person, User
 from app.applications import queries as applications
-from app.applications.domain import AgreementState, ApplicationState, differences
+from app.applications.domain import AgreementState, ApplicationState
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.queries import changing, deciding
 from app.association import queries as association
@@ -38,6 +38,7 @@ from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.history import AuditEntry
+from app.kernel.words import day_words
 from app.registry.models import Record, RecordFile
 from app.reports import queries as reports
 from app.reports.domain import sheet
@@ -312,7 +313,7 @@ def awaited_reports(session: Session, found: Initiative) -> list[DomainError]:
         DomainError(
             "payment.report_due",
             report=f"{one.name.lower()}en",
-            day=differences.day_words(one.due_on),
+            day=day_words(one.due_on),
             number=one.number,
         )
         for one in reports.overdue(session, found, clock.today())

@@ -21,8 +21,7 @@ from app.applications.models import (
     Application,
     Collaborator,
 )
-from app.applications.queries import deciding
-from app.applications.queries.applications import TOPIC
+from app.applications.queries import TOPIC, deciding
 from app.applications.queries.changing import InForce
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension

@@ -4,7 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from app.applications.domain import PART_WORDS, form, states
+from app.applications import domain
+from app.applications.domain import PART_WORDS, form
 from app.association.domain import ROLE_WORDS
 from app.kernel.actor import office, permission, signed_in
 from app.meetings.domain import ANSWER_WORDS
@@ -66,7 +67,7 @@ WORDS: Mapping[tuple[str, str], Mapping[Any, str]] = {
     ("attestation", "method"): METHOD_WORDS,
     ("reply", "answer"): ANSWER_WORDS,
     ("vote", "choice"): CHOICE_WORDS,
-    ("application_collaborator", "part"): PART_WORDS | states.FORMER_WORDS,
+    ("application_collaborator", "part"): PART_WORDS | domain.FORMER_WORDS,
     CONTACT: form.CONTACT_ROLES,
 }
 _MEETING = ("meeting",)

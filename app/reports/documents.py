@@ -6,7 +6,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from app.applications.domain.differences import day_words
 from app.association.domain import Letterhead, letterhead
 from app.documents.engine import prose
 from app.figures import domain
@@ -17,7 +16,7 @@ from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.notation import keys_for
 from app.kernel.spreadsheets import Ore, Row
-from app.kernel.words import listed
+from app.kernel.words import day_words, listed
 from app.reports.domain.checking import remarks
 from app.reports.domain.results import COLUMNS, Line
 from app.reports.domain.sheet import Sheet

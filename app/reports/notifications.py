@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain.differences import day_words
 from app.association import queries as association
 from app.kernel import clock, finding, settings
+from app.kernel.words import day_words
 from app.reminders.services import Awaited, Letter, queue_letter
 from app.reports import queries
 from app.reports.domain import Period

@@ -10,9 +10,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person, User
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import Part
 from app.applications.models import Application, Collaborator
+from app.applications.services import drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock
 from app.kernel.actor import Role
@@ -30,12 +31,12 @@ def two_writers(session: Session) -> None:
     make_association(session)
     writers = [_applicant(session, name) for name in ("Fatima", "Gunvor")]
     fatima = actor_of(session, writers[0])
-    full = services.create_draft(session, actor=fatima)
+    full = drafting.create_draft(session, actor=fatima)
     for key, content in VAGEN_VIDARE.items():
-        services.save_section(
+        drafting.save_section(
             session, actor=fatima, application_id=full.id, key=key, version=0, content=content
         )
-    services.create_draft(session, actor=fatima)
+    drafting.create_draft(session, actor=fatima)
     session.add(
         Collaborator(
             application_id=full.id,

@@ -20,7 +20,6 @@ from app.applications.domain.budget import (
     category_words,
 )
 from app.applications.domain.completing import every_title, lead_in
-from app.applications.domain.differences import day_words
 from app.applications.domain.form import BUDGET, Content, Field, Section, ShownTable, Sort
 from app.applications.domain.tailoring import as_answered, sections
 from app.applications.models import Application, CompletionRequest, Submission
@@ -31,6 +30,7 @@ from app.documents.domain import in_a_name
 from app.documents.engine import prose
 from app.kernel import clock
 from app.kernel.money import HARD_SPACE, kronor
+from app.kernel.words import day_words
 
 OURS = "Samordningsförbundet"
 _PERIODS = 4  # beside each other in one table

@@ -8,7 +8,6 @@ from sqlalchemy.orm import Session
 from app.applications.documents.application import Context, Part, numbered
 from app.applications.domain.agreeing import USUAL_TERMS
 from app.applications.domain.asking import RHYTHM_WORDS
-from app.applications.domain.differences import day_words
 from app.applications.domain.form import Field, Section, Sort
 from app.applications.domain.paper import OPTIONAL, printed
 from app.applications.domain.tailoring import Form, Start, attachments
@@ -18,6 +17,7 @@ from app.association import queries as association_queries
 from app.association.domain import letterhead
 from app.documents.engine import prose
 from app.kernel import clock
+from app.kernel.words import day_words
 
 _HOW = (
     (

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import date
 from typing import Any
 
-from babel.dates import format_date
 from sqlalchemy.orm import Session
 
 from app.applications import domain, queries
@@ -16,10 +15,10 @@ from app.applications.domain.budget import Budget, budget_of, category_words
 from app.applications.domain.calls import FrameYear, YearWith
 from app.applications.domain.changing import CHANGE, Topic, applied_words, as_text
 from app.applications.domain.form import ShownTable
-from app.applications.domain.granting import GRANTING, Ruling, clauses, day, join
+from app.applications.domain.granting import GRANTING, Ruling, clauses
 from app.applications.domain.preparing import GROUND_WORDS, OPINION_WORDS, Ground
 from app.applications.models import Application, ApplicationDecision, GroupMeeting, RecordedDecision
-from app.applications.queries import changing, deciding, preparing, whole
+from app.applications.queries import changing, deciding, preparing
 from app.applications.queries.preparing import MatterRow, OpinionRow, Standing
 from app.association import queries as association
 from app.association.domain import letterhead
@@ -27,6 +26,7 @@ from app.documents.domain import in_a_name
 from app.documents.engine import prose
 from app.kernel import clock, money
 from app.kernel.actor import Role
+from app.kernel.words import day_words, listed
 
 _SHORT = 280  # characters of one opinion in the brief; the whole opinion lies in the case
 
@@ -42,8 +42,8 @@ def report_context(session: Session, meeting: GroupMeeting) -> Context:
         "organ": meeting.body.name,
         "datum": day,
         "dnr": ", ".join(dict.fromkeys(m.case_number for m in known.values() if m.case_number)),
-        "rubrik": f"Rapport från {meeting.body.name} den {_day(meeting.held_on)}",
-        "motesdag": str(format_date(meeting.held_on, "EEEE 'den' d MMMM y", locale="sv")),
+        "rubrik": f"Rapport från {meeting.body.name} den {day_words(meeting.held_on)}",
+        "motesdag": day_words(meeting.held_on, "EEEE 'den' d MMMM y"),
         "plats": meeting.place,
         "narvarande": [_person(line) for line in meeting.present.splitlines() if line.strip()],
         "franvarande": [_person(line) for line in meeting.absent.splitlines() if line.strip()],
@@ -53,10 +53,6 @@ def report_context(session: Session, meeting: GroupMeeting) -> Context:
         ],
         "ovrigt": prose(meeting.other_points, pasted=True),
     }
-
-
-def _day(value: date) -> str:
-    return str(format_date(value, "d MMMM y", locale="sv"))
 
 
 def _person(line: str) -> dict[str, str]:
@@ -121,7 +117,7 @@ def brief_context(
     is not known is left out.
     """
     found = preparing.standing(session, application.id)
-    answers = whole.counting_answers(session, application.id)
+    answers = queries.counting_answers(session, application.id)
     years = preparing.applied_years(session, application.id)
     return {
         "forbund": letterhead(association.get_association(session)),
@@ -177,7 +173,7 @@ def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, 
 def _preparation_period(application: Application) -> str:
     if application.starts_on is None or application.ends_on is None:
         return ""
-    return f"{_day(application.starts_on)} – {_day(application.ends_on)}"
+    return f"{day_words(application.starts_on)} – {day_words(application.ends_on)}"
 
 
 def _amounts(years: Sequence[tuple[int, int]], total: int) -> list[dict[str, str]]:
@@ -404,7 +400,7 @@ def letter_context(
     organisation = queries.answers(session, asking.id).get("organisation", {})
     table = changing.comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.HARD_SPACE)
-    where = f"den {day(paragraph.meeting_on)}, {label}"
+    where = f"den {day_words(paragraph.meeting_on)}, {label}"
     return {
         **_head(
             session, application, "Beslutsmeddelande", f"Beslut om er ansökan, {application.name}"
@@ -434,7 +430,9 @@ def letter_context(
 
 def _how_to_appeal(text: str, last_day: date | None) -> str:
     known = (
-        f"Sista dagen att överklaga det här beslutet är den {day(last_day)}." if last_day else ""
+        f"Sista dagen att överklaga det här beslutet är den {day_words(last_day)}."
+        if last_day
+        else ""
     )
     return "\n".join(filter(None, [text, known]))
 
@@ -506,18 +504,18 @@ def _follows(session: Session, application: Application) -> str:
     earlier = deciding.chain(session, application)[:0:-1]
     if not earlier:
         return ""
-    cited = join(map(_decision, earlier))
+    cited = listed(map(_decision, earlier))
     does = "ersätter" if application.topic else "ändrar"
     return f"Överenskommelsen om insatsen {earlier[-1].name} enligt {cited}, som den {does}."
 
 
 def _decision(application: Application) -> str:
     label, decided_on = application.paragraph_label, application.decided_on
-    return f"{label} den {day(decided_on)}" if decided_on else label
+    return f"{label} den {day_words(decided_on)}" if decided_on else label
 
 
 def _moves(moved: Mapping[tuple[str, int], int]) -> str:
-    told = join(
+    told = listed(
         f"{money.kronor(abs(ore))} {'till' if ore > 0 else 'från'} {text} {year}"
         for (text, year), ore in sorted(moved.items(), key=lambda one: (one[0][1], one[1]))
     )

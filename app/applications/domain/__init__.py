@@ -1,89 +1,487 @@
-"""What applications are: states, form, budget, access and their Swedish words. Pure."""
+"""The kinds, words and four small machines of an application, and what is promised. Pure.
 
-from app.applications.domain.agreeing import SENTENCES as AGREEING
-from app.applications.domain.asking import SENTENCES as ASKING
-from app.applications.domain.calls import CALLS
-from app.applications.domain.calls import SENTENCES as FRAMING
-from app.applications.domain.changing import SENTENCES as CHANGING
-from app.applications.domain.checking import SENDING
-from app.applications.domain.completing import COMPLETING
-from app.applications.domain.granting import SENTENCES as GRANTING
-from app.applications.domain.paper import PAPER
-from app.applications.domain.preparing import PREPARING
-from app.applications.domain.refusals import HANDLING, REFUSALS, WRITERS_ACTS
-from app.applications.domain.states import (
-    AFTER_SUBMISSION,
-    AGREEMENT_MACHINE,
-    APPLICANT_WORDS,
-    APPLICATION_MACHINE,
-    COMPLETION_MACHINE,
-    DECISION_WORDS,
-    DIRECTION_WORDS,
-    ENDED,
-    INHERITING,
-    KIND_WORDS,
-    OFFICE_WORDS,
-    OPINION_MACHINE,
-    OUTCOME_WORDS,
-    PART_WORDS,
-    PENDING,
-    SIGNED_WORDS,
-    STANCE_WORDS,
-    Access,
-    AgreementEvent,
-    AgreementState,
-    ApplicationEvent,
-    ApplicationFacts,
-    ApplicationState,
-    CompletionEvent,
-    CompletionState,
-    DecisionKind,
-    Direction,
-    Kind,
-    OpinionEvent,
-    OpinionState,
-    Outcome,
-    Part,
-    Promise,
-    SignedBy,
-    Stage,
-    Stance,
-    applicants_word,
+Nothing here says how it will go, nor what the board has decided before its § is attested (DEC).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from enum import StrEnum
+
+from app.kernel.machine import Machine, Transition
+from app.kernel.words import day_words
+
+
+class ApplicationState(StrEnum):
+    """Where an application is in its life; the stepper shows the same order."""
+
+    DRAFT = "draft"
+    SUBMITTED = "submitted"
+    REGISTERED = "registered"
+    IN_PREPARATION = "in_preparation"
+    READY_FOR_BOARD = "ready_for_board"
+    ON_AGENDA = "on_agenda"
+    DECIDED = "decided"
+    CLOSED = "closed"
+    WITHDRAWN = "withdrawn"
+    DISMISSED = "dismissed"
+
+
+class ApplicationEvent(StrEnum):
+    """What can happen to an application."""
+
+    SUBMIT = "submit"
+    REGISTER = "register"
+    PREPARE = "prepare"
+    MAKE_READY = "make_ready"
+    TAKE_BACK = "take_back"
+    PUT_ON_AGENDA = "put_on_agenda"
+    TAKE_OFF_AGENDA = "take_off_agenda"
+    DECIDE = "decide"
+    REFER_BACK = "refer_back"
+    TABLE = "table"
+    CLOSE = "close"
+    WITHDRAW = "withdraw"
+    DISMISS = "dismiss"
+
+
+class CompletionState(StrEnum):
+    """A request for completion waits for an answer, has one, or was withdrawn."""
+
+    OPEN = "open"
+    ANSWERED = "answered"
+    WITHDRAWN = "withdrawn"
+
+
+class CompletionEvent(StrEnum):
+    """What can happen to a request for completion."""
+
+    ANSWER = "answer"
+    WITHDRAW = "withdraw"
+
+
+class OpinionState(StrEnum):
+    """A member organisation's opinion: being written, sent and locked, or not given for recusal."""
+
+    OPEN = "open"
+    SENT = "sent"
+    RECUSED = "recused"
+
+
+class OpinionEvent(StrEnum):
+    """What can happen to an opinion."""
+
+    SEND = "send"
+    RECUSE = "recuse"
+
+
+class AgreementState(StrEnum):
+    """An agreement is written, offered to the owner, signed, or given up."""
+
+    DRAFT = "draft"
+    OFFERED = "offered"
+    SIGNED = "signed"
+    GIVEN_UP = "given_up"
+
+
+class AgreementEvent(StrEnum):
+    """What can happen to an agreement."""
+
+    OFFER = "offer"
+    RECALL = "recall"
+    SIGN = "sign"
+    GIVE_UP = "give_up"
+
+
+class Outcome(StrEnum):
+    """What the board's decision made of an application; nothing else decides (rule DEC)."""
+
+    GRANTED = "granted"
+    GRANTED_IN_PART = "granted_in_part"
+    REJECTED = "rejected"
+
+
+@dataclass(frozen=True, slots=True)
+class ApplicationFacts:
+    """What the guards of an application look at.
+
+    ``missing`` counts what the check page still asks for; ``after_last_day`` is true when the
+    call has closed and the office has not opened it again; ``paragraph_attested`` when the § with
+    the decision carries every signature (rule DEC).
+    """
+
+    missing: int = 0
+    after_last_day: bool = False
+    completion_open: bool = False
+    opinions_open: bool = False
+    proposal_made: bool = False
+    paragraph_attested: bool = False
+
+
+def _complete(facts: ApplicationFacts) -> str | None:
+    return "application.incomplete" if facts.missing else None
+
+
+def _in_time(facts: ApplicationFacts) -> str | None:
+    return "application.after_last_day" if facts.after_last_day else None
+
+
+def _nothing_asked(facts: ApplicationFacts) -> str | None:
+    return "application.completion_open" if facts.completion_open else None
+
+
+def _opinions_in(facts: ApplicationFacts) -> str | None:
+    return "application.opinions_open" if facts.opinions_open else None
+
+
+def _proposed(facts: ApplicationFacts) -> str | None:
+    return None if facts.proposal_made else "application.no_proposal"
+
+
+def _attested(facts: ApplicationFacts) -> str | None:
+    """Keep the outcome from being set by anything but an attested § (rule DEC)."""
+    return None if facts.paragraph_attested else "application.not_attested"
+
+
+_S, _E = ApplicationState, ApplicationEvent
+
+APPLICATION_MACHINE: Machine[ApplicationState, ApplicationEvent, ApplicationFacts] = Machine(
+    "application",
+    ApplicationState.DRAFT,
+    [
+        Transition(_S.DRAFT, _E.SUBMIT, _S.SUBMITTED, (_complete, _in_time)),
+        Transition(_S.DRAFT, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.SUBMITTED, _E.REGISTER, _S.REGISTERED, (_nothing_asked,)),
+        Transition(_S.SUBMITTED, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.SUBMITTED, _E.DISMISS, _S.DISMISSED),
+        Transition(_S.REGISTERED, _E.PREPARE, _S.IN_PREPARATION, (_nothing_asked,)),
+        Transition(_S.REGISTERED, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked,)),
+        Transition(_S.REGISTERED, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.REGISTERED, _E.DISMISS, _S.DISMISSED),
+        Transition(
+            _S.IN_PREPARATION, _E.MAKE_READY, _S.READY_FOR_BOARD, (_nothing_asked, _opinions_in)
+        ),
+        Transition(_S.IN_PREPARATION, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.IN_PREPARATION, _E.DISMISS, _S.DISMISSED),
+        Transition(_S.READY_FOR_BOARD, _E.TAKE_BACK, _S.IN_PREPARATION),
+        Transition(_S.READY_FOR_BOARD, _E.PUT_ON_AGENDA, _S.ON_AGENDA, (_nothing_asked, _proposed)),
+        Transition(_S.READY_FOR_BOARD, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.READY_FOR_BOARD, _E.DISMISS, _S.DISMISSED),
+        Transition(_S.ON_AGENDA, _E.TAKE_OFF_AGENDA, _S.READY_FOR_BOARD),
+        Transition(_S.ON_AGENDA, _E.DECIDE, _S.DECIDED, (_attested,)),
+        Transition(_S.ON_AGENDA, _E.REFER_BACK, _S.REGISTERED, (_attested,)),
+        Transition(_S.ON_AGENDA, _E.TABLE, _S.READY_FOR_BOARD, (_attested,)),
+        Transition(_S.ON_AGENDA, _E.WITHDRAW, _S.WITHDRAWN),
+        Transition(_S.DECIDED, _E.CLOSE, _S.CLOSED),
+    ],
 )
-from app.applications.domain.talking import TALKING
 
-SENTENCES = {
-    "application.incomplete": (
-        "Ansökan är inte komplett. Kontrollsidan visar vad som fattas i varje del."
-    ),
-    "application.after_last_day": (
-        "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen."
-    ),
-    "application.completion_open": (
-        "En begäran om komplettering väntar på svar. Ta tillbaka den eller vänta på svaret först."
-    ),
-    "application.opinions_open": (
-        "Gruppens ställningstagande saknas. Skriv in det innan ärendet går till styrelsen."
-    ),
-    "application.no_proposal": "Skriv ett förslag till beslut innan ärendet läggs på dagordningen.",
-    "application.view_without_name": "Ge urvalet ett namn, till exempel Förstudier i Norsjö.",
-    "application.several": (
-        "Det finns flera ansökningar som heter {name}. Ange ärendenumret i stället: {numbers}."
-    ),
-    "application.not_attested": (
-        "Beslutet gäller när paragrafen är justerad. Vänta på att protokollet justeras."
-    ),
-    **AGREEING,
-    **ASKING,
-    **CHANGING,
-    **COMPLETING,
-    **FRAMING,
-    **GRANTING,
-    **HANDLING,
-    **PAPER,
-    **PREPARING,
-    **REFUSALS,
-    **CALLS,
-    **SENDING,
-    **TALKING,
+COMPLETION_MACHINE: Machine[CompletionState, CompletionEvent, None] = Machine(
+    "completion",
+    CompletionState.OPEN,
+    [
+        Transition(CompletionState.OPEN, CompletionEvent.ANSWER, CompletionState.ANSWERED),
+        Transition(CompletionState.OPEN, CompletionEvent.WITHDRAW, CompletionState.WITHDRAWN),
+    ],
+)
+
+OPINION_MACHINE: Machine[OpinionState, OpinionEvent, None] = Machine(
+    "opinion",
+    OpinionState.OPEN,
+    [
+        Transition(OpinionState.OPEN, OpinionEvent.SEND, OpinionState.SENT),
+        Transition(OpinionState.OPEN, OpinionEvent.RECUSE, OpinionState.RECUSED),
+    ],
+)
+
+AGREEMENT_MACHINE: Machine[AgreementState, AgreementEvent, None] = Machine(
+    "agreement",
+    AgreementState.DRAFT,
+    [
+        Transition(AgreementState.DRAFT, AgreementEvent.OFFER, AgreementState.OFFERED),
+        Transition(AgreementState.OFFERED, AgreementEvent.RECALL, AgreementState.DRAFT),
+        Transition(AgreementState.OFFERED, AgreementEvent.SIGN, AgreementState.SIGNED),
+        Transition(AgreementState.DRAFT, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
+        Transition(AgreementState.OFFERED, AgreementEvent.GIVE_UP, AgreementState.GIVEN_UP),
+    ],
+)
+
+# Two words per state: the office's and the applicant's. What the applicant sees says nothing of
+# the decision before the § is attested (rule DEC).
+OFFICE_WORDS = {
+    _S.DRAFT: "Utkast",
+    _S.SUBMITTED: "Inkommen",
+    _S.REGISTERED: "Registrerad",
+    _S.IN_PREPARATION: "Under beredning",
+    _S.READY_FOR_BOARD: "Klar för styrelsen",
+    _S.ON_AGENDA: "På dagordningen",
+    _S.DECIDED: "Beslutad",
+    _S.CLOSED: "Avslutad",
+    _S.WITHDRAWN: "Återtagen",
+    _S.DISMISSED: "Avskriven",
 }
+APPLICANT_WORDS = {
+    _S.DRAFT: "Utkast",
+    _S.SUBMITTED: "Inskickad",
+    _S.REGISTERED: "Under beredning",
+    _S.IN_PREPARATION: "Under beredning",
+    _S.READY_FOR_BOARD: "Under beredning",
+    _S.ON_AGENDA: "Väntar på beslut",
+    _S.DECIDED: "Beslutad",
+    _S.CLOSED: "Avslutad",
+    _S.WITHDRAWN: "Återtagen",
+    _S.DISMISSED: "Avskriven",
+}
+OUTCOME_WORDS = {
+    Outcome.GRANTED: "Beviljad",
+    Outcome.GRANTED_IN_PART: "Beviljad till en del",
+    Outcome.REJECTED: "Avslagen",
+}
+
+AFTER_SUBMISSION = frozenset(ApplicationState) - {ApplicationState.DRAFT}
+PENDING = frozenset({_S.SUBMITTED, _S.REGISTERED, _S.IN_PREPARATION, _S.READY_FOR_BOARD})
+
+
+UNDECIDED = PENDING | {_S.ON_AGENDA}
+
+
+ENDED = frozenset({_S.CLOSED, _S.WITHDRAWN, _S.DISMISSED})
+SETTLED = ENDED | {_S.DECIDED}
+GRANTED = frozenset({Outcome.GRANTED, Outcome.GRANTED_IN_PART})
+
+
+DECLINED_WORD = "Avstådd"
+
+
+def applicants_word(
+    state: ApplicationState,
+    *,
+    completion_open: bool = False,
+    last_decision: DecisionKind | None = None,
+) -> str:
+    """Return the word that the applicant sees; ``last_decision`` is an attested one (rule DEC)."""
+    if completion_open and state in PENDING:
+        return "Behöver kompletteras"
+    if last_decision and state in PENDING:
+        return "Bordlagd" if last_decision == DecisionKind.TABLE else "Återremitterad"
+    return APPLICANT_WORDS[state]
+
+
+class Kind(StrEnum):
+    """What is applied for; an extension or a change inherits from an earlier application."""
+
+    NEW = "new"
+    EXTENSION = "extension"
+    CHANGE = "change"
+    PRE_STUDY = "pre_study"
+    ESF = "esf"
+
+
+KIND_WORDS = {
+    Kind.NEW: "Ny insats",
+    Kind.EXTENSION: "Förlängning av en pågående insats",
+    Kind.CHANGE: "Ändring av en beviljad insats",
+    Kind.PRE_STUDY: "Förstudie",
+    Kind.ESF: "Medfinansiering av ett ESF-projekt",
+}
+INHERITING = frozenset({Kind.EXTENSION, Kind.CHANGE})
+
+
+class Direction(StrEnum):
+    """An initiative is individual or structural, never both (rule TYPE)."""
+
+    INDIVIDUAL = "individual"
+    STRUCTURAL = "structural"
+
+
+DIRECTION_WORDS = {
+    Direction.INDIVIDUAL: "Individinriktad",
+    Direction.STRUCTURAL: "Strukturövergripande",
+}
+
+
+class Part(StrEnum):
+    """What a collaborator may do with an application."""
+
+    SUBMIT = "submit"
+    WRITE = "write"
+    COMMENT = "comment"
+    FORMER = "former"  # applied for a change of owner that is signed; only reads it
+
+
+PART_WORDS = {
+    Part.SUBMIT: "Skriver, bjuder in och skickar in",
+    Part.WRITE: "Skriver",
+    Part.COMMENT: "Läser och kommenterar",
+}
+FORMER_WORDS = {Part.FORMER: "Har lämnat över insatsen"}
+
+
+class Stance(StrEnum):
+    """What an opinion or a group's position says (rule PREP)."""
+
+    GRANT = "grant"
+    GRANT_IN_PART = "grant_in_part"
+    REJECT = "reject"
+    REFER_BACK = "refer_back"
+
+
+STANCE_WORDS = {
+    Stance.GRANT: "Tillstyrker",
+    Stance.GRANT_IN_PART: "Tillstyrker till en del",
+    Stance.REJECT: "Avstyrker",
+    Stance.REFER_BACK: "Återremitterar",
+}
+
+
+class DecisionKind(StrEnum):
+    """What a board can do with an application."""
+
+    GRANT = "grant"
+    GRANT_IN_PART = "grant_in_part"
+    REJECT = "reject"
+    REFER_BACK = "refer_back"
+    TABLE = "table"
+
+
+DECISION_WORDS = {
+    DecisionKind.GRANT: "Bevilja",
+    DecisionKind.GRANT_IN_PART: "Bevilja till en del",
+    DecisionKind.REJECT: "Avslå",
+    DecisionKind.REFER_BACK: "Återremittera",
+    DecisionKind.TABLE: "Bordlägga",
+}
+
+
+class Stage(StrEnum):
+    """The office proposes, the board decides; the two are kept apart."""
+
+    PROPOSAL = "proposal"
+    DECISION = "decision"
+
+
+class SignedBy(StrEnum):
+    """How an agreement was signed; only what is really so is said."""
+
+    ON_PAPER = "on_paper"
+    ELSEWHERE = "elsewhere"
+
+
+SIGNED_WORDS = {
+    SignedBy.ON_PAPER: "Undertecknad på papper",
+    SignedBy.ELSEWHERE: "Undertecknad i en e-underskriftstjänst",
+}
+
+
+_OWN_S = re.compile(r"(ås|äs|fors|ums)$")
+"""Endings that keep their s: Borås, Bollnäs, Degerfors, Grums."""
+
+
+def place_name(kommun: str) -> str:
+    """Return "Norsjö" for "Norsjö kommun", "Älvsbyn" for "Älvsbyns kommun"."""
+    name = re.sub(r" (kommun|stad)$", "", kommun.strip())
+    if name == kommun.strip() or not name.endswith("s") or _OWN_S.search(name):
+        return name
+    return name[:-1]
+
+
+@dataclass(frozen=True, slots=True)
+class Promise:
+    """What the meeting plan says today; what is not known is empty.
+
+    ``is_prepared`` when the group is done with it. Days before ``said_on`` are no promises.
+    """
+
+    prepared_by: str = ""
+    prepared_on: date | None = None
+    board_on: date | None = None
+    is_prepared: bool = False
+    said_on: date = date.min
+
+
+def receipt_sentences(case_number: str, promise: Promise) -> tuple[str, ...]:
+    """Return what a receipt says: that it has come in, its number, and the days that are known."""
+    said = [
+        "Vi har tagit emot er ansökan.",
+        f"Den har fått ärendenummer {case_number}.",
+    ]
+    return (*said, way) if (way := way_ahead(promise)) else tuple(said)
+
+
+def way_ahead(promise: Promise) -> str:
+    """Return "Den bereds av LSG den … och väntas tas upp av styrelsen den ….", or nothing."""
+    verb = "har beretts" if promise.is_prepared else "bereds"
+    prepared = f"{verb} av {promise.prepared_by}" if promise.prepared_by else ""
+    ahead = promise.prepared_on and promise.prepared_on >= promise.said_on
+    if prepared and promise.prepared_on and (ahead or promise.is_prepared):
+        prepared += f" den {day_words(promise.prepared_on)}"
+    board = (
+        f"väntas tas upp av styrelsen den {day_words(promise.board_on)}"
+        if promise.board_on and promise.board_on >= promise.said_on
+        else ""
+    )
+    both = " och ".join(part for part in (prepared, board) if part)
+    return f"Den {both}." if both else ""
+
+
+# From the day that it stands on an agenda, the board reads it.
+BOARD_SEES = frozenset(
+    {ApplicationState.ON_AGENDA, ApplicationState.DECIDED, ApplicationState.CLOSED}
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """The facts that decide who may do what with an application.
+
+    ``parts`` is by person; ``body_ids`` are the preparatory groups that have had it; ``asked``
+    are the pages of the form that an open request for completion is about.
+    """
+
+    application_id: int
+    state: ApplicationState
+    on_paper: bool = False
+    completion_open: bool = False
+    parts: Mapping[int, Part] = field(default_factory=dict)
+    former: frozenset[int] = frozenset()
+    body_ids: frozenset[int] = frozenset()
+    asked: frozenset[str] = frozenset()
+
+    @property
+    def handed_in(self) -> bool:
+        """Say whether it has been submitted: a draft is its writers' own."""
+        return self.state in AFTER_SUBMISSION
+
+    @property
+    def can_be_written(self) -> bool:
+        """Say whether the applicant's answers can change now."""
+        draft = self.state is ApplicationState.DRAFT
+        return draft or (self.completion_open and self.state in PENDING)
+
+    def opens(self, key: str) -> bool:
+        """Say whether this page of the form can be written now: all of a draft, then what is asked.
+
+        The attachments are the page "files".
+        """
+        if self.state is ApplicationState.DRAFT:
+            return True
+        return self.can_be_written and key in self.asked
+
+
+WRITERS_ACTS = (
+    "application.draft_created",
+    "application.section_saved",
+    "application.form_brought_in",
+    "application.file_added",
+    "application.file_removed",
+    "application.add_collaborator",
+    "application.change_part",
+    "application.remove_collaborator",
+    "application.commented",
+    "application.comment_settled",
+    "application.restored",
+)
+"""What those who write do among themselves: no page of others tells of it."""

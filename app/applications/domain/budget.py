@@ -8,9 +8,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from app.applications.domain import INHERITING
 from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Column, Shown, ShownTable
 from app.applications.domain.refusals import Lack, error, warning
-from app.applications.domain.states import INHERITING
 from app.kernel.money import kronor
 from app.kernel.texts import folded
 

@@ -15,7 +15,7 @@ SIGN_UPS_PER_ADDRESS = 10
 SIGN_UP_KEPT = timedelta(days=30)
 """Questions that nobody went on with are removed after this."""
 
-CALLS = {
+SENTENCES = {
     "application.call_title_missing": "Skriv vad utlysningen heter.",
     "application.call_text_missing": "Skriv vad man kan söka medel för. Texten visas öppet.",
     "application.call_closes_before_opening": (
@@ -45,7 +45,13 @@ CALLS = {
     "application.login_closed": (
         "Inloggningen för den här adressen är stängd. Kontakta kansliet, som kan öppna den."
     ),
-    "application.extends_missing": "Välj vilken insats som ska förlängas eller ändras.",
+    "frame.year": "Skriv ett år mellan 2004 och 2100.",
+    "frame.budgeted": (
+        "Ramen för {year} följer den fastställda budgeten ({decision}). Ändra den med en ny "
+        "version under Budget."
+    ),
+    "frame.negative": "Ramen kan inte vara mindre än noll.",
+    "frame.no_amount": "Skriv hur stor ramen är.",
 }
 
 
@@ -87,16 +93,6 @@ def call_state(days: CallDays, today: date) -> CallState:
 
 
 YEARS_SHOWN = 4  # this one and the next three
-
-SENTENCES = {
-    "frame.year": "Skriv ett år mellan 2004 och 2100.",
-    "frame.budgeted": (
-        "Ramen för {year} följer den fastställda budgeten ({decision}). Ändra den med en ny "
-        "version under Budget."
-    ),
-    "frame.negative": "Ramen kan inte vara mindre än noll.",
-    "frame.no_amount": "Skriv hur stor ramen är.",
-}
 
 
 @dataclass(frozen=True, slots=True)

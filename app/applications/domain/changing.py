@@ -13,9 +13,9 @@ from enum import StrEnum
 from itertools import product
 from typing import Any
 
+from app.applications.domain import Kind
 from app.applications.domain.form import Answers, Column, Content, Field, Section, ShownTable, Sort
 from app.applications.domain.refusals import Lack, error, warning
-from app.applications.domain.states import Kind
 from app.kernel.money import kronor
 
 CHANGE, AMOUNTS = "change", "amounts"

@@ -12,11 +12,10 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.applications.domain import budget, tailoring
+from app.applications.domain import INHERITING, Kind, budget, tailoring
 from app.applications.domain.answering import CUT
 from app.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Lack, error, warning
-from app.applications.domain.states import INHERITING, Kind
 from app.applications.domain.tailoring import AnyForm, Ask, section
 from app.kernel.money import HARD_SPACE
 
@@ -303,7 +302,7 @@ def progress(states: Mapping[str, SectionState]) -> Progress:
 PREPARATION_DAYS = 21
 """So long before a meeting of the board an application has to be in, for the group to prepare."""
 
-SENDING = {
+SENTENCES = {
     "application.only_paper": (
         "Ansökan skrivs av den sökande själv. Bara en ansökan på papper skickas in av kansliet."
     ),
@@ -321,7 +320,6 @@ SENDING = {
         "Styrelsen behandlar ansökan på sitt sammanträde, och då kan den inte återtas här. "
         "Kontakta kansliet."
     ),
-    "application.not_confirmed": "Kryssa i rutan när du har läst igenom ansökan.",
 }
 
 

@@ -1,11 +1,10 @@
-"""Asking for completion: what a request and its letters have to say. Pure."""
+"""Between the office and an applicant: requests for completion, questions, more time. Pure."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.applications.domain import changing
-from app.applications.domain.states import PENDING, ApplicationState
+from app.applications.domain import PENDING, ApplicationState, changing
 from app.applications.domain.tailoring import FILES, AnyForm, every_section, sections
 from app.kernel.errors import DomainError
 from app.kernel.occasion import working_day_from
@@ -14,7 +13,7 @@ _FILES_TITLE = "Bilagor"
 USUAL_TIME = timedelta(days=14)
 _LONGEST = 2_000  # characters of one point
 
-COMPLETING = {
+SENTENCES = {
     "completion.not_now": (
         "Ansökan kan inte kompletteras i det här läget. Det går från att den är inskickad tills "
         "den ligger på styrelsens dagordning."
@@ -51,6 +50,15 @@ COMPLETING = {
         "Det här är redan en ansökan. Begär komplettering om något saknas i den."
     ),
     "completion.not_answered": "Kompletteringen har inte kommit ännu.",
+    "question.empty": "Skriv något innan du skickar.",
+    "question.no_more_time": (
+        "Till och med {day} är inte mer tid än ni har. Välj en senare dag, eller lämna tomt."
+    ),
+    "question.answered": "Frågan är redan besvarad. Ladda om sidan, så ser du svaret.",
+    "question.day_over": "Dagen {day} har redan varit. Ange en dag från och med i dag.",
+    "question.nothing_to_extend": (
+        "Den sökande har ingen sista dag att hålla just nu. Lämna fältet tomt."
+    ),
 }
 
 
@@ -156,3 +164,17 @@ def reminder_text(letter: Letter, *, late: bool) -> str:
 
 def _points(letter: Letter) -> str:
     return "\n\n".join(f"{title}\n{text}" for title, text in letter.points)
+
+
+def check_wanted(until: date, last_day: date | None, today: date) -> None:
+    """Refuse a wish for more time that gives none; raises DomainError on ``wanted_until``."""
+    if until <= max(last_day or today, today):
+        raise DomainError("question.no_more_time", field="wanted_until", day=until)
+
+
+def check_given(until: date, last_day: date | None, today: date) -> None:
+    """Refuse time that is over or that nothing waits for; raises DomainError on ``given_until``."""
+    if last_day is None:
+        raise DomainError("question.nothing_to_extend", field="given_until")
+    if until < today:
+        raise DomainError("question.day_over", field="given_until", day=until)

@@ -28,6 +28,7 @@ from app.applications.domain.form import (
 )
 from app.applications.domain.tailoring import AnyForm, as_answered, sections
 from app.kernel.money import kronor
+from app.kernel.words import day_words
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,25 +148,6 @@ _WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
     Sort.CHOICES: _choices,
     Sort.MUNICIPALITIES: lambda _field, value: ", ".join(value),
 }
-_MONTHS = (
-    "januari",
-    "februari",
-    "mars",
-    "april",
-    "maj",
-    "juni",
-    "juli",
-    "augusti",
-    "september",
-    "oktober",
-    "november",
-    "december",
-)
-
-
-def day_words(day: date) -> str:
-    """Return "3 april 2017"."""
-    return f"{day.day} {_MONTHS[day.month - 1]} {day.year}"
 
 
 _PIECES = re.compile(r"\S+|\s+")

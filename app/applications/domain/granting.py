@@ -12,14 +12,13 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from types import MappingProxyType
 
-from app.applications.domain import changing
+from app.applications.domain import DecisionKind, Kind, Outcome, changing
 from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget, Cost, category_words
 from app.applications.domain.changing import Change, Grant, Line, Topic
-from app.applications.domain.states import DecisionKind, Kind, Outcome
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.kernel.texts import att_clauses
-from app.kernel.words import day_words
+from app.kernel.words import day_words, listed
 
 Cell = tuple[int, int]
 """A calendar year and the position of a line."""
@@ -38,7 +37,6 @@ OUTCOMES: Mapping[DecisionKind, Outcome] = {
 }
 
 SENTENCES = {
-    "grant.kind_missing": "Välj vad förslaget eller beslutet är.",
     "grant.above_applied": (
         "Beloppet är större än vad som har sökts för raden det året. Skriv högst {applied}."
     ),
@@ -379,7 +377,7 @@ def with_end(ruling: Ruling, matter: Matter, *, attested: Sequence[str] = ()) ->
     if not first <= chosen <= last:
         raise DomainError("grant.end_outside", field="ends_on", first=first, last=last)
     named = {one for text in attested for one in _END.findall(_plain(text))[:1]}
-    if named and not named & {day(chosen), chosen.isoformat()}:
+    if named and not named & {day_words(chosen), chosen.isoformat()}:
         raise DomainError("grant.end_not_attested", field="ends_on", day=min(named))
     late = [year for year, ore in ruling.by_year.items() if ore > 0 and year > chosen.year]
     if late and not attested:
@@ -414,7 +412,8 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
     """Yield att-satser that can be read alone: each says what held and what holds instead."""
     before, what = change.before, f"insatsen {name}"
     if change.topic is Topic.CANCEL:
-        yield f"godkänna att {what}, som skulle ha börjat den {day(before.starts_on)}, ställs in"
+        first = day_words(before.starts_on)
+        yield f"godkänna att {what}, som skulle ha börjat den {first}, ställs in"
     if after.owner_words != before.owner_words:
         yield (
             f"godkänna {after.owner_words} som huvudman för {what} i stället för "
@@ -425,7 +424,7 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
     if more > 0:
         yield f"bevilja {after.owner} ytterligare högst {kronor(more)} för {what}"
     if (moved := changing.difference(before, after)) and after.lines:
-        yield f"ändra beloppen för {what}: " + join(
+        yield f"ändra beloppen för {what}: " + listed(
             f"{text} {year} från {kronor(before.amounts.get((text, year), 0))} till "
             f"{kronor(after.amounts.get((text, year), 0))}"
             for text, year in moved
@@ -441,9 +440,9 @@ def _change(change: Change, after: Grant, name: str) -> Iterable[str]:
 
 def _other_days(before: Grant, after: Grant, what: str) -> Iterable[str]:
     if after.starts_on != before.starts_on:
-        days = f"från den {day(before.starts_on)} till den {day(after.starts_on)}"
+        days = f"från den {day_words(before.starts_on)} till den {day_words(after.starts_on)}"
         yield f"flytta starten för {what} {days}"
-    days = f"den {day(after.ends_on)} i stället för den {day(before.ends_on)}"
+    days = f"den {day_words(after.ends_on)} i stället för den {day_words(before.ends_on)}"
     if after.ends_on > before.ends_on:
         yield f"förlänga {what} så att den slutar {days}"
     elif after.ends_on < before.ends_on:
@@ -473,7 +472,7 @@ def _grant_in_part(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine])
 
 def _prolong(matter: Matter) -> Iterable[str]:
     if matter.kind is Kind.EXTENSION and matter.ends_on:
-        yield f"förlänga insatsen {matter.name} till och med den {day(matter.ends_on)}"
+        yield f"förlänga insatsen {matter.name} till och med den {day_words(matter.ends_on)}"
     elif matter.kind is Kind.CHANGE:
         yield f"godkänna den sökta ändringen av insatsen {matter.name}"
 
@@ -482,7 +481,7 @@ def _rest(ruling: Ruling, lines: Sequence[AppliedLine]) -> Iterable[str]:
     texts = {line.position: line.text for line in lines}
     shares = [(texts.get(position, ""), ore) for position, ore in ruling.by_line.items()]
     if len(shares) > 1:
-        named = join(f"{text} med {kronor(ore)}" for text, ore in shares)
+        named = listed(f"{text} med {kronor(ore)}" for text, ore in shares)
         yield f"fördela beloppet på {named}"
     yield from _conditions(ruling)
 
@@ -512,7 +511,9 @@ def _refer_back(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) 
 
 
 def _table(ruling: Ruling, _matter: Matter, _lines: Sequence[AppliedLine]) -> Iterable[str]:
-    when = f"sammanträdet den {day(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
+    when = (
+        f"sammanträdet den {day_words(ruling.table_to)}" if ruling.table_to else "nästa sammanträde"
+    )
     yield f"bordlägga ärendet till {when}"
 
 
@@ -526,7 +527,7 @@ def asked(matter: Matter, applied_ore: int) -> str:
         more = f" och om {amount}" if applied_ore else ""
         return (
             f"{matter.organisation} ansöker om förlängning av insatsen {matter.name} till och med "
-            f"den {day(matter.ends_on)}{more}."
+            f"den {day_words(matter.ends_on)}{more}."
         )
     if matter.kind is Kind.CHANGE and not applied_ore:
         return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
@@ -544,13 +545,7 @@ def _by_year(ruling: Ruling) -> str:
     years = ruling.by_year
     if len(years) < 2:  # noqa: PLR2004 -- one amount needs no sharing out
         return ""
-    return ", fördelat med " + join(f"{kronor(ore)} {year}" for year, ore in years.items())
-
-
-def join(parts: Iterable[str]) -> str:
-    """Return "a, b och c"."""
-    found = list(parts)
-    return " och ".join(filter(None, [", ".join(found[:-1]), found[-1]])) if found else ""
+    return ", fördelat med " + listed(f"{kronor(ore)} {year}" for year, ore in years.items())
 
 
 def inside(sentence: str) -> str:
@@ -558,11 +553,6 @@ def inside(sentence: str) -> str:
     text = re.sub(r"^att\s+", "", " ".join(sentence.split()), flags=re.IGNORECASE).rstrip(".")
     first = text.split(" ", 1)[0]
     return text[:1].lower() + text[1:] if first in _STARTERS else text
-
-
-def day(value: date) -> str:
-    """Return "24 februari 2017"."""
-    return day_words(value)
 
 
 def same_words(attested: Iterable[str], composed: Iterable[str]) -> bool:

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 
-from app.applications.domain import states
+from app.applications import domain
 
-_S, _E = states.ApplicationState, states.ApplicationEvent
+_S, _E = domain.ApplicationState, domain.ApplicationEvent
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,10 +30,10 @@ class Way:
     ``board_on`` is the meeting whose agenda it is on; ``agreed_on`` the day of the agreement.
     """
 
-    state: states.ApplicationState
+    state: domain.ApplicationState
     begun_on: date
-    taken: Mapping[states.ApplicationEvent, date]
-    outcome: states.Outcome | None = None
+    taken: Mapping[domain.ApplicationEvent, date]
+    outcome: domain.Outcome | None = None
     board_on: date | None = None
     agreed_on: date | None = None
     completion_open: bool = False
@@ -41,7 +41,7 @@ class Way:
 
 
 # The label of each step, and the event whose day stands under it when it has been taken.
-_STEPS: tuple[tuple[str, states.ApplicationEvent | None], ...] = (
+_STEPS: tuple[tuple[str, domain.ApplicationEvent | None], ...] = (
     ("Utkast", None),
     ("Inskickad", _E.SUBMIT),
     ("Registrering", _E.REGISTER),
@@ -81,9 +81,9 @@ def _ended_early(label: str, day: date | None) -> Step:
 def _step(way: Way, number: int, day: date | None) -> Step:
     label = _STEPS[number][0]
     at = _AT[way.state]
-    if number == _AGREEMENT and (way.outcome is states.Outcome.REJECTED or way.declined):
+    if number == _AGREEMENT and (way.outcome is domain.Outcome.REJECTED or way.declined):
         return Step(label, "skipped")
-    if number == _END and at == _AGREEMENT and way.outcome is states.Outcome.REJECTED:
+    if number == _END and at == _AGREEMENT and way.outcome is domain.Outcome.REJECTED:
         return Step(label, "current")
     if number < at:
         passed_over = number == _PREPARATION and day is None
@@ -112,7 +112,7 @@ class Standing:
     has been told; ``agreement``: the state of the living agreement, if there is one.
     """
 
-    state: states.ApplicationState
+    state: domain.ApplicationState
     completion_open: bool = False
     answer_unread: bool = False
     on_paper: bool = False
@@ -120,9 +120,9 @@ class Standing:
     proposal_made: bool = False
     board_ahead: bool = False
     decision_stated: bool = False
-    outcome: states.Outcome | None = None
+    outcome: domain.Outcome | None = None
     letter_sent: bool = False
-    agreement: states.AgreementState | None = None
+    agreement: domain.AgreementState | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,7 +161,7 @@ _PLACE = NextStep(
     "applications.put_on_agenda",
     "Förslaget är skrivet. Välj det sammanträde som ska ta upp ärendet.",
 )
-_OFFICE: Mapping[states.ApplicationState, tuple[NextStep, ...]] = {
+_OFFICE: Mapping[domain.ApplicationState, tuple[NextStep, ...]] = {
     _S.SUBMITTED: (
         NextStep(
             "Registrera ansökan",
@@ -235,10 +235,10 @@ def next_steps(standing: Standing, seen_from: Viewpoint) -> tuple[NextStep, ...]
         return (_OPINE,) if waits else ()
     if seen_from is Viewpoint.READER:
         return ()
-    if standing.completion_open and standing.state in states.PENDING:
+    if standing.completion_open and standing.state in domain.PENDING:
         return (_WAIT,)
     usual = _usual(standing)
-    unread = standing.answer_unread and standing.state in states.PENDING
+    unread = standing.answer_unread and standing.state in domain.PENDING
     return (_READ_ANSWER, *usual) if unread else usual
 
 
@@ -260,14 +260,14 @@ def _after_decision(standing: Standing) -> tuple[NextStep, ...]:
     if not standing.letter_sent:
         return (_LETTER,)
     if (
-        standing.outcome is states.Outcome.REJECTED
-        or standing.agreement is states.AgreementState.SIGNED
+        standing.outcome is domain.Outcome.REJECTED
+        or standing.agreement is domain.AgreementState.SIGNED
     ):
         return ()
-    return (_SIGNED if standing.agreement is states.AgreementState.OFFERED else _AGREE,)
+    return (_SIGNED if standing.agreement is domain.AgreementState.OFFERED else _AGREE,)
 
 
-_NOTHING = states.Promise()
+_NOTHING = domain.Promise()
 _LABELS = ("Utkast", "Inskickad", "Beredning", "Styrelsen", "Beslut", "Överenskommelse", "Klar")
 _SENT, _APPLICANT_PREPARATION, _APPLICANT_BOARD, _DECISION, _APPLICANT_AGREEMENT = 1, 2, 3, 4, 5
 _APPLICANT_AT = {
@@ -290,34 +290,34 @@ class Seen:
     ``letter_sent`` when the decision has been mailed.
     """
 
-    state: states.ApplicationState
+    state: domain.ApplicationState
     begun_on: date
-    taken: Mapping[states.ApplicationEvent, date]
-    promise: states.Promise = _NOTHING
+    taken: Mapping[domain.ApplicationEvent, date]
+    promise: domain.Promise = _NOTHING
     completion_open: bool = False
-    outcome: states.Outcome | None = None
+    outcome: domain.Outcome | None = None
     decided_on: date | None = None
-    agreement: states.AgreementState | None = None
+    agreement: domain.AgreementState | None = None
     agreed_on: date | None = None
     missing: int = 0
     late: bool = False
     letter_sent: bool = False
     declined: bool = False
-    last_decision: states.DecisionKind | None = None
+    last_decision: domain.DecisionKind | None = None
 
 
 def status_word(seen: Seen) -> str:
     """Return where it is in the applicant's words (rule DEC)."""
     if seen.declined:
-        return states.DECLINED_WORD
+        return domain.DECLINED_WORD
     if seen.state is _S.DECIDED and seen.agreement in {
-        states.AgreementState.OFFERED,
-        states.AgreementState.SIGNED,
+        domain.AgreementState.OFFERED,
+        domain.AgreementState.SIGNED,
     }:
         return "Överenskommelse"
     if seen.outcome and seen.state is _S.CLOSED:  # what was granted goes on
-        return states.OUTCOME_WORDS[seen.outcome]
-    return states.applicants_word(
+        return domain.OUTCOME_WORDS[seen.outcome]
+    return domain.applicants_word(
         seen.state, completion_open=seen.completion_open, last_decision=seen.last_decision
     )
 
@@ -352,10 +352,10 @@ def _days(seen: Seen) -> tuple[date | None, ...]:
 def _applicant_step(seen: Seen, number: int, label: str, day: date | None) -> Step:
     at = _APPLICANT_AT[seen.state]
     if number == _APPLICANT_AGREEMENT and (
-        seen.outcome is states.Outcome.REJECTED or seen.declined
+        seen.outcome is domain.Outcome.REJECTED or seen.declined
     ):
         return Step(label, "skipped")
-    if seen.state is _S.DECIDED and seen.outcome is states.Outcome.REJECTED:
+    if seen.state is _S.DECIDED and seen.outcome is domain.Outcome.REJECTED:
         at = len(_LABELS) - 1
     if number < at:
         return Step(label, "done", day)
@@ -380,13 +380,13 @@ def next_act(seen: Seen) -> Act:
     """Return the one thing to do next, or that there is nothing but to wait."""
     if seen.state is _S.DRAFT:
         return _of_a_draft(seen)
-    if seen.completion_open and seen.state in states.PENDING:
+    if seen.completion_open and seen.state in domain.PENDING:
         return Act.COMPLETE
-    if seen.state in states.PENDING or seen.state is _S.ON_AGENDA:
+    if seen.state in domain.PENDING or seen.state is _S.ON_AGENDA:
         return Act.WAIT
     if seen.state is not _S.DECIDED:
         return Act.NOTHING
-    if seen.agreement is states.AgreementState.OFFERED:
+    if seen.agreement is domain.AgreementState.OFFERED:
         return Act.SIGN
     return Act.READ_DECISION if seen.letter_sent else Act.NOTHING
 
@@ -398,7 +398,7 @@ def _of_a_draft(seen: Seen) -> Act:
 
 
 OUTCOME_SENTENCES = {
-    states.Outcome.GRANTED: "Styrelsen har beslutat att bevilja er ansökan.",
-    states.Outcome.GRANTED_IN_PART: "Styrelsen har beslutat att bevilja er ansökan till en del.",
-    states.Outcome.REJECTED: "Styrelsen har beslutat att avslå er ansökan.",
+    domain.Outcome.GRANTED: "Styrelsen har beslutat att bevilja er ansökan.",
+    domain.Outcome.GRANTED_IN_PART: "Styrelsen har beslutat att bevilja er ansökan till en del.",
+    domain.Outcome.REJECTED: "Styrelsen har beslutat att avslå er ansökan.",
 }

@@ -7,8 +7,8 @@ from enum import StrEnum
 from typing import NamedTuple
 from urllib.parse import urlencode
 
-from app.applications.domain import changing, states
-from app.applications.domain.states import ENDED, PENDING, applicants_word
+from app.applications import domain
+from app.applications.domain import ENDED, PENDING, applicants_word, changing
 from app.kernel.spreadsheets import Cell, Ore
 
 
@@ -31,20 +31,20 @@ STANDING_WORDS = {
 }
 STATES_OF = {
     Standing.PENDING: PENDING,
-    Standing.ON_AGENDA: frozenset({states.ApplicationState.ON_AGENDA}),
+    Standing.ON_AGENDA: frozenset({domain.ApplicationState.ON_AGENDA}),
     Standing.ENDED: ENDED,
 }
 OUTCOMES_OF = {
-    Standing.GRANTED: frozenset({states.Outcome.GRANTED, states.Outcome.GRANTED_IN_PART}),
-    Standing.REJECTED: frozenset({states.Outcome.REJECTED}),
+    Standing.GRANTED: frozenset({domain.Outcome.GRANTED, domain.Outcome.GRANTED_IN_PART}),
+    Standing.REJECTED: frozenset({domain.Outcome.REJECTED}),
 }
 # The board of the pipeline, from the left; what is decided leaves it.
 COLUMNS = (
-    states.ApplicationState.SUBMITTED,
-    states.ApplicationState.REGISTERED,
-    states.ApplicationState.IN_PREPARATION,
-    states.ApplicationState.READY_FOR_BOARD,
-    states.ApplicationState.ON_AGENDA,
+    domain.ApplicationState.SUBMITTED,
+    domain.ApplicationState.REGISTERED,
+    domain.ApplicationState.IN_PREPARATION,
+    domain.ApplicationState.READY_FOR_BOARD,
+    domain.ApplicationState.ON_AGENDA,
 )
 
 
@@ -55,8 +55,8 @@ class Wanted:
     text: str = ""
     year: int | None = None  # of submission
     standing: Standing | None = None
-    kind: states.Kind | None = None
-    direction: states.Direction | None = None
+    kind: domain.Kind | None = None
+    direction: domain.Direction | None = None
     municipality: str = ""
 
     @property
@@ -91,10 +91,10 @@ class Listed(NamedTuple):
     name: str
     organisation: str
     organisation_number: str
-    kind: states.Kind
-    direction: states.Direction | None
-    state: states.ApplicationState
-    outcome: states.Outcome | None
+    kind: domain.Kind
+    direction: domain.Direction | None
+    state: domain.ApplicationState
+    outcome: domain.Outcome | None
     applied_ore: int
     granted_ore: int | None
     submitted_at: datetime | None
@@ -104,7 +104,7 @@ class Listed(NamedTuple):
     paragraph_label: str
     completion_open: bool = False
     declined_on: date | None = None
-    last_decision: states.DecisionKind | None = None
+    last_decision: domain.DecisionKind | None = None
     topic: str | None = None
 
     @property
@@ -116,9 +116,9 @@ class Listed(NamedTuple):
     def word(self) -> str:
         """Return the state in a word, or the outcome once there is one."""
         if self.declined_on:
-            return states.DECLINED_WORD
+            return domain.DECLINED_WORD
         return (
-            states.OUTCOME_WORDS[self.outcome] if self.outcome else states.OFFICE_WORDS[self.state]
+            domain.OUTCOME_WORDS[self.outcome] if self.outcome else domain.OFFICE_WORDS[self.state]
         )
 
     @property
@@ -133,7 +133,7 @@ class Listed(NamedTuple):
     @property
     def mark(self) -> str:
         """Return the shape that goes with the word."""
-        if self.outcome is states.Outcome.REJECTED:
+        if self.outcome is domain.Outcome.REJECTED:
             return "rejected"
         if self.outcome and not self.declined_on:
             return "done"
@@ -165,8 +165,8 @@ def export_row(one: Listed) -> tuple[Cell, ...]:
         one.name,
         one.organisation,
         one.organisation_number,
-        states.KIND_WORDS[one.kind],
-        states.DIRECTION_WORDS[one.direction] if one.direction else "",
+        domain.KIND_WORDS[one.kind],
+        domain.DIRECTION_WORDS[one.direction] if one.direction else "",
         one.submitted_at.date() if one.submitted_at else None,
         one.word,
         Ore(one.applied_ore),

@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 
+from app.applications.domain import Direction
 from app.applications.domain.agreeing import USUAL_TERMS, Terms, usual_payments, usual_reports
 from app.applications.domain.budget import ASSOCIATION, Budget, Cost
 from app.applications.domain.granting import WHOLE_AMOUNT
-from app.applications.domain.states import Direction
 
 
 @dataclass(frozen=True, slots=True)

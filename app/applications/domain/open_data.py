@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
+from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.form import PURPOSES
-from app.applications.domain.states import DIRECTION_WORDS, KIND_WORDS, Direction, Kind
 from app.kernel.money import to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 

@@ -10,17 +10,16 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from app.applications.domain import answering
+from app.applications.domain import INHERITING, answering
 from app.applications.domain.budget import FINANCING_FORMS, payer_of
 from app.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Faults
-from app.applications.domain.states import INHERITING
 from app.applications.domain.tailoring import AnyForm, sections
 from app.kernel import reading, texts
 from app.kernel.errors import DomainError
 from app.kernel.reading import UnreadableError
 
-PAPER = {
+SENTENCES = {
     "paper.not_word": (
         "Bara Word-filer (.docx) kan läsas in. Öppna blanketten och spara den i det formatet."
     ),

@@ -8,9 +8,9 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
+from app.applications.domain import OpinionState, Stance
 from app.applications.domain.budget import budget_of
 from app.applications.domain.form import CONTACT_ROLES
-from app.applications.domain.states import OpinionState, Stance
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
@@ -55,8 +55,7 @@ GROUND_WORDS = {
 MEMBERS_OPINION_LIMIT = 4_000
 """Characters in one opinion's text."""
 
-PREPARING = {
-    "preparation.no_group": "Välj vilken grupp som ska bereda ansökan.",
+SENTENCES = {
     "preparation.not_preparatory": "{body} bereder inte ansökningar. Välj en beredande grupp.",
     "preparation.nobody_seated": (
         "Ingen medlem har en plats i {body} i dag. Lägg till platser under Förbundet, eller välj "

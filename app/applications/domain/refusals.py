@@ -6,7 +6,30 @@ from typing import Literal
 
 from app.kernel.errors import DomainError
 
-REFUSALS = {
+SENTENCES = {
+    "application.incomplete": (
+        "Ansökan är inte komplett. Kontrollsidan visar vad som fattas i varje del."
+    ),
+    "application.after_last_day": (
+        "Sista ansökningsdagen har passerat. Kontakta kansliet, som kan öppna ansökan igen."
+    ),
+    "application.completion_open": (
+        "En begäran om komplettering väntar på svar. Ta tillbaka den eller vänta på svaret först."
+    ),
+    "application.opinions_open": (
+        "Gruppens ställningstagande saknas. Skriv in det innan ärendet går till styrelsen."
+    ),
+    "application.no_proposal": "Skriv ett förslag till beslut innan ärendet läggs på dagordningen.",
+    "application.view_without_name": "Ge urvalet ett namn, till exempel Förstudier i Norsjö.",
+    "application.several": (
+        "Det finns flera ansökningar som heter {name}. Ange ärendenumret i stället: {numbers}."
+    ),
+    "application.not_attested": (
+        "Beslutet gäller när paragrafen är justerad. Vänta på att protokollet justeras."
+    ),
+    "application.not_pending": (
+        "Ansökan är redan avgjord eller avslutad, så det här går inte att ändra längre."
+    ),
     "application.bad_organisation_number": (
         "Organisationsnumret stämmer inte. Kontrollera de tio siffrorna; den sista är en "
         "kontrollsiffra. Exempel: 222000-1933."
@@ -81,28 +104,6 @@ REFUSALS = {
 }
 
 
-WRITERS_ACTS = (
-    "application.draft_created",
-    "application.section_saved",
-    "application.form_brought_in",
-    "application.file_added",
-    "application.file_removed",
-    "application.add_collaborator",
-    "application.change_part",
-    "application.remove_collaborator",
-    "application.commented",
-    "application.comment_settled",
-    "application.restored",
-)
-"""What those who write do among themselves: no page of others tells of it."""
-
-HANDLING = {
-    "application.not_pending": (
-        "Ansökan är redan avgjord eller avslutad, så det här går inte att ändra längre."
-    ),
-}
-
-
 Path = tuple[str | int, ...]
 """Where an answer stands: field name, or field name, row from 0, column."""
 
@@ -133,7 +134,7 @@ class Faults(list[Fault]):
 
     def add(self, path: Path, code: str, **details: object) -> None:
         """Add one fault with the sentence of its code."""
-        self.append(Fault(path, code, REFUSALS[code].format_map(details)))
+        self.append(Fault(path, code, SENTENCES[code].format_map(details)))
 
 
 Level = Literal["error", "warning"]

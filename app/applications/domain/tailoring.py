@@ -11,10 +11,9 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Any
 
-from app.applications.domain import changing
+from app.applications.domain import Direction, changing
 from app.applications.domain import form as whole
 from app.applications.domain.form import Content, Field, Section, Sort
-from app.applications.domain.states import Direction
 
 FILES = "files"
 """The page of the attachments, which is no page of the form but can be asked about too."""

@@ -2,45 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from pathlib import PurePath
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any
 
 from flask_wtf.file import FileField, FileRequired
-from sqlalchemy.orm import Session
 from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
 from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, Part
 from app.applications.domain.tailoring import OwnQuestion
+from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call
-from app.applications.services.drafting import explain
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
-from app.kernel.authz import acting
-from app.kernel.errors import DomainError
-from app.kernel.forms import Day, EmailAddress, Form, LongText, Text, ValidationError
-
-P = ParamSpec("P")
-T = TypeVar("T")
-
-
-class NamedForm(Form):
-    """Somebody by name and e-mail address."""
-
-    given_name = Text("Förnamn", "Fyll i förnamnet.", limit=100)
-    family_name = Text("Efternamn", "Fyll i efternamnet.", limit=100)
-    email = EmailAddress("E-postadress", "Fyll i e-postadressen.", limit=200)
-
-    @property
-    def who(self) -> tuple[str, str, str]:
-        """Return what was typed."""
-        return self.given_name.data or "", self.family_name.data or "", self.email.data or ""
-
-    @property
-    def told(self) -> str:
-        """Return what is said once the person has been mailed."""
-        return f"{self.given_name.data} {self.family_name.data} får ett brev nu."
-
+from app.kernel.forms import Day, Form, LongText, Text, ValidationError
 
 _NO_CALL = "0"
 
@@ -136,64 +111,6 @@ class WithdrawForm(Form):
     """Why an application is taken back."""
 
     reason = LongText("Skäl", limit=2000)
-
-
-_TECHNICAL = ("csrf_token", "what_number")
-
-
-class NumbersForm(Form):
-    """A form that asks what a number is when its text has been refused for it.
-
-    ``form_for`` shows the question inside the form.
-    """
-
-    where = "texten"
-    """What the form writes, as the log names it."""
-
-    what_number = Text(
-        "Är numret något annat än ett personnummer? Skriv vad det är",
-        limit=200,
-        description="Till exempel: vårt diarienummer. Det står i loggen. Lämna annars tomt och ta "
-        "bort numret ur texten.",
-    )
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.what_number.flags.optional = False
-        self._refused = False
-
-    @property
-    def asks_what_number(self) -> bool:
-        """Say whether the page has to ask."""
-        return self._refused or bool(self.what_number.data)
-
-    def refuse(self, error: DomainError) -> None:
-        """Put the error's sentences on the form, and remember what to ask."""
-        self._refused = self._refused or error.code.endswith(".personal_number")
-        super().refuse(error)
-
-    def explaining(
-        self, place: str, act: Callable[Concatenate[Session, P], T]
-    ) -> Callable[Concatenate[Session, P], T]:
-        """Return the act with what was answered kept before it, in the same transaction."""
-
-        def explained(session: Session, /, *args: P.args, **given: P.kwargs) -> T:
-            reason = self.what_number.data or ""
-            explain(
-                session,
-                actor=acting(),
-                place=place,
-                where=self.where,
-                texts=self.texts(),
-                reason=reason,
-            )
-            return act(session, *args, **given)
-
-        return explained
-
-    def texts(self) -> dict[str, Any]:
-        """Return what may hold a number."""
-        return {name: value for name, value in self.data.items() if name not in _TECHNICAL}
 
 
 class RemarkForm(NumbersForm):

@@ -16,7 +16,7 @@ from app.applications.domain.agreeing import Payment, Report, Terms
 from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_words
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.domain.granting import AppliedLine, Cell, Ruling
-from app.applications.forms.applying import NumbersForm
+from app.applications.forms import NumbersForm
 from app.kernel import forms, ui
 from app.kernel.errors import sentence
 from app.registry.domain import MeetingAhead

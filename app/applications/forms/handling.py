@@ -1,4 +1,4 @@
-"""Forms of the office: calls, the list, completion, dismissal."""
+"""Forms of the handling: calls, the list, completion, questions, dismissal."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind
 from app.applications.domain.asking import START_WORDS
 from app.applications.domain.listing import STANDING_WORDS, Standing, Wanted
 from app.applications.domain.tailoring import Start
-from app.applications.forms.applying import NamedForm, NumbersForm
+from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call, Collaborator
 from app.applications.services.calls import CallFacts
 from app.kernel import clock
@@ -87,6 +87,9 @@ class ReopenForm(Form):
 
 
 _MOST = 2_000
+
+
+_LETTER = 5_000
 
 
 class DismissForm(NumbersForm):
@@ -264,3 +267,33 @@ class ViewForm(Form):
         limit=60,
         description="Urvalet sparas för dig och visas ovanför listan.",
     )
+
+
+class WordsForm(NumbersForm):
+    """What the applicant says beside the changes, or instead of them."""
+
+    where = "svaret"
+
+    text = LongText(
+        "Svar med egna ord",
+        limit=_LETTER,
+        description="Skriv här om något inte kan ändras i ansökan, och varför.",
+    )
+
+
+class QuestionForm(NumbersForm):
+    """A question to the office, maybe for more time."""
+
+    where = "frågan"
+
+    text = LongText("Fråga", "Skriv vad ni undrar, eller varför ni behöver mer tid.", limit=_LETTER)
+    wanted_until = Day("Vi behöver tid till och med")
+
+
+class AnswerForm(NumbersForm):
+    """The office's answer."""
+
+    where = "svaret"
+
+    text = LongText("Svar", "Skriv ett svar.", limit=_LETTER)
+    given_until = Day("Ny sista dag", description="Lämna tomt om den gamla ska gälla.")

@@ -11,7 +11,7 @@ from wtforms.widgets import CheckboxInput, ListWidget
 
 from app.applications.domain import STANCE_WORDS, Stance, preparing
 from app.applications.domain.preparing import Ground
-from app.applications.forms.applying import NumbersForm
+from app.applications.forms import NumbersForm
 from app.kernel.forms import Day, Form, LongText, Money, Text, Version
 
 if TYPE_CHECKING:
@@ -113,7 +113,7 @@ class OpinionForm(NumbersForm):
         if self.ore.data and stance not in {None, Stance.GRANT_IN_PART}:
             wrong.append((self.ore, "opinion.amount_alone"))
         for field, code in wrong:
-            field.errors = [*field.errors, preparing.PREPARING[code]]
+            field.errors = [*field.errors, preparing.SENTENCES[code]]
         return right and not wrong
 
     def to_values(self) -> dict[str, Any]:

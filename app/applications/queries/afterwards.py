@@ -22,7 +22,7 @@ from app.applications.models import (
     DecisionLetter,
     RecordedDecision,
 )
-from app.applications.queries.applications import TOPIC
+from app.applications.queries import TOPIC
 from app.kernel import clock
 
 

@@ -15,11 +15,11 @@ from app.applications.domain import (
     CompletionState,
     Outcome,
     Part,
+    place_name,
 )
 from app.applications.domain.calls import CallDays, CallState, call_state
 from app.applications.domain.changing import STILL_CHANGED, title_of
 from app.applications.domain.preparing import TO_GROUP, TO_GROUP_NO_MORE
-from app.applications.domain.states import place_name
 from app.applications.domain.tailoring import FILES, sections
 from app.applications.models import (
     Agreement,
@@ -32,11 +32,12 @@ from app.applications.models import (
     CompletionPoint,
     CompletionRequest,
     DecisionLetter,
+    Question,
     SectionComment,
     SignUp,
     Submission,
 )
-from app.applications.queries.applications import TOPIC
+from app.applications.queries import TOPIC
 from app.association import queries as association
 from app.association.domain import PartyType
 from app.kernel import clock, history, outbox
@@ -412,34 +413,40 @@ def applications_in(session: Session, call_id: int) -> Sequence[Application]:
     ).all()
 
 
-def application_for_update(session: Session, application_id: int) -> Application:
-    """Return the application, locked until the transaction ends; raises NotFound."""
-    found = session.scalar(
-        select(Application)
-        .where(Application.id == application_id)
-        .with_for_update()
-        .execution_options(populate_existing=True)
-    )
-    if found is None:
-        raise NotFound
-    return found
-
-
-def attached_files(session: Session, application_id: int) -> Sequence[ApplicationFile]:
-    """Return the attachments that have not been taken off, in the order that they came."""
-    return session.scalars(
-        select(ApplicationFile)
-        .where(
-            ApplicationFile.application_id == application_id, ApplicationFile.removed_at.is_(None)
-        )
-        .options(joinedload(ApplicationFile.file_version))
-        .order_by(ApplicationFile.id)
-    ).all()
-
-
 def last_submission_number(session: Session, application_id: int) -> int:
     """Return the number of the latest sending, 0 before the first."""
     found = session.scalar(
         select(func.max(Submission.number)).where(Submission.application_id == application_id)
     )
     return found or 0
+
+
+def questions(session: Session, application_id: int) -> Sequence[Question]:
+    """Return what has been asked about an application, the latest first."""
+    return session.scalars(
+        select(Question)
+        .where(Question.application_id == application_id)
+        .order_by(Question.id.desc())
+    ).all()
+
+
+def question(session: Session, application_id: int, question_id: int) -> Question:
+    """Return one question about this application, held where one writes; raises NotFound."""
+    found = session.scalar(
+        select(Question)
+        .where(Question.id == question_id, Question.application_id == application_id)
+        .with_for_update()
+    )
+    if found is None:
+        raise NotFound
+    return found
+
+
+def unanswered(session: Session) -> Sequence[Question]:
+    """Return the questions that wait for the office, the oldest first."""
+    return session.scalars(
+        select(Question)
+        .where(Question.answered_at.is_(None))
+        .options(joinedload(Question.application))
+        .order_by(Question.id)
+    ).all()

@@ -1,4 +1,4 @@
-"""One application and lists of them: narrowed to what one may see, counted, summed.
+"""Lists of applications: narrowed to what one may see, counted, summed.
 
 Each begins with a year, so that a page of the latest years costs the same after twenty.
 """
@@ -11,18 +11,10 @@ from datetime import UTC, date, datetime
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, func, or_, select
-from sqlalchemy.orm import InstrumentedAttribute, Session, joinedload
+from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.applications.domain import (
-    Access,
-    ApplicationState,
-    CompletionState,
-    Direction,
-    Kind,
-    Part,
-    Stage,
-    states,
-)
+from app.applications import domain
+from app.applications.domain import ApplicationState, CompletionState, Direction, Kind, Stage
 from app.applications.domain.listing import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.applications.models import (
     Application,
@@ -32,153 +24,19 @@ from app.applications.models import (
     AppliedYear,
     Call,
     Collaborator,
-    CompletionPoint,
     CompletionRequest,
     GrantLine,
     Preparation,
     SavedView,
     Submission,
 )
+from app.applications.queries import TOPIC
 from app.kernel import db, searching, texts
 from app.kernel.actor import Actor, applicant, auditor, board, office
 from app.kernel.db import Statement, prepared
 from app.kernel.errors import NotFound
-from app.kernel.history import AuditEntry
 from app.registry import queries as registry
 from app.registry.models import Case
-
-TOPIC = Application.own_form[("change", "topic")].as_string()
-"""What a change with a short form is about, in a statement; NULL for any other application."""
-
-
-def application(session: Session, application_id: int) -> Application:
-    """Return the application with its case; raises NotFound."""
-    found = session.get(Application, application_id, options=[joinedload(Application.case)])
-    if found is None:
-        raise NotFound
-    return found
-
-
-def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
-    """Return some applications' ids, each with its case's."""
-    asked = select(Application.id, Application.case_id).where(Application.id.in_(list(ids)))
-    return [(one, case_id) for one, case_id in session.execute(asked.order_by(Application.id))]
-
-
-def cases_to_register() -> Select[int | None]:
-    """Ask for the cases of applications that have come in and are not registered yet."""
-    return select(Application.case_id).where(Application.state == ApplicationState.SUBMITTED)
-
-
-def application_of_case(session: Session, case_id: int) -> Application | None:
-    """Return the application that the case is about, or None."""
-    return db.remembered(
-        session, f"application of case {case_id}", lambda: _application_of_case(session, case_id)
-    )
-
-
-def _application_of_case(session: Session, case_id: int) -> Application | None:
-    return session.scalar(select(Application).filter_by(case_id=case_id, moved_in=False))
-
-
-def _parts(application_id: int) -> Select[*tuple[Any, ...]]:
-    return select(Collaborator.person_id, Collaborator.part).where(
-        Collaborator.application_id == application_id
-    )
-
-
-def access(session: Session, application: Application) -> Access:
-    """Return the facts that the policies look at."""
-    asked = session.execute(
-        select(CompletionRequest.id, CompletionPoint.key)
-        .outerjoin(CompletionPoint, CompletionPoint.request_id == CompletionRequest.id)
-        .where(
-            CompletionRequest.application_id == application.id,
-            CompletionRequest.state == CompletionState.OPEN,
-        )
-    ).all()
-    parts = session.execute(_parts(application.id)).all()
-    bodies = session.execute(
-        select(Preparation.body_id).where(Preparation.application_id == application.id)
-    ).all()
-    return Access(
-        application_id=application.id,
-        state=application.state,
-        on_paper=application.on_paper,
-        completion_open=bool(asked),
-        parts={person_id: Part(part) for person_id, part in parts if part != Part.FORMER},
-        former=frozenset(person_id for person_id, part in parts if part == Part.FORMER),
-        body_ids=frozenset(body_id for (body_id,) in bodies),
-        asked=frozenset(key for _, key in asked if key),
-    )
-
-
-def answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
-    """Return everything that has been answered, by section key."""
-    rows = session.scalars(
-        select(ApplicationSection).where(ApplicationSection.application_id == application_id)
-    )
-    return {row.key: row.content for row in rows}
-
-
-def section_row(session: Session, application_id: int, key: str) -> ApplicationSection | None:
-    """Return the stored answers of one page of the form, or None before the first save."""
-    return session.scalar(
-        select(ApplicationSection).where(
-            ApplicationSection.application_id == application_id, ApplicationSection.key == key
-        )
-    )
-
-
-def writers(session: Session, application_id: int) -> frozenset[int]:
-    """Return the persons on the applicant's side, by id."""
-    rows = session.execute(_parts(application_id)).all()
-    return frozenset(person_id for person_id, part in rows if part != Part.FORMER)
-
-
-def collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
-    """Return those on the applicant's side, in the order that they came."""
-    return session.scalars(
-        select(Collaborator)
-        .where(Collaborator.application_id == application_id, Collaborator.part != Part.FORMER)
-        .options(joinedload(Collaborator.person))
-        .order_by(Collaborator.id)
-    ).all()
-
-
-def was_removed(session: Session, application: Application, person_id: int) -> bool:
-    """Say whether a colleague has taken somebody away from those who write the application."""
-    removals = session.scalars(
-        select(AuditEntry.details).where(
-            AuditEntry.subject_type == Application.__tablename__,
-            AuditEntry.subject_id == application.id,
-            AuditEntry.action == "application.remove_collaborator",
-        )
-    )
-    return any(details.get("person_id") == person_id for details in removals)
-
-
-def submissions(session: Session, application_id: int) -> Sequence[Submission]:
-    """Return what has been sent, the latest first."""
-    return session.scalars(
-        select(Submission)
-        .where(Submission.application_id == application_id)
-        .options(joinedload(Submission.file_version))
-        .order_by(Submission.number.desc())
-    ).all()
-
-
-def submission(session: Session, application_id: int, number: int) -> Submission:
-    """Return one sending; raises NotFound."""
-    found = session.scalar(
-        select(Submission)
-        .where(Submission.application_id == application_id, Submission.number == number)
-        .options(joinedload(Submission.file_version))
-    )
-    if found is None:
-        raise NotFound
-    return found
-
 
 PAGE = 50
 _ON_THE_BOARD = 200  # more cards than this are found in the table
@@ -193,7 +51,7 @@ def visible(actor: Actor) -> ColumnElement[bool]:
     if auditor(actor, None):
         ways.append(registered)
     if board(actor, None):
-        ways.append(Application.state.in_(states.BOARD_SEES))
+        ways.append(Application.state.in_(domain.BOARD_SEES))
     if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
         assigned = select(Preparation.application_id).where(Preparation.body_id.in_(bodies))
         ways.append(and_(Application.state != ApplicationState.DRAFT, Application.id.in_(assigned)))

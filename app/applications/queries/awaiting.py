@@ -6,8 +6,13 @@ from datetime import date, datetime
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
-from app.applications.domain import PENDING, AgreementState, ApplicationState, CompletionState
-from app.applications.domain.states import AgreementEvent
+from app.applications.domain import (
+    PENDING,
+    AgreementEvent,
+    AgreementState,
+    ApplicationState,
+    CompletionState,
+)
 from app.applications.models import (
     Agreement,
     Application,

@@ -7,16 +7,14 @@ from dataclasses import dataclass
 from sqlalchemy import and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import ApplicationState, Part, changing
+from app.applications.domain import GRANTED, UNDECIDED, ApplicationState, Part, changing
 from app.applications.domain.agreeing import Terms
 from app.applications.domain.changing import STILL_CHANGED, Change, Grant, Line, Topic
 from app.applications.domain.form import Content, ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, granted_after
-from app.applications.domain.states import GRANTED, UNDECIDED
 from app.applications.models import Application, Collaborator, RecordedDecision
-from app.applications.queries import deciding
+from app.applications.queries import counting_answers, deciding
 from app.applications.queries.applicant import granted_of
-from app.applications.queries.whole import counting_answers
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError

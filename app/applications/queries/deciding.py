@@ -31,8 +31,7 @@ from app.applications.models import (
     RecordedDecision,
     Submission,
 )
-from app.applications.queries.applications import answers, section_row
-from app.applications.queries.whole import counting_answers
+from app.applications.queries import answers, counting_answers, section_row
 from app.kernel import db
 from app.kernel.errors import NotFound
 

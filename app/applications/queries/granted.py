@@ -6,13 +6,13 @@ from typing import Any
 from sqlalchemy import extract, func, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import states
+from app.applications import domain
 from app.applications.domain.open_data import Granted
 from app.applications.models import Application, Submission
 from app.kernel import finding
 from app.registry.models import Case
 
-_GRANTED = Application.outcome.in_(states.GRANTED) & ~Application.moved_in
+_GRANTED = Application.outcome.in_(domain.GRANTED) & ~Application.moved_in
 
 _UNNAMED = "Insats med sekretess"
 

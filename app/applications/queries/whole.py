@@ -32,7 +32,6 @@ from app.applications.models import (
     Preparation,
     Submission,
 )
-from app.applications.queries.applications import answers
 from app.association.models import Body
 from app.documents.models import FileVersion
 from app.kernel import clock, db
@@ -106,29 +105,6 @@ def sent(session: Session, application_id: int) -> list[SentRow]:
             .order_by(Submission.number.desc()),
         ),
     )
-
-
-def content_of(session: Session, application_id: int, number: int) -> dict[str, Any]:
-    """Return the answers of one sending, by section key."""
-    rows = session.execute(
-        select(Submission.content).where(
-            Submission.application_id == application_id,
-            Submission.number == number,
-        )
-    ).all()
-    sections: dict[str, Any] = rows[0][0]["sections"]
-    return sections
-
-
-def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
-    """Return the answers that count, by section key: what was sent last, or those of a draft.
-
-    What is being completed is the applicant's own until it has been sent.
-    """
-    found = sent(session, application_id)
-    if not found:
-        return answers(session, application_id)
-    return content_of(session, application_id, found[0].number)
 
 
 @dataclass(frozen=True, slots=True)
@@ -333,18 +309,6 @@ def completion_request(session: Session, application_id: int, number: int) -> Co
     if found is None:
         raise NotFound
     return found
-
-
-def open_request(session: Session, application_id: int) -> CompletionRequest | None:
-    """Return the request that waits for an answer, or None."""
-    return session.scalar(
-        select(CompletionRequest)
-        .where(
-            CompletionRequest.application_id == application_id,
-            CompletionRequest.state == CompletionState.OPEN,
-        )
-        .options(selectinload(CompletionRequest.points))
-    )
 
 
 @dataclass(frozen=True, slots=True)

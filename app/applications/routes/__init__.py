@@ -1,34 +1,129 @@
-"""Pages of applications: the list, one application's workspace, and each step of its way."""
+"""What every page of one application begins with: whether one may open it, and the ways on."""
 
-from flask import Flask
+from __future__ import annotations
 
-from app.applications.domain.changing import applied_words
-from app.applications.domain.preparing import GROUND_WORDS
-from app.applications.domain.states import STANCE_WORDS
-from app.applications.routes import (
-    agreement,
-    applicant_page,
-    applying,
-    asking,
-    board,
-    changing,
-    completing,
-    drafting,
-    opinions,
-    paper,
-    preparation,
-    submitting,
-    talking,
-    workspace,
-)
-from app.applications.routes.calls import funding
-from app.applications.routes.listing import grants
-from app.applications.routes.loading import pages
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec
+
+from flask import Blueprint, Response, flash, url_for
+from sqlalchemy.orm import Session
+
+from app.applications import notifications, queries
+from app.applications.domain import Access, ApplicationState, Part, tailoring
+from app.applications.models import Application
+from app.kernel import db, settings
+from app.kernel.actor import Permission
+from app.kernel.authz import acting
+from app.kernel.errors import DomainError, NotFound, sentences
+from app.kernel.web import download_stored, see_other
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
+
+P = ParamSpec("P")
+
+pages = Blueprint("applications", __name__, url_prefix="/ansokningar")
+ONE = "/<int:application_id>"
 
 
-def init_app(app: Flask) -> None:
-    """Add the pages, and the words that their macros say."""
-    for blueprint in (pages, funding, grants):
-        app.register_blueprint(blueprint)
-    app.jinja_env.globals.update(stance_words=STANCE_WORDS, ground_words=GROUND_WORDS)
-    app.add_template_filter(applied_words, "applied")
+def opened(application_id: int, needed: Permission) -> tuple[Application, Access]:
+    """Return the application and its access facts for one who may; raises NotFound otherwise.
+
+    Somebody else's application does not exist for those who may not read it: 404, never 403.
+    Nor does one that only carries a grant from before the move.
+    """
+    session = db.session()
+    found = queries.application(session, application_id)
+    facts = queries.access(session, found)
+    if found.moved_in or not acting().may(needed, facts):
+        raise NotFound(_removed(session, found, facts))
+    return found, facts
+
+
+def _removed(session: Session, application: Application, facts: Access) -> str:
+    """Say whom to ask, to somebody who wrote the application until a colleague said otherwise."""
+    person_id = acting().person_id
+    if person_id in facts.parts or not queries.was_removed(session, application, person_id):
+        return ""
+    name = f"ansökan {application.name}" if application.name else "ansökan"
+    leading = " eller ".join(
+        f"{one.person.name} ({one.person.email})" if one.person.email else one.person.name
+        for one in queries.collaborators(session, application.id)
+        if one.part is Part.SUBMIT
+    )
+    ask = f"Hör av dig till {leading or 'förbundets kansli'}, som kan bjuda in dig igen."
+    return f"Du arbetar inte längre med {name}. {ask}"
+
+
+def part_address(application_id: int, key: str, field: str = "") -> str:
+    """Return the address of a part of an application, at one of its fields when it is named."""
+    if key == tailoring.FILES:
+        return url_for("applications.files", application_id=application_id)
+    anchor = field or None
+    return url_for("applications.section", application_id=application_id, key=key, _anchor=anchor)
+
+
+def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) -> Response:
+    """Send the browser on to a page of an application, where ``told`` stands above it."""
+    if told:
+        flash(told, "success")
+    return see_other(endpoint, application_id=application_id, **values)
+
+
+def if_sent(application: Application, told: str) -> str:
+    """Return ``told``, which says that a letter has gone; when it reached nobody, warn instead."""
+    if any(one.email for one in notifications.recipients(db.session(), application)):
+        return told
+    flash(
+        "Det är registrerat i ärendet, men inget brev har gått: ingen hos den sökande har en "
+        "e-postadress. Hämta dokumentet och skicka det själv.",
+        "warning",
+    )
+    return ""
+
+
+def see_part(application_id: int, key: str, told: str = "") -> Response:
+    """Send the browser on to a part of an application, where ``told`` stands above it."""
+    if key == tailoring.FILES:
+        return see_page("applications.files", application_id, told)
+    return see_page("applications.section", application_id, told, key=key)
+
+
+def back_from(endpoint: str, application: Application, told: str) -> Response:
+    """Send the office on to the application, or back to the page when it may not read the draft."""
+    if application.on_paper or application.state is not ApplicationState.DRAFT:
+        endpoint = "applications.workspace"
+    return see_page(endpoint, application.id, told)
+
+
+def stored(file: FileVersion | None) -> Response:
+    """Answer with a stored file; raises NotFound when there is none."""
+    if file is None:
+        raise NotFound
+    return download_stored(file)
+
+
+def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs) -> bool:
+    """Do what a button asks for; what refuses it is told on the next page."""
+    try:
+        with db.transaction() as session:
+            act(session, *args, **given)
+    except DomainError as error:
+        flash(" ".join(sentences(error)), "error")
+        return False
+    return True
+
+
+def page_address(endpoint: str, **values: object) -> str:
+    """Return the whole address of a page."""
+    return settings.full_address(url_for(endpoint, **values))  # type: ignore[arg-type]
+
+
+def application_page(application_id: int) -> str:
+    """Return the whole address of an application's own page."""
+    return page_address("applications.workspace", application_id=application_id)
+
+
+def login_link(token: str) -> str:
+    """Return the whole address where a new login chooses its password."""
+    return page_address("accounts.use_invitation", token=token)

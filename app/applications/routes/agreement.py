@@ -6,14 +6,13 @@ from typing import Any
 from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
-from app.applications import notifications
+from app.applications import domain, notifications, routes
 from app.applications.documents.board import Context, board_filename
-from app.applications.domain import Access, AgreementState, states, tailoring
+from app.applications.domain import Access, AgreementState, tailoring
 from app.applications.forms.board import AgreementForm, LetOutForm, SigningForm, agreement_form
 from app.applications.models import Agreement, Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
 from app.applications.queries import changing, deciding
-from app.applications.routes import loading
 from app.applications.services import agreeing, lettering
 from app.applications.services.changing import welcome_owner
 from app.documents.domain import DOCX
@@ -26,24 +25,24 @@ from app.kernel.web import Answer, download
 from app.release import queries as release_queries
 from app.release import services as release
 
-_AGREEMENT = f"{loading.ONE}/overenskommelse"
+_AGREEMENT = f"{routes.ONE}/overenskommelse"
 _RELEASE = "release"
 
 
-@loading.pages.route(f"{loading.ONE}/beslutsmeddelande", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/beslutsmeddelande", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def letter(application_id: int) -> Answer:
     """Read the letter about the decision, and send it."""
     session = db.session()
-    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     if request.form.get("do") == _RELEASE:
         _let_out(found, _letter(found)[1])
-        return loading.see_page("applications.letter", found.id)
+        return routes.see_page("applications.letter", found.id)
     if request.method == "POST":
         with db.transaction() as writing:
             lettering.send_letter(writing, actor=acting(), application_id=found.id)
-        told = loading.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
-        return loading.see_page("applications.letter", found.id, told)
+        told = routes.if_sent(found, "Beslutsmeddelandet är registrerat och skickat.")
+        return routes.see_page("applications.letter", found.id, told)
     row, context = _letter(found)
     return render_template(
         "applications/letter.html",
@@ -52,7 +51,7 @@ def letter(application_id: int) -> Answer:
         row=row,
         sent=deciding.letter(session, row.id),
         recipients=[one for one in notifications.recipients(session, found) if one.email],
-        granting=found.outcome in states.GRANTED,
+        granting=found.outcome in domain.GRANTED,
         agreement=deciding.agreement(session, found.id),
         inside=_inside(found, context),
         let_out_form=LetOutForm(formdata=None),
@@ -90,15 +89,15 @@ def _letter(application: Application) -> tuple[ApplicationDecision, Context]:
         raise NotFound from error
 
 
-@loading.pages.get(f"{loading.ONE}/beslutsmeddelande/word")
+@routes.pages.get(f"{routes.ONE}/beslutsmeddelande/word")
 @requires(READ_APPLICATION)
 def letter_document(application_id: int) -> Answer:
     """Download the letter in Word: as sent, or for the office as it would be now."""
-    found, access = loading.opened(application_id, READ_APPLICATION)
+    found, access = routes.opened(application_id, READ_APPLICATION)
     row, context = _letter(found)
     sent = deciding.letter(db.session(), row.id)
     if sent is not None:
-        return loading.stored(sent.file_version)
+        return routes.stored(sent.file_version)
     return _as_now(access, context, lettering.rendered_letter)
 
 
@@ -119,12 +118,12 @@ def _agreement(application: Application) -> Agreement:
     return row
 
 
-@loading.pages.route(_AGREEMENT, methods=["GET", "POST"])
+@routes.pages.route(_AGREEMENT, methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def agreement(application_id: int) -> Answer:
     """Begin, write and read the agreement."""
     session = db.session()
-    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     row = deciding.agreement(session, found.id)
     if row is None:
         return _begin(found)
@@ -146,7 +145,7 @@ def agreement(application_id: int) -> Answer:
         version=form.version.data or 0,
         terms=form.to_terms(),
     ):
-        return loading.see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
+        return routes.see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
     return _writing(found, row, form)
 
 
@@ -154,8 +153,8 @@ def _begin(application: Application) -> Answer:
     if request.method == "POST":
         with db.transaction() as session:
             agreeing.begin_agreement(session, actor=acting(), application_id=application.id)
-        return loading.see_page("applications.agreement", application.id)
-    may = application.outcome in states.GRANTED and not application.declined_on
+        return routes.see_page("applications.agreement", application.id)
+    may = application.outcome in domain.GRANTED and not application.declined_on
     return render_template("applications/agreement_begin.html", application=application, may=may)
 
 
@@ -198,32 +197,32 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str]] = {
 }
 
 
-@loading.pages.post(f"{_AGREEMENT}/steg")
+@routes.pages.post(f"{_AGREEMENT}/steg")
 @requires(HANDLE_APPLICATION)
 def agreement_step(application_id: int) -> Answer:
     """Offer the agreement, or take it back."""
-    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     act = request.form.get("do", "")
     if act == _RELEASE:
         context = agreeing.agreement_context(db.session(), found, _agreement(found))
         _let_out(found, context)
-        return loading.see_page("applications.agreement", found.id)
+        return routes.see_page("applications.agreement", found.id)
     if act not in _STEPS:
         raise NotFound
     step, told = _STEPS[act]
     with db.transaction() as session:
         step(session, actor=acting(), application_id=found.id)
-    return loading.see_page("applications.agreement", found.id, loading.if_sent(found, told))
+    return routes.see_page("applications.agreement", found.id, routes.if_sent(found, told))
 
 
-@loading.pages.route(f"{_AGREEMENT}/lat-falla", methods=["GET", "POST"])
+@routes.pages.route(f"{_AGREEMENT}/lat-falla", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def give_up_agreement(application_id: int) -> Answer:
     """Ask, then give the agreement up."""
-    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     row = _agreement(found)
     if row.state is AgreementState.SIGNED:
-        return loading.see_page("applications.agreement", found.id)
+        return routes.see_page("applications.agreement", found.id)
     if request.method == "GET":
         page = "applications/agreement_give_up.html"
         offered = row.state is AgreementState.OFFERED
@@ -231,16 +230,16 @@ def give_up_agreement(application_id: int) -> Answer:
     with db.transaction() as session:
         agreeing.give_up_agreement(session, actor=acting(), application_id=found.id)
     told = "Överenskommelsen har fallit. En ny kan skrivas när parterna är överens."
-    return loading.see_page("applications.agreement", found.id, told)
+    return routes.see_page("applications.agreement", found.id, told)
 
 
-@loading.pages.route(f"{_AGREEMENT}/underskrift", methods=["GET", "POST"])
+@routes.pages.route(f"{_AGREEMENT}/underskrift", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def sign_agreement(application_id: int) -> Answer:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
-    found, _ = loading.opened(application_id, HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     if _agreement(found).state is not AgreementState.OFFERED:
-        return loading.see_page("applications.agreement", found.id)
+        return routes.see_page("applications.agreement", found.id)
     form = SigningForm()
     upload = form.file.data
     if form.validate_on_submit() and form.does(
@@ -254,7 +253,7 @@ def sign_agreement(application_id: int) -> Answer:
         told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if found.extends_id:
             told = "Överenskommelsen är undertecknad, och ändringen gäller."
-        return loading.see_page("applications.agreement", found.id, told)
+        return routes.see_page("applications.agreement", found.id, told)
     return form.rendered("applications/agreement_sign.html", application=found)
 
 
@@ -264,25 +263,25 @@ def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
     initiative = next(filter(None, agreeing.leads_to(session, application_id, actor)))
     page = settings.full_address(initiative.href)
     welcome_owner(
-        session, actor=actor, application_id=application_id, link_of=loading.login_link, page=page
+        session, actor=actor, application_id=application_id, link_of=routes.login_link, page=page
     )
 
 
-@loading.pages.get(f"{_AGREEMENT}/word")
+@routes.pages.get(f"{_AGREEMENT}/word")
 @requires(READ_APPLICATION)
 def agreement_document(application_id: int) -> Answer:
     """Download the agreement in Word: as offered, or for the office the draft."""
-    found, access = loading.opened(application_id, READ_APPLICATION)
+    found, access = routes.opened(application_id, READ_APPLICATION)
     row = _agreement(found)
     if row.state is not AgreementState.DRAFT and row.file_version is not None:
-        return loading.stored(row.file_version)
+        return routes.stored(row.file_version)
     context = agreeing.agreement_context(db.session(), found, row)
     return _as_now(access, context, agreeing.rendered_agreement)
 
 
-@loading.pages.get(f"{_AGREEMENT}/undertecknad")
+@routes.pages.get(f"{_AGREEMENT}/undertecknad")
 @requires(READ_APPLICATION)
 def signed_document(application_id: int) -> Answer:
     """Download the signed pages."""
-    found, _ = loading.opened(application_id, READ_APPLICATION)
-    return loading.stored(_agreement(found).signed_file)
+    found, _ = routes.opened(application_id, READ_APPLICATION)
+    return routes.stored(_agreement(found).signed_file)

@@ -9,20 +9,27 @@ from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.applications import domain, queries
-from app.applications.domain import Access, AgreementState, ApplicationState, Outcome, journey
+from app.applications.domain import (
+    SETTLED,
+    UNDECIDED,
+    Access,
+    AgreementState,
+    ApplicationState,
+    Outcome,
+    journey,
+    way_ahead,
+)
 from app.applications.domain.checking import SectionState, hindering, is_late, section_states
 from app.applications.domain.completing import titles
 from app.applications.domain.journey import Act, NextStep, Seen, Step
 from app.applications.domain.refusals import Lack
-from app.applications.domain.states import SETTLED, UNDECIDED, way_ahead
 from app.applications.domain.tailoring import FILES
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
-from app.applications.queries import applicant, deciding, preparing, talking, whole
-from app.applications.queries.applicant import attached_files
+from app.applications.queries import applicant, attached_files, deciding, preparing, whole
 from app.applications.queries.applications import open_calls
 from app.applications.queries.changing import comparison, replaced_by
-from app.applications.routes.loading import ONE, opened, pages, part_address
+from app.applications.routes import ONE, opened, pages, part_address
 from app.applications.services.agreeing import leads_to, left_behind
 from app.applications.services.changing import may_decline
 from app.applications.services.submitting import lacks_of, promised
@@ -251,7 +258,7 @@ def question_rows(session: Session, application_id: int) -> list[dict[str, str]]
             "state": "Besvarad" if one.answered_at else "Väntar på svar",
             "kind": "done" if one.answered_at else "current",
         }
-        for one in talking.questions(session, application_id)
+        for one in applicant.questions(session, application_id)
     ]
 
 

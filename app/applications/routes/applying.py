@@ -2,13 +2,12 @@
 
 from flask import flash, request
 
-from app.applications import policies, queries
-from app.applications.domain import PART_WORDS, Access, Kind, Part, completing, states
+from app.applications import domain, policies, queries, routes
+from app.applications.domain import PART_WORDS, Access, Kind, Part, completing
 from app.applications.forms.applying import ColleagueForm, PartForm, RemarkForm, StartForm
 from app.applications.forms.handling import ContactForm
 from app.applications.models import Application
 from app.applications.queries import applicant, changing
-from app.applications.routes import loading
 from app.applications.routes.changing import to_change
 from app.applications.services import collaborating as services
 from app.applications.services import drafting
@@ -20,19 +19,19 @@ from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.web import Answer, see_other
 
-_PEOPLE = f"{loading.ONE}/medarbetare"
+_PEOPLE = f"{routes.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 _LARGEST_ID = 2_147_483_647  # no row has a larger one
 
 
-@loading.pages.route("/ny", methods=["GET", "POST"])
+@routes.pages.route("/ny", methods=["GET", "POST"])
 @requires(policies.APPLY)
 def start() -> Answer:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
     session, on_paper = db.session(), office(acting(), None)
     earlier = _earlier()
     if earlier and changing.obstacle(session, earlier, changing.in_force(session, earlier)):
-        return loading.see_page("applications.change", earlier.id)  # which says why not
+        return routes.see_page("applications.change", earlier.id)  # which says why not
     calls = [
         one for one in applicant.open_calls(session, clock.today()) if on_paper or one.open_to_all
     ]
@@ -59,7 +58,7 @@ def start() -> Answer:
         told = "Ansökan är påbörjad. Allt sparas medan du skriver."
         if made.organisation and earlier is None:
             told += " Organisation och kontakter kommer från er förra ansökan. Se att de stämmer."
-        return loading.see_page("applications.workspace", made.id, told)
+        return routes.see_page("applications.workspace", made.id, told)
     return form.rendered(
         "applications/start.html",
         calls=calls,
@@ -78,26 +77,26 @@ def _earlier() -> Application | None:
     if not 0 < earlier_id <= _LARGEST_ID:
         raise NotFound
     found, _ = to_change(earlier_id)
-    return found if found.outcome in states.GRANTED else None
+    return found if found.outcome in domain.GRANTED else None
 
 
-@loading.pages.route(_PEOPLE, methods=["GET", "POST"])
+@routes.pages.route(_PEOPLE, methods=["GET", "POST"])
 @requires(policies.READ_APPLICATION)
 def collaborators(application_id: int) -> Answer:
     """Show those who write the application; those who lead it invite and change."""
-    application, access = loading.opened(application_id, policies.READ_APPLICATION)
+    application, access = routes.opened(application_id, policies.READ_APPLICATION)
     form = ColleagueForm()
     if form.is_submitted():
-        loading.opened(application_id, policies.SUBMIT_APPLICATION)
+        routes.opened(application_id, policies.SUBMIT_APPLICATION)
     if form.validate_on_submit() and form.does(
         services.add_collaborator,
         actor=acting(),
         application_id=application_id,
         colleague=Colleague(*form.who, Part(form.part.data)),
-        link_of=loading.login_link,
-        page=loading.application_page(application_id),
+        link_of=routes.login_link,
+        page=routes.application_page(application_id),
     ):
-        return loading.see_page("applications.collaborators", application_id, form.told)
+        return routes.see_page("applications.collaborators", application_id, form.told)
     return _people_page(application, access, form)
 
 
@@ -117,11 +116,11 @@ def _people_page(application: Application, access: Access, form: ColleagueForm) 
     )
 
 
-@loading.pages.post(f"{_PERSON}/uppgift")
+@routes.pages.post(f"{_PERSON}/uppgift")
 @requires(policies.SUBMIT_APPLICATION)
 def collaborator_part(application_id: int, person_id: int) -> Answer:
     """Change what one colleague may do."""
-    application, access = loading.opened(application_id, policies.SUBMIT_APPLICATION)
+    application, access = routes.opened(application_id, policies.SUBMIT_APPLICATION)
     form, refused = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
     if form.validate_on_submit() and refused.does(
         services.change_part,
@@ -130,18 +129,16 @@ def collaborator_part(application_id: int, person_id: int) -> Answer:
         person_id=person_id,
         part=Part(form.part.data),
     ):
-        return loading.see_page(
-            "applications.collaborators", application_id, "Uppgiften är ändrad."
-        )
+        return routes.see_page("applications.collaborators", application_id, "Uppgiften är ändrad.")
     refused.refusal_sentences += [text for _, text in form.summary_errors]
     return _people_page(application, access, refused)
 
 
-@loading.pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
+@routes.pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
 @requires(policies.SUBMIT_APPLICATION)
 def collaborator_remove(application_id: int, person_id: int) -> Answer:
     """Ask, and then let a colleague go."""
-    application, _ = loading.opened(application_id, policies.SUBMIT_APPLICATION)
+    application, _ = routes.opened(application_id, policies.SUBMIT_APPLICATION)
     person = services.colleague(db.session(), application_id, person_id).person
     form = Form()
     if form.validate_on_submit() and form.does(
@@ -153,12 +150,12 @@ def collaborator_remove(application_id: int, person_id: int) -> Answer:
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
         if person_id == acting().person_id:
             return see_other("applications.index")
-        return loading.see_page("applications.collaborators", application_id)
+        return routes.see_page("applications.collaborators", application_id)
     page = "applications/collaborator_remove.html"
     return form.rendered(page, application=application, person=person)
 
 
-@loading.pages.route(f"{loading.ONE}/byt-kontakt", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/byt-kontakt", methods=["GET", "POST"])
 @requires(policies.REPLACE_CONTACT)
 def change_contact(application_id: int) -> Answer:
     """Ask who comes and who leaves; of a draft the office sees its name and its writers only."""
@@ -171,10 +168,10 @@ def change_contact(application_id: int) -> Answer:
         application_id=application_id,
         colleague=Colleague(*form.who),
         leaving_id=form.leaving.data or None,
-        link_of=loading.login_link,
-        page=loading.application_page(application_id),
+        link_of=routes.login_link,
+        page=routes.application_page(application_id),
     ):
-        return loading.back_from("applications.change_contact", found, form.told)
+        return routes.back_from("applications.change_contact", found, form.told)
     return form.rendered("applications/contact.html", application=found)
 
 
@@ -184,11 +181,11 @@ def remarks_on(application_id: int, key: str) -> dict[str, object]:
     return {"key": key, "found": found, "form": RemarkForm(formdata=None)}
 
 
-@loading.pages.post(f"{loading.ONE}/del/<key>/kommentar")
+@routes.pages.post(f"{routes.ONE}/del/<key>/kommentar")
 @requires(policies.COMMENT_APPLICATION)
 def comment(application_id: int, key: str) -> Answer:
     """Write a remark on one part."""
-    found, _ = loading.opened(application_id, policies.COMMENT_APPLICATION)
+    found, _ = routes.opened(application_id, policies.COMMENT_APPLICATION)
     known = completing.titles(found.form)
     if key not in known:
         raise NotFound
@@ -200,23 +197,23 @@ def comment(application_id: int, key: str) -> Answer:
         key=key,
         text=form.text.data or "",
     ):
-        return loading.see_part(application_id, key, "Kommentaren är sparad.")
+        return routes.see_part(application_id, key, "Kommentaren är sparad.")
     return form.rendered(
         "applications/comment.html",
         application=found,
         title=known[key],
         key=key,
-        back=loading.part_address(application_id, key),
+        back=routes.part_address(application_id, key),
     )
 
 
-@loading.pages.post(f"{loading.ONE}/kommentar/<int:comment_id>/klar")
+@routes.pages.post(f"{routes.ONE}/kommentar/<int:comment_id>/klar")
 @requires(policies.COMMENT_APPLICATION)
 def settle_comment(application_id: int, comment_id: int) -> Answer:
     """Mark a remark as settled."""
-    loading.opened(application_id, policies.COMMENT_APPLICATION)
+    routes.opened(application_id, policies.COMMENT_APPLICATION)
     with db.transaction() as session:
         settled = services.settle_comment(
             session, actor=acting(), application_id=application_id, comment_id=comment_id
         )
-    return loading.see_part(application_id, settled.key, "Kommentaren är markerad som klar.")
+    return routes.see_part(application_id, settled.key, "Kommentaren är markerad som klar.")

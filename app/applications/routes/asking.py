@@ -14,7 +14,7 @@ from app.applications.forms.section import SectionForm, filled, form_class
 from app.applications.models import Call
 from app.applications.policies import MANAGE_CALLS
 from app.applications.queries import applicant as queries
-from app.applications.routes.loading import pages
+from app.applications.routes import pages
 from app.applications.services import asking as services
 from app.kernel import db
 from app.kernel.authz import acting, requires

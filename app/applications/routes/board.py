@@ -14,7 +14,7 @@ from app.applications.models import Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
 from app.applications.queries import changing, deciding
 from app.applications.queries import frame as frame_queries
-from app.applications.routes.loading import ONE, opened, pages
+from app.applications.routes import ONE, opened, pages
 from app.applications.services import calls, lettering, proposing
 from app.applications.services import deciding as decisions
 from app.documents.domain import DOCX

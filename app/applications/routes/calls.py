@@ -7,13 +7,13 @@ from flask import Blueprint, redirect, render_template, request, url_for
 from app.applications.domain import ApplicationState, asking
 from app.applications.domain.calls import CALL_WORDS, CallState, call_state
 from app.applications.domain.tailoring import Start
-from app.applications.forms.applying import NamedForm
+from app.applications.forms import NamedForm
 from app.applications.forms.handling import CallForm, NewCallForm, ReopenForm
 from app.applications.models import Application, Call
 from app.applications.policies import APPLY, MANAGE_CALLS, READ_PUBLIC
 from app.applications.queries import applicant as queries
+from app.applications.routes import application_page, login_link, page_address, pages
 from app.applications.routes.asking import counted
-from app.applications.routes.loading import application_page, login_link, page_address, pages
 from app.applications.services import calls as services
 from app.applications.services.collaborating import Colleague
 from app.applications.services.submitting import reopen as open_again

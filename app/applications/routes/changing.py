@@ -8,7 +8,7 @@ from app.applications.forms.board import WHOLE_FORM, DeclineForm, TopicForm
 from app.applications.models import Application
 from app.applications.policies import APPLY, DECLINE_GRANT, READ_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import applications, changing, deciding
-from app.applications.routes.loading import ONE, opened, pages, see_page, see_part
+from app.applications.routes import ONE, opened, pages, see_page, see_part
 from app.applications.services import agreeing
 from app.applications.services import changing as services
 from app.kernel import db

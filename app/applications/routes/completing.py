@@ -5,38 +5,42 @@ from typing import Any
 from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, policies, queries
-from app.applications.domain import Access, CompletionState
+from app.applications import notifications, policies, queries, routes
+from app.applications.domain import SETTLED, Access, CompletionState
 from app.applications.domain.completing import every_title, lead_in, suggested_due, titles
-from app.applications.domain.differences import changed, day_words, marked
-from app.applications.domain.states import SETTLED
+from app.applications.domain.differences import changed, marked
 from app.applications.domain.tailoring import Start, ready
-from app.applications.forms.handling import CompletionForm, DismissForm, PartiesForm, WholeForm
-from app.applications.forms.talking import WordsForm
+from app.applications.forms.handling import (
+    CompletionForm,
+    DismissForm,
+    PartiesForm,
+    WholeForm,
+    WordsForm,
+)
 from app.applications.models import Application, CompletionRequest, Submission
 from app.applications.notifications import letter_place
-from app.applications.queries import applicant
-from app.applications.queries.whole import completion_request, completion_requests, open_request
-from app.applications.routes import loading
+from app.applications.queries import applicant, open_request
+from app.applications.queries.whole import completion_request, completion_requests
 from app.applications.services import completing, handling
 from app.applications.services.submitting import lacks_of
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.web import Answer
+from app.kernel.words import day_words
 
-_ONE = f"{loading.ONE}/komplettering/<int:number>"
+_ONE = f"{routes.ONE}/komplettering/<int:number>"
 
 
-@loading.pages.route(f"{loading.ONE}/komplettering/ny", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/komplettering/ny", methods=["GET", "POST"])
 @requires(policies.HANDLE_APPLICATION)
 def completion_new(application_id: int) -> Answer:
     """Write what is missing, part by part, and send it."""
     session = db.session()
-    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
     if waiting := open_request(session, application_id):
         flash("En begäran om komplettering väntar redan på svar.", "info")
-        return loading.see_page("applications.completion", application_id, number=waiting.number)
+        return routes.see_page("applications.completion", application_id, number=waiting.number)
     known = titles(found.form)
     form = CompletionForm.for_parts(
         known, due_on=suggested_due(clock.today()), suggested=_suggested(session, found)
@@ -49,8 +53,8 @@ def completion_new(application_id: int) -> Answer:
             **form.to_values(),
         )
     ):
-        told = loading.if_sent(found, "Begäran är skickad och registrerad i ärendet.")
-        return loading.see_page("applications.completion", application_id, told, number=made.number)
+        told = routes.if_sent(found, "Begäran är skickad och registrerad i ärendet.")
+        return routes.see_page("applications.completion", application_id, told, number=made.number)
     return form.rendered(
         "applications/completion_new.html",
         application=found,
@@ -59,12 +63,12 @@ def completion_new(application_id: int) -> Answer:
     )
 
 
-@loading.pages.route(f"{loading.ONE}/hela-ansokan", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/hela-ansokan", methods=["GET", "POST"])
 @requires(policies.HANDLE_APPLICATION)
 def ask_for_whole(application_id: int) -> Answer:
     """Let an idea become an application."""
     session = db.session()
-    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
     calls = {str(row.call.id): row.call for row in applicant.calls(session, clock.today())}
     form = WholeForm.choosing(calls.values(), suggested_due(clock.today()))
     if form.validate_on_submit():
@@ -77,8 +81,8 @@ def ask_for_whole(application_id: int) -> Answer:
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):
-            told = loading.if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
-            return loading.see_page(
+            told = routes.if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
+            return routes.see_page(
                 "applications.completion", application_id, told, number=made.number
             )
     return form.rendered(
@@ -98,11 +102,11 @@ def _suggested(session: Session, application: Application) -> dict[str, str]:
     return {key: "\n".join(found) for key, found in texts.items()}
 
 
-@loading.pages.get(_ONE)
+@routes.pages.get(_ONE)
 @requires(policies.READ_APPLICATION)
 def completion(application_id: int, number: int) -> Answer:
     """Show what is asked for: the applicant changes it, the office waits for it."""
-    found, access = loading.opened(application_id, policies.READ_APPLICATION)
+    found, access = routes.opened(application_id, policies.READ_APPLICATION)
     asked = completion_request(db.session(), application_id, number)
     return _completion_page(found, access, asked, WordsForm())
 
@@ -128,32 +132,32 @@ def _completion_page(
         lacks=[
             {
                 "text": one.text,
-                "href": loading.part_address(found.id, one.section),
+                "href": routes.part_address(found.id, one.section),
                 "kind": "missing",
             }
             for one in (completing.still_missing(session, found, asked) if writes else ())
         ],
-        part_address=loading.part_address,
+        part_address=routes.part_address,
     )
 
 
-@loading.pages.get(f"{_ONE}/begaran.docx")
+@routes.pages.get(f"{_ONE}/begaran.docx")
 @requires(policies.READ_APPLICATION)
 def completion_document(application_id: int, number: int) -> Answer:
     """Answer with the request as it was sent, in Word."""
-    loading.opened(application_id, policies.READ_APPLICATION)
-    return loading.stored(completion_request(db.session(), application_id, number).file_version)
+    routes.opened(application_id, policies.READ_APPLICATION)
+    return routes.stored(completion_request(db.session(), application_id, number).file_version)
 
 
-@loading.pages.route(f"{_ONE}/ta-tillbaka", methods=["GET", "POST"])
+@routes.pages.route(f"{_ONE}/ta-tillbaka", methods=["GET", "POST"])
 @requires(policies.HANDLE_APPLICATION)
 def completion_withdraw(application_id: int, number: int) -> Answer:
     """Ask, then take the request back."""
-    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
     asked = completion_request(db.session(), application_id, number)
     if asked.state is not CompletionState.OPEN:
         flash("Begäran väntar inte på svar längre.", "info")
-        return loading.see_page("applications.completion", application_id, number=number)
+        return routes.see_page("applications.completion", application_id, number=number)
     if request.method == "GET":
         page = "applications/completion_withdraw.html"
         return render_template(page, application=found, asked=asked)
@@ -162,15 +166,15 @@ def completion_withdraw(application_id: int, number: int) -> Answer:
             session, actor=acting(), application_id=application_id, number=number
         )
     told = "Begäran är tillbakatagen. Den sökande har fått ett brev om det."
-    return loading.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", application_id, told)
 
 
-@loading.pages.post(f"{_ONE}/svara")
+@routes.pages.post(f"{_ONE}/svara")
 @requires(policies.SUBMIT_APPLICATION)
 def completion_answer(application_id: int, number: int) -> Answer:
     """Send the completed application; ask first when a part that was asked about is as before."""
     session = db.session()
-    found, access = loading.opened(application_id, policies.SUBMIT_APPLICATION)
+    found, access = routes.opened(application_id, policies.SUBMIT_APPLICATION)
     asked = completion_request(session, application_id, number)
     form = WordsForm()
     words = form.text.data or ""
@@ -191,27 +195,25 @@ def completion_answer(application_id: int, number: int) -> Answer:
     ):
         return _completion_page(found, access, asked, form)
     told = "Kompletteringen är skickad. Ett kvitto kommer med e-post."
-    return loading.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", application_id, told)
 
 
-@loading.pages.post(f"{_ONE}/granskad")
+@routes.pages.post(f"{_ONE}/granskad")
 @requires(policies.HANDLE_APPLICATION)
 def completion_read(application_id: int, number: int) -> Answer:
     """Note that the office has looked at the answer."""
-    loading.opened(application_id, policies.HANDLE_APPLICATION)
+    routes.opened(application_id, policies.HANDLE_APPLICATION)
     with db.transaction() as session:
         completing.mark_read(session, actor=acting(), application_id=application_id, number=number)
-    return loading.see_page(
-        "applications.workspace", application_id, "Kompletteringen är granskad."
-    )
+    return routes.see_page("applications.workspace", application_id, "Kompletteringen är granskad.")
 
 
-@loading.pages.get(f"{loading.ONE}/skillnad/<int:number>")
+@routes.pages.get(f"{routes.ONE}/skillnad/<int:number>")
 @requires(policies.READ_APPLICATION)
 def difference(application_id: int, number: int) -> str:
     """Show what one submission changed in the one before it, side by side."""
     session = db.session()
-    found, access = loading.opened(application_id, policies.READ_APPLICATION)
+    found, access = routes.opened(application_id, policies.READ_APPLICATION)
     after = queries.submission(session, application_id, number)
     before = queries.submission(session, application_id, number - 1)
     requests = completion_requests(session, application_id)
@@ -251,21 +253,21 @@ def _files(before: Submission, after: Submission) -> list[tuple[str, str]]:
     return removed + [(title, "Ny") for key, title in later.items() if key not in earlier]
 
 
-@loading.pages.post(f"{loading.ONE}/registrera")
+@routes.pages.post(f"{routes.ONE}/registrera")
 @requires(policies.HANDLE_APPLICATION)
 def register(application_id: int) -> Answer:
     """Take the application up for preparation."""
-    loading.opened(application_id, policies.HANDLE_APPLICATION)
-    registered = loading.done(handling.register, actor=acting(), application_id=application_id)
+    routes.opened(application_id, policies.HANDLE_APPLICATION)
+    registered = routes.done(handling.register, actor=acting(), application_id=application_id)
     told = "Ansökan är registrerad." if registered else ""
-    return loading.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", application_id, told)
 
 
-@loading.pages.route(f"{loading.ONE}/avskriv", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/avskriv", methods=["GET", "POST"])
 @requires(policies.HANDLE_APPLICATION)
 def dismiss(application_id: int) -> Answer:
     """Ask why, then write the application off."""
-    found, _ = loading.opened(application_id, policies.HANDLE_APPLICATION)
+    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
     form = DismissForm()
     if form.validate_on_submit() and form.does(
         form.explaining(letter_place(found), handling.dismiss),
@@ -273,25 +275,25 @@ def dismiss(application_id: int) -> Answer:
         application_id=application_id,
         reason=form.reason.data or "",
     ):
-        return loading.see_page("applications.workspace", application_id, "Ansökan är avskriven.")
+        return routes.see_page("applications.workspace", application_id, "Ansökan är avskriven.")
     return form.rendered("applications/dismiss.html", application=found)
 
 
-@loading.pages.post(f"{loading.ONE}/reservera")
+@routes.pages.post(f"{routes.ONE}/reservera")
 @requires(policies.HANDLE_APPLICATION)
 def reserve(application_id: int) -> Answer:
     """Count the amount as reserved in the frame, or no longer (rule FRAME)."""
-    loading.opened(application_id, policies.HANDLE_APPLICATION)
+    routes.opened(application_id, policies.HANDLE_APPLICATION)
     reserved = request.form.get("reserverad") == "ja"
     told = "Beloppet räknas " + ("" if reserved else "inte längre ") + "som reserverat i ramen."
-    if not loading.done(
+    if not routes.done(
         handling.set_reserved, actor=acting(), application_id=application_id, reserved=reserved
     ):
         told = ""
-    return loading.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", application_id, told)
 
 
-@loading.pages.route(f"{loading.ONE}/parter", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/parter", methods=["GET", "POST"])
 @requires(policies.OVERRULE_APPLICATION)
 def override_parties(application_id: int) -> Answer:
     """Ask why, then let one slag of parties through (rule F5); drafts too, by their name only."""
@@ -306,5 +308,5 @@ def override_parties(application_id: int) -> Answer:
         reason=form.reason.data or "",
     ):
         told = "Ansökan kan nu skickas in med ett slags part."
-        return loading.back_from("applications.override_parties", found, told)
+        return routes.back_from("applications.override_parties", found, told)
     return form.rendered("applications/parties.html", application=found)

@@ -8,7 +8,7 @@ from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
-from app.applications import services
+from app.applications import queries, routes
 from app.applications.domain import Access, answering, differences
 from app.applications.domain.budget import disagreement
 from app.applications.domain.changing import AMOUNTS, Change, amount_name, by_year
@@ -24,7 +24,8 @@ from app.applications.forms.section import SectionForm, form_of, packed
 from app.applications.models import Application, ApplicationSection
 from app.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import applicant, changing
-from app.applications.routes import applying, loading
+from app.applications.routes import applying
+from app.applications.services import drafting
 from app.applications.services.drafting import names_place
 from app.applications.services.submitting import lacks_of
 from app.documents import services as documents
@@ -81,13 +82,13 @@ class Parts:
 
     def _link(self, key: str | None) -> tuple[str, str] | None:
         """Return (address, title) of a part."""
-        return (loading.part_address(self.application.id, key), self.titles[key]) if key else None
+        return (routes.part_address(self.application.id, key), self.titles[key]) if key else None
 
     def _item(self, key: str, *, current: bool) -> dict[str, Any]:
         kind, word = self._mark(key)
         if number := self.waiting.get(key, 0):
             word = f"{word}, {number} {'kommentar' if number == 1 else 'kommentarer'}"
-        address = loading.part_address(self.application.id, key)
+        address = routes.part_address(self.application.id, key)
         text = self.titles[key]
         return {"href": address, "text": text, "state": kind, "word": word, "current": current}
 
@@ -115,18 +116,18 @@ def _parts(application: Application, access: Access, rows: Rows) -> Parts:
         writable=applicant.writable_sections(session, application, access),
         asked=applicant.asked_for(session, application.id) if access.completion_open else {},
         waiting=applicant.unsettled_comments(session, application.id),
-        files=len(applicant.attached_files(session, application.id)),
+        files=len(queries.attached_files(session, application.id)),
     )
 
 
-_PAGE = f"{loading.ONE}/del/<key>"
+_PAGE = f"{routes.ONE}/del/<key>"
 
 
-@loading.pages.get(_PAGE)
+@routes.pages.get(_PAGE)
 @requires(COMMENT_APPLICATION)
 def section(application_id: int, key: str) -> Answer:
     """Show one part: for writing to those who may, for reading to the others."""
-    found, access = loading.opened(application_id, COMMENT_APPLICATION)
+    found, access = routes.opened(application_id, COMMENT_APPLICATION)
     rows = applicant.section_rows(db.session(), found.id)
     page = _page_of(found, key, rows)
     parts = _parts(found, access, rows)
@@ -140,11 +141,11 @@ def section(application_id: int, key: str) -> Answer:
     )
 
 
-@loading.pages.post(_PAGE)
+@routes.pages.post(_PAGE)
 @requires(WRITE_APPLICATION)
 def save_section(application_id: int, key: str) -> Answer:
     """Save one part, for a person or for autosave; rows are added and moved here without script."""
-    found, access = loading.opened(application_id, COMMENT_APPLICATION)
+    found, access = routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     rows = applicant.section_rows(db.session(), found.id)
     page = _page_of(found, key, rows)
@@ -154,7 +155,7 @@ def save_section(application_id: int, key: str) -> Answer:
         return _shown(page, _parts(found, access, rows), moved)
     if form.validate_on_submit() and (
         row := form.makes(
-            services.save_section,
+            drafting.save_section,
             actor=acting(),
             application_id=application_id,
             key=key,
@@ -168,7 +169,7 @@ def save_section(application_id: int, key: str) -> Answer:
         if wants_json():
             return _kept(page, form, row)
         flash(f"Delen {page.title} är sparad.", "success")
-        return _onwards(found, access, key) if act == "next" else loading.see_part(found.id, key)
+        return _onwards(found, access, key) if act == "next" else routes.see_part(found.id, key)
     if wants_json():
         return unsaved(form)
     return _shown(page, _parts(found, access, rows), form)
@@ -218,11 +219,11 @@ def _onwards(application: Application, access: Access, key: str) -> Answer:
     writable = applicant.writable_sections(session, application, access)
     for following in keys[keys.index(key) + 1 :]:
         if following == FILES and application.topic and not access.handed_in:  # none is asked for
-            return loading.see_page("applications.check", application.id)
+            return routes.see_page("applications.check", application.id)
         if following in writable:
-            return loading.see_part(application.id, following)
+            return routes.see_part(application.id, following)
     number = applicant.open_request_number(session, application.id)
-    return loading.see_page("applications.completion", application.id, number=number)
+    return routes.see_page("applications.completion", application.id, number=number)
 
 
 def _shown(page: Section, parts: Parts, form: SectionForm) -> Answer:
@@ -265,23 +266,23 @@ def _years(change: Change, application: Application, form: SectionForm) -> dict[
     }
 
 
-_FILES = f"{loading.ONE}/bilagor"
+_FILES = f"{routes.ONE}/bilagor"
 _FILE = f"{_FILES}/<int:file_id>"
 
 
-@loading.pages.get(_FILES)
+@routes.pages.get(_FILES)
 @requires(COMMENT_APPLICATION)
 def files(application_id: int) -> Answer:
     """Show the attachments and take new ones."""
-    found, access = loading.opened(application_id, COMMENT_APPLICATION)
+    found, access = routes.opened(application_id, COMMENT_APPLICATION)
     return _files_page(found, access, AttachmentForm.wanting(attachments(found.form)))
 
 
-@loading.pages.post(_FILES)
+@routes.pages.post(_FILES)
 @requires(WRITE_APPLICATION)
 def add_files(application_id: int) -> Answer:
     """Keep several files at once, all of them or none."""
-    found, access = loading.opened(application_id, COMMENT_APPLICATION)
+    found, access = routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     form = AttachmentForm.wanting(attachments(found.form))
     if (
@@ -290,13 +291,13 @@ def add_files(application_id: int) -> Answer:
         and form.does(form.explaining(names_place(found.id), _add_files), form, found.id)
     ):
         told = "Bilagan är tillagd." if len(form.file.data) == 1 else "Bilagorna är tillagda."
-        return loading.see_page("applications.files", found.id, told)
+        return routes.see_page("applications.files", found.id, told)
     return _files_page(found, access, form)
 
 
 def _add_files(session: Session, form: AttachmentForm, application_id: int) -> None:
     for one in form.file.data:
-        services.add_file(
+        drafting.add_file(
             session,
             actor=acting(),
             application_id=application_id,
@@ -315,30 +316,30 @@ def _can_be_kept(form: AttachmentForm) -> bool:
     return not form.summary_errors
 
 
-@loading.pages.get(_FILE)
+@routes.pages.get(_FILE)
 @requires(READ_APPLICATION)
 def file(application_id: int, file_id: int) -> Answer:
     """Give one attachment."""
-    loading.opened(application_id, READ_APPLICATION)
-    return loading.stored(applicant.attachment(db.session(), application_id, file_id).file_version)
+    routes.opened(application_id, READ_APPLICATION)
+    return routes.stored(applicant.attachment(db.session(), application_id, file_id).file_version)
 
 
-@loading.pages.route(f"{_FILE}/ta-bort", methods=["GET", "POST"])
+@routes.pages.route(f"{_FILE}/ta-bort", methods=["GET", "POST"])
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> Answer:
     """Ask, then take an attachment off."""
-    found, access = loading.opened(application_id, COMMENT_APPLICATION)
+    found, access = routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
     if FILES not in applicant.writable_sections(db.session(), found, access):
         raise NotFound
     attached = applicant.attachment(db.session(), application_id, file_id)
     if request.method == "POST":
         with db.transaction() as session:
-            services.remove_file(
+            drafting.remove_file(
                 session, actor=acting(), application_id=application_id, file_id=file_id
             )
         told = f"Bilagan ”{attached.title}” är borttagen."
-        return loading.see_page("applications.files", application_id, told)
+        return routes.see_page("applications.files", application_id, told)
     return render_template("applications/remove_file.html", application=found, attached=attached)
 
 
@@ -347,7 +348,7 @@ def _files_page(application: Application, access: Access, form: AttachmentForm) 
     parts = _parts(application, access, applicant.section_rows(session, application.id))
     return form.rendered(
         "applications/files.html",
-        files=applicant.attached_files(session, application.id),
+        files=queries.attached_files(session, application.id),
         wanted=attachments(application.form),
         lacks=parts.of(FILES),
         may_write=FILES in parts.writable and acting().may(WRITE_APPLICATION, access),

@@ -21,7 +21,7 @@ from app.applications.forms.handling import Choices, ListForm, ViewForm
 from app.applications.queries import applications
 from app.applications.queries import deciding as queries
 from app.applications.queries import granted as granted_queries
-from app.applications.routes.loading import pages
+from app.applications.routes import pages
 from app.applications.services import drafting
 from app.applications.services.agreeing import shown_at
 from app.association import queries as association

@@ -5,18 +5,24 @@ from dataclasses import dataclass
 from flask import render_template, request
 from sqlalchemy.orm import Session
 
-from app.applications.domain import states
+from app.applications import domain, queries
+from app.applications.domain import Access, ApplicationState, OpinionState
 from app.applications.domain.preparing import Ground
-from app.applications.domain.states import Access, ApplicationState, OpinionState
 from app.applications.forms.preparing import OpinionForm, SendForm
 from app.applications.models import Application, Opinion
 from app.applications.notifications import letter_place
 from app.applications.policies import GIVE_OPINION
-from app.applications.queries import applicant, changing, preparing, whole
+from app.applications.queries import changing, preparing
 from app.applications.queries.preparing import OpinionRow, Standing
-from app.applications.routes.loading import ONE, opened, pages, see_page
+from app.applications.routes import ONE, opened, pages, see_page
 from app.applications.services import preparing as services
-from app.applications.services.opinions import check_whole, may_see
+from app.applications.services.opinions import (
+    check_whole,
+    may_see,
+    recuse,
+    save_opinion,
+    send_opinion,
+)
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
@@ -91,7 +97,7 @@ def opinion(application_id: int) -> Answer:
     if form.validate_on_submit():
         for _ in form.tries():
             row = form.makes(
-                form.explaining(letter_place(desk.application), services.save_opinion),
+                form.explaining(letter_place(desk.application), save_opinion),
                 actor=acting(),
                 opinion_id=desk.chosen.id,
                 version=form.version.data or 0,
@@ -130,14 +136,14 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
         "applications/opinion.html",
         desk=desk,
         application=application,
-        answers=whole.counting_answers(session, application.id),
+        answers=queries.counting_answers(session, application.id),
         kind_word=application.kind_words,
         comparison=changing.comparison(session, application),
-        direction_word=states.DIRECTION_WORDS[application.direction]
+        direction_word=domain.DIRECTION_WORDS[application.direction]
         if application.direction
         else "",
         years=preparing.applied_years(session, application.id),
-        files=applicant.attached_files(session, application.id),
+        files=queries.attached_files(session, application.id),
         visible=may_see(session, actor=actor, access=desk.access, round_=desk.standing),
         hints=services.own_hints(
             session,
@@ -167,7 +173,7 @@ def opinion_send(application_id: int, opinion_id: int) -> Answer:
 
 def _send(session: Session, row: Opinion, version: int) -> None:
     if row.ground:
-        services.recuse(
+        recuse(
             session,
             actor=acting(),
             opinion_id=row.id,
@@ -176,4 +182,4 @@ def _send(session: Session, row: Opinion, version: int) -> None:
             text=row.text,
         )
     else:
-        services.send_opinion(session, actor=acting(), opinion_id=row.id, version=version)
+        send_opinion(session, actor=acting(), opinion_id=row.id, version=version)

@@ -9,9 +9,9 @@ from app.applications.forms.applying import FilledInForm
 from app.applications.models import Application, Call
 from app.applications.policies import MANAGE_CALLS, READ_PUBLIC, WRITE_APPLICATION
 from app.applications.queries import applicant as queries
+from app.applications.routes import ONE, opened, pages, part_address, see_page, stored
 from app.applications.routes.asking import counted
 from app.applications.routes.calls import funding
-from app.applications.routes.loading import ONE, opened, pages, part_address, see_page, stored
 from app.applications.services import paper as services
 from app.documents.domain import DOCX
 from app.kernel import db

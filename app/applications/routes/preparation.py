@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 from flask import render_template, request
 
+from app.applications import routes
 from app.applications.documents.board import report_context
-from app.applications.domain import OFFICE_WORDS, ApplicationState
-from app.applications.domain.states import Access
+from app.applications.domain import OFFICE_WORDS, Access, ApplicationState
 from app.applications.forms.preparing import (
     AssignForm,
     GroupMeetingForm,
@@ -24,10 +24,9 @@ from app.applications.notifications import letter_place
 from app.applications.policies import HANDLE_APPLICATION, KEEP_GROUPS, READ_GROUPS, READ_PREPARATION
 from app.applications.queries import access, application, preparing
 from app.applications.queries.preparing import Standing
-from app.applications.routes import loading
 from app.applications.services import opinions as meetings
 from app.applications.services import preparing as services
-from app.applications.services.lettering import brief
+from app.applications.services.lettering import brief, make_brief
 from app.applications.services.opinions import may_see, notes_place
 from app.association import queries as association
 from app.association.domain import BodyKind
@@ -42,15 +41,15 @@ from app.kernel.words import counted
 if TYPE_CHECKING:
     from app.association.models import Body
 
-_PAGE = f"{loading.ONE}/beredning"
+_PAGE = f"{routes.ONE}/beredning"
 _ASSIGNABLE = frozenset({ApplicationState.REGISTERED, ApplicationState.IN_PREPARATION})
 
 
-@loading.pages.get(_PAGE)
+@routes.pages.get(_PAGE)
 @requires(READ_PREPARATION)
 def preparation(application_id: int) -> Answer:
     """Show every round: who has answered, what they said, where the group stands."""
-    return _preparation_page(*loading.opened(application_id, READ_PREPARATION), Form())
+    return _preparation_page(*routes.opened(application_id, READ_PREPARATION), Form())
 
 
 def _preparation_page(application: Application, access: Access, form: Form) -> Answer:
@@ -71,7 +70,7 @@ def _preparation_page(application: Application, access: Access, form: Form) -> A
 
 def _in_state(application_id: int, *states: ApplicationState) -> Application:
     """Return the application when it is where the office's page belongs; raises NotFound."""
-    application, _ = loading.opened(application_id, HANDLE_APPLICATION)
+    application, _ = routes.opened(application_id, HANDLE_APPLICATION)
     if application.state not in states:
         raise NotFound
     return application
@@ -82,7 +81,7 @@ def _groups() -> list[Body]:
     return [body for body in found if body.kind is BodyKind.PREPARATORY]
 
 
-@loading.pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def prepare(application_id: int) -> Answer:
     """Choose which group prepares the application, and by when."""
@@ -97,13 +96,13 @@ def prepare(application_id: int) -> Answer:
             body_id=int(form.body_id.data),
             meets_on=form.meets_on.data,
             due_on=form.due_on.data,
-            link=loading.page_address("applications.opinion", application_id=application_id),
+            link=routes.page_address("applications.opinion", application_id=application_id),
         )
     ):
         asked = len(made.opinions)
         words = counted(asked, "en medlem", "medlemmar")
         told = f"Ansökan bereds nu, och {words} är ombedda att yttra sig."
-        return loading.see_page("applications.preparation", application_id, told)
+        return routes.see_page("applications.preparation", application_id, told)
     session, today = db.session(), clock.today()
     return form.rendered(
         "applications/prepare.html",
@@ -117,7 +116,7 @@ def prepare(application_id: int) -> Answer:
     )
 
 
-@loading.pages.route(f"{_PAGE}/tid", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/tid", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def preparation_times(application_id: int) -> Answer:
     """Move the group's meeting or the last day for opinions."""
@@ -130,7 +129,7 @@ def preparation_times(application_id: int) -> Answer:
         meets_on=form.meets_on.data,
         due_on=form.due_on.data,
     ):
-        return loading.see_page("applications.preparation", application_id, "Tiden är ändrad.")
+        return routes.see_page("applications.preparation", application_id, "Tiden är ändrad.")
     page = "applications/preparation_times.html"
     return form.rendered(page, application=application, standing=standing)
 
@@ -144,7 +143,7 @@ def _open_round(application_id: int) -> tuple[Application, Standing]:
     return application, standing
 
 
-@loading.pages.route(f"{_PAGE}/stallningstagande", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/stallningstagande", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def position(application_id: int) -> Answer:
     """Write where the group stands, beside what its members have said."""
@@ -158,11 +157,11 @@ def position(application_id: int) -> Answer:
         **form.to_values(),
     ):
         told = "Gruppens ställningstagande är sparat."
-        return loading.see_page("applications.preparation", application_id, told)
+        return routes.see_page("applications.preparation", application_id, told)
     return form.rendered("applications/position.html", application=application, standing=standing)
 
 
-@loading.pages.route(f"{_PAGE}/utan", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/utan", methods=["GET", "POST"])
 @requires(HANDLE_APPLICATION)
 def preparation_skip(application_id: int) -> Answer:
     """Ask why, then send the application on to the board without preparation."""
@@ -175,34 +174,34 @@ def preparation_skip(application_id: int) -> Answer:
         reason=form.reason.data or "",
     ):
         told = "Ansökan är klar för styrelsen, utan beredning."
-        return loading.see_page("applications.workspace", application_id, told)
+        return routes.see_page("applications.workspace", application_id, told)
     return form.rendered("applications/preparation_skip.html", application=application)
 
 
-@loading.pages.post(f"{_PAGE}/klar")
+@routes.pages.post(f"{_PAGE}/klar")
 @requires(HANDLE_APPLICATION)
 def preparation_close(application_id: int) -> Answer:
     """End the preparation: the application is ready for the board."""
-    application, access = loading.opened(application_id, HANDLE_APPLICATION)
+    application, access = routes.opened(application_id, HANDLE_APPLICATION)
     form = Form()
     if form.does(services.close, actor=acting(), application_id=application_id):
         told = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
-        return loading.see_page("applications.workspace", application_id, told)
+        return routes.see_page("applications.workspace", application_id, told)
     return _preparation_page(application, access, form)
 
 
-@loading.pages.post(f"{_PAGE}/ta-tillbaka")
+@routes.pages.post(f"{_PAGE}/ta-tillbaka")
 @requires(HANDLE_APPLICATION)
 def preparation_take_back(application_id: int) -> Answer:
     """Take the application back to its group."""
-    application, access = loading.opened(application_id, HANDLE_APPLICATION)
+    application, access = routes.opened(application_id, HANDLE_APPLICATION)
     form = Form()
     if form.does(services.take_back, actor=acting(), application_id=application_id):
-        return loading.see_page("applications.preparation", application_id, "Ansökan bereds igen.")
+        return routes.see_page("applications.preparation", application_id, "Ansökan bereds igen.")
     return _preparation_page(application, access, form)
 
 
-@loading.pages.route(f"{_PAGE}/underlag", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/underlag", methods=["GET", "POST"])
 @requires(READ_PREPARATION)
 def preparation_brief(application_id: int) -> Answer:
     """Show the brief to the board as things stand, and make it in Word for the office."""
@@ -213,10 +212,10 @@ def preparation_brief(application_id: int) -> Answer:
     if (
         office
         and form.validate_on_submit()
-        and form.does(services.make_brief, actor=acting(), application_id=application_id)
+        and form.does(make_brief, actor=acting(), application_id=application_id)
     ):
         told = "Underlaget är gjort och registrerat i ärendet."
-        return loading.see_page("applications.preparation_brief", application_id, told)
+        return routes.see_page("applications.preparation_brief", application_id, told)
     stored_brief = preparing.stored_brief(session, application.case_id or 0)
     shown = brief(session, application)
     return form.rendered(
@@ -232,19 +231,19 @@ def preparation_brief(application_id: int) -> Answer:
 def _briefed(application_id: int) -> tuple[Application, Access]:
     """Return the application for somebody who may see its members' opinions."""
     session = db.session()
-    application, access = loading.opened(application_id, READ_PREPARATION)
+    application, access = routes.opened(application_id, READ_PREPARATION)
     latest = preparing.standing(session, application_id)
     if latest is not None and not may_see(session, actor=acting(), access=access, round_=latest):
         raise NotFound
     return application, access
 
 
-@loading.pages.get(f"{_PAGE}/underlag.docx")
+@routes.pages.get(f"{_PAGE}/underlag.docx")
 @requires(READ_PREPARATION)
 def preparation_document(application_id: int) -> Answer:
     """Give the latest brief as it was made."""
     application, _ = _briefed(application_id)
-    return loading.stored(preparing.stored_brief(db.session(), application.case_id or 0))
+    return routes.stored(preparing.stored_brief(db.session(), application.case_id or 0))
 
 
 _LIST = "/grupper"
@@ -284,7 +283,7 @@ def _reported(meeting_id: int) -> GroupMeeting:
     return found
 
 
-@loading.pages.get(_LIST)
+@routes.pages.get(_LIST)
 @requires(READ_GROUPS)
 def group_meetings() -> Answer:
     """List the meetings of the groups that the person may read of."""
@@ -300,7 +299,7 @@ def group_meetings() -> Answer:
     )
 
 
-@loading.pages.route(f"{_LIST}/ny", methods=["GET", "POST"])
+@routes.pages.route(f"{_LIST}/ny", methods=["GET", "POST"])
 @requires(KEEP_GROUPS)
 def group_meeting_new() -> Answer:
     """Note a meeting of a group."""
@@ -318,7 +317,7 @@ def group_meeting_new() -> Answer:
     return form.rendered("applications/group_meeting_new.html")
 
 
-@loading.pages.route(_ONE, methods=["GET", "POST"])
+@routes.pages.route(_ONE, methods=["GET", "POST"])
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> Answer:
     """Show a group's meeting, and save the office's notes from it."""
@@ -355,7 +354,7 @@ def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool
     )
 
 
-@loading.pages.post(f"{_ONE}/arende")
+@routes.pages.post(f"{_ONE}/arende")
 @requires(KEEP_GROUPS)
 def group_matter(meeting_id: int) -> Answer:
     """Take a matter up in the meeting, or off it."""
@@ -372,7 +371,7 @@ def group_matter(meeting_id: int) -> Answer:
     return see_other("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
 
 
-@loading.pages.route(f"{_ONE}/rapport", methods=["GET", "POST"])
+@routes.pages.route(f"{_ONE}/rapport", methods=["GET", "POST"])
 @requires(READ_GROUPS)
 def group_report(meeting_id: int) -> Answer:
     """Show the group's report as things stand, and make it in Word for the office."""
@@ -398,8 +397,8 @@ def group_report(meeting_id: int) -> Answer:
     )
 
 
-@loading.pages.get(f"{_ONE}/rapport.docx")
+@routes.pages.get(f"{_ONE}/rapport.docx")
 @requires(READ_GROUPS)
 def group_report_file(meeting_id: int) -> Answer:
     """Give the group's report as it was made."""
-    return loading.stored(_reported(meeting_id).file_version)
+    return routes.stored(_reported(meeting_id).file_version)

@@ -6,15 +6,15 @@ from typing import Any
 
 from flask import render_template
 
-from app.applications import queries
+from app.applications import domain, queries, routes
 from app.applications.documents.application import rebuilt_context
-from app.applications.domain import Access, ApplicationState, checking, completing, states
+from app.applications.domain import Access, ApplicationState, checking, completing
 from app.applications.domain.refusals import Lack
 from app.applications.forms.applying import PaperForm, SubmitForm, WithdrawForm
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import changing, deciding
-from app.applications.routes import applicant_page, loading
+from app.applications.routes import applicant_page
 from app.applications.services import submitting as services
 from app.documents.domain import DOCX
 from app.kernel import db
@@ -25,13 +25,13 @@ from app.kernel.web import Answer, download
 
 def _writable(application_id: int) -> tuple[Application, Access]:
     """Return an application whose answers can change now; one that is locked has no draft."""
-    application, access = loading.opened(application_id, READ_APPLICATION)
+    application, access = routes.opened(application_id, READ_APPLICATION)
     if not access.can_be_written:
         raise NotFound
     return application, access
 
 
-@loading.pages.get(f"{loading.ONE}/kontroll")
+@routes.pages.get(f"{routes.ONE}/kontroll")
 @requires(READ_APPLICATION)
 def check(application_id: int) -> Answer:
     """List what is missing and what is pointed out, page by page."""
@@ -62,19 +62,19 @@ def _override_address(application_id: int, hinders: Sequence[Lack]) -> str:
     """Return where the office lets one slag of parties through, when that is asked for (F5)."""
     if not any(one.code == checking.PARTIES_CODE for one in hinders):
         return ""
-    return loading.page_address("applications.override_parties", application_id=application_id)
+    return routes.page_address("applications.override_parties", application_id=application_id)
 
 
 def _lack(application_id: int, one: Lack, *, linked: bool = True) -> dict[str, str]:
     error = one.level == "error"
     return {
         "text": one.text if error else f"Anmärkning: {one.text}",
-        "href": loading.part_address(application_id, one.section, one.field) if linked else "",
+        "href": routes.part_address(application_id, one.section, one.field) if linked else "",
         "kind": "missing" if error else "warning",
     }
 
 
-@loading.pages.get(f"{loading.ONE}/forhandsgranska")
+@routes.pages.get(f"{routes.ONE}/forhandsgranska")
 @requires(READ_APPLICATION)
 def preview(application_id: int) -> Answer:
     """Show the application as it would be sent."""
@@ -87,7 +87,7 @@ def preview(application_id: int) -> Answer:
     )
 
 
-@loading.pages.get(f"{loading.ONE}/forhandsgranska.docx")
+@routes.pages.get(f"{routes.ONE}/forhandsgranska.docx")
 @requires(READ_APPLICATION)
 def preview_document(application_id: int) -> Answer:
     """Give the Word document as it would be sent; nothing is kept."""
@@ -96,24 +96,24 @@ def preview_document(application_id: int) -> Answer:
     return download(made.rendered.content, filename=made.filename, media_type=DOCX)
 
 
-@loading.pages.route(f"{loading.ONE}/skicka-in", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/skicka-in", methods=["GET", "POST"])
 @requires(SUBMIT_APPLICATION)
 def submit(application_id: int) -> Answer:
     """Ask, and then send the application in."""
     session = db.session()
-    application, _ = loading.opened(application_id, SUBMIT_APPLICATION)
+    application, _ = routes.opened(application_id, SUBMIT_APPLICATION)
     if application.state is not ApplicationState.DRAFT:
-        return loading.see_page("applications.receipt", application_id)
+        return routes.see_page("applications.receipt", application_id)
     kind = PaperForm if application.on_paper else SubmitForm
     form = kind.asking(about_nothing=deciding.changes_nothing(session, application))
     if form.validate_on_submit() and form.does(
         services.submit,
         actor=acting(),
         application_id=application_id,
-        link=loading.application_page(application_id),
+        link=routes.application_page(application_id),
         **_on_paper(form),
     ):
-        return loading.see_page("applications.receipt", application_id)
+        return routes.see_page("applications.receipt", application_id)
     found = applicant_page.draft_of(session, application)
     return form.rendered(
         "applications/submit.html",
@@ -122,7 +122,7 @@ def submit(application_id: int) -> Answer:
         warnings=[_lack(application_id, one) for one in found.lacks if one.level == "warning"],
         comparison=changing.comparison(session, application),
         late=not application.on_paper and applicant_page.too_late(application),
-        way=states.way_ahead(services.promised(session, application, if_sent_now=True)),
+        way=domain.way_ahead(services.promised(session, application, if_sent_now=True)),
     )
 
 
@@ -137,16 +137,16 @@ def _on_paper(form: SubmitForm) -> dict[str, Any]:
     }
 
 
-@loading.pages.get(f"{loading.ONE}/kvitto")
+@routes.pages.get(f"{routes.ONE}/kvitto")
 @requires(READ_APPLICATION)
 def receipt(application_id: int) -> Answer:
     """Show that the application has come in: numbers, fingerprint, the days that are known."""
     session = db.session()
-    application, access = loading.opened(application_id, READ_APPLICATION)
+    application, access = routes.opened(application_id, READ_APPLICATION)
     sent = queries.submissions(session, application_id)
     if not sent or application.case is None:
         raise NotFound
-    said = states.receipt_sentences(
+    said = domain.receipt_sentences(
         application.case.number, services.promised(session, application)
     )
     return render_template(
@@ -158,12 +158,12 @@ def receipt(application_id: int) -> Answer:
     )
 
 
-@loading.pages.get(f"{loading.ONE}/inskickad/<int:number>")
+@routes.pages.get(f"{routes.ONE}/inskickad/<int:number>")
 @requires(READ_APPLICATION)
 def submission(application_id: int, number: int) -> Answer:
     """Show one sending as it was frozen."""
     session = db.session()
-    application, _ = loading.opened(application_id, READ_APPLICATION)
+    application, _ = routes.opened(application_id, READ_APPLICATION)
     found = queries.submission(session, application_id, number)
     return render_template(
         "applications/submission.html",
@@ -174,19 +174,19 @@ def submission(application_id: int, number: int) -> Answer:
     )
 
 
-@loading.pages.get(f"{loading.ONE}/inskickad/<int:number>.docx")
+@routes.pages.get(f"{routes.ONE}/inskickad/<int:number>.docx")
 @requires(READ_APPLICATION)
 def submission_document(application_id: int, number: int) -> Answer:
     """Give the Word document of one sending, byte by byte as it was frozen."""
-    loading.opened(application_id, READ_APPLICATION)
-    return loading.stored(queries.submission(db.session(), application_id, number).file_version)
+    routes.opened(application_id, READ_APPLICATION)
+    return routes.stored(queries.submission(db.session(), application_id, number).file_version)
 
 
-@loading.pages.route(f"{loading.ONE}/aterta", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/aterta", methods=["GET", "POST"])
 @requires(SUBMIT_APPLICATION)
 def withdraw(application_id: int) -> Answer:
     """Ask, and then take the application back."""
-    application, _ = loading.opened(application_id, SUBMIT_APPLICATION)
+    application, _ = routes.opened(application_id, SUBMIT_APPLICATION)
     form = WithdrawForm()
     if form.validate_on_submit() and form.does(
         services.withdraw,
@@ -194,5 +194,5 @@ def withdraw(application_id: int) -> Answer:
         application_id=application_id,
         reason=form.reason.data or "",
     ):
-        return loading.see_page("applications.workspace", application_id, "Ansökan är återtagen.")
+        return routes.see_page("applications.workspace", application_id, "Ansökan är återtagen.")
     return form.rendered("applications/withdraw.html", application=application)

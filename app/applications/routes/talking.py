@@ -5,15 +5,16 @@ from datetime import date
 from flask import flash
 
 from app.applications import notifications, policies
-from app.applications.domain import Access, differences
-from app.applications.forms.talking import AnswerForm, QuestionForm
+from app.applications.domain import Access
+from app.applications.forms.handling import AnswerForm, QuestionForm
 from app.applications.models import Application
-from app.applications.queries import talking as queries
-from app.applications.routes.loading import ONE, opened, pages, see_page
+from app.applications.queries import applicant as queries
+from app.applications.routes import ONE, opened, pages, see_page
 from app.applications.services import talking as services
 from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.web import Answer
+from app.kernel.words import day_words
 
 _ALL = f"{ONE}/fragor"
 
@@ -48,7 +49,7 @@ def questions(application_id: int) -> Answer:
 
 
 def _about(day: date) -> str:
-    return f"Fyll bara i om ni inte hinner till den {differences.day_words(day)}."
+    return f"Fyll bara i om ni inte hinner till den {day_words(day)}."
 
 
 def _around(application: Application, access: Access) -> dict[str, object]:

@@ -5,17 +5,15 @@ from datetime import date
 from flask import url_for
 from sqlalchemy.orm import Session
 
+from app.applications.domain import ApplicationState, OpinionState
 from app.applications.domain.preparing import Unity
-from app.applications.domain.states import ApplicationState, OpinionState
 from app.applications.models import Question
 from app.applications.policies import HANDLE_APPLICATION, group_seat
 from app.applications.queries import afterwards as afterwards_queries
+from app.applications.queries import cases_of, preparing
 from app.applications.queries import deciding as queries
-from app.applications.queries import preparing
-from app.applications.queries.applicant import drafts_of, offered_to
-from app.applications.queries.applications import cases_of
+from app.applications.queries.applicant import drafts_of, offered_to, unanswered
 from app.applications.queries.preparing import AskedRow, Standing
-from app.applications.queries.talking import unanswered
 from app.applications.queries.whole import WaitingRow, waiting, waiting_of
 from app.kernel import clock
 from app.kernel.actor import Actor, applicant, office

@@ -10,7 +10,14 @@ from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
 from app.applications import domain, policies, queries
-from app.applications.domain import Access, ApplicationState, CompletionState, DecisionKind
+from app.applications.domain import (
+    DECLINED_WORD,
+    GRANTED,
+    Access,
+    ApplicationState,
+    CompletionState,
+    DecisionKind,
+)
 from app.applications.domain.budget import budget_of
 from app.applications.domain.checking import PARTIES_CODE
 from app.applications.domain.completing import every_title, titles
@@ -18,7 +25,6 @@ from app.applications.domain.differences import shown
 from app.applications.domain.form import BUDGET, CONTACT_ROLES, Content
 from app.applications.domain.granting import Ruling, in_full
 from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps, steps
-from app.applications.domain.states import DECLINED_WORD, GRANTED
 from app.applications.domain.tailoring import FILES, Start
 from app.applications.models import Application
 from app.applications.queries import deciding, preparing, whole
@@ -26,6 +32,7 @@ from app.applications.queries import frame as frame_queries
 from app.applications.queries.changing import comparison
 from app.applications.queries.preparing import asked_of
 from app.applications.queries.whole import AskedRow, Handled
+from app.applications.routes import ONE, opened, pages
 from app.applications.routes.applicant_page import (
     STATE_MARKS,
     applicant_page,
@@ -34,7 +41,6 @@ from app.applications.routes.applicant_page import (
     step_rows,
 )
 from app.applications.routes.board import in_short, worded
-from app.applications.routes.loading import ONE, opened, pages
 from app.applications.services import proposing
 from app.applications.services.agreeing import leads_to
 from app.applications.services.opinions import may_see
@@ -294,7 +300,7 @@ def workspace(application_id: int) -> Answer:
     office = actor.may(policies.HANDLE_APPLICATION, access)
     if actor.person_id in {*access.parts, *access.former} and not office:
         return applicant_page(session, found, access, actor)
-    content = whole.counting_answers(session, found.id)
+    content = queries.counting_answers(session, found.id)
     asked = whole.asked(session, found.id)
     progress = whole.handled(session, found)
     budget = budget_of(content.get(BUDGET))

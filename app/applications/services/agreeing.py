@@ -7,7 +7,7 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import domain, notifications, queries
 from app.applications.documents import board as papers
 from app.applications.domain import (
     AGREEMENT_MACHINE,
@@ -19,7 +19,6 @@ from app.applications.domain import (
     SignedBy,
     agreeing,
     budget,
-    states,
 )
 from app.applications.domain.agreeing import Payment, Report, SignedAgreement, Terms, granted_lines
 from app.applications.domain.budget import Budget, Cost
@@ -27,11 +26,11 @@ from app.applications.domain.changing import Change, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
 from app.applications.queries import changing, deciding
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.recording import advance, keep_scan, note, put_in_case
+from app.applications.services import advance, keep_scan, note, put_in_case, refuse_personal_numbers
 from app.association import queries as association
-from app.documents import domain, kinds
+from app.documents import kinds
 from app.documents import services as documents
+from app.documents.domain import JPEG, PDF, PNG
 from app.documents.engine import Rendered
 from app.kernel import clock, editing, history, money
 from app.kernel.actor import Actor
@@ -153,7 +152,7 @@ agreement_signed: Hook[[Session, Actor, SignedAgreement], None] = Hook(
 )
 """Called in the same transaction when an agreement has been signed; initiatives begin here."""
 
-SCANS = frozenset({domain.PDF, domain.JPEG, domain.PNG})
+SCANS = frozenset({PDF, JPEG, PNG})
 
 
 def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
@@ -163,7 +162,7 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         DomainError: ``agreement.not_granted``, ``agreement.exists``.
     """
     application = queries.application(session, application_id)
-    if application.outcome not in states.GRANTED:
+    if application.outcome not in domain.GRANTED:
         raise DomainError("agreement.not_granted")
     if application.declined_on:
         raise DomainError("change.declined")

@@ -11,7 +11,7 @@ from app.applications.domain.refusals import AnswersRefused
 from app.applications.domain.tailoring import Form, Start, ready, stored
 from app.applications.models import Call
 from app.applications.queries.applicant import call as call_by_id
-from app.applications.services.recording import note
+from app.applications.services import note
 from app.kernel import editing
 from app.kernel.actor import Actor
 

@@ -20,9 +20,9 @@ from app.applications.models import Application, Call, FundFrame, SignUp
 from app.applications.queries import frame as frame_queries
 from app.applications.queries.applicant import call as call_by_id
 from app.applications.queries.applicant import days_of, public_call, sign_up, sign_ups_since
+from app.applications.services import note
 from app.applications.services.collaborating import Colleague, let_in, mail_invited
 from app.applications.services.drafting import create_draft
-from app.applications.services.recording import note
 from app.kernel import clock, editing, history, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict

@@ -6,19 +6,19 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import notifications, queries, services
 from app.applications.documents import application as papers
 from app.applications.domain import ApplicationEvent, Part
 from app.applications.domain.changing import Change, Topic, as_text, declined
-from app.applications.domain.differences import day_words
 from app.applications.models import Application
-from app.applications.queries import applicant, changing, deciding
-from app.applications.services import agreeing, collaborating, drafting, proposing, recording
+from app.applications.queries import changing, deciding
+from app.applications.services import agreeing, collaborating, drafting, proposing
 from app.documents import domain, kinds
 from app.documents import services as documents
 from app.kernel import clock
 from app.kernel.actor import Actor, office
 from app.kernel.errors import DomainError
+from app.kernel.words import day_words
 from app.registry import services as registry
 from app.registry.domain import AgendaMatter, Direction
 
@@ -105,17 +105,17 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
     Raises:
         DomainError: ``change.cannot_decline``, ``change.given_back``; on ``reason`` (rule F4).
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     if not application.awaits_agreement:
         raise DomainError("change.cannot_decline")
     if not may_decline(session, actor, application):
         raise DomainError("change.given_back")
     place, code = notifications.letter_place(application), "grant.personal_number"
-    drafting.refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
+    services.refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
     if deciding.agreement(session, application.id) is not None:
         agreeing.give_up_agreement(session, actor=actor, application_id=application.id)
     sentence = "anmälde att sökanden avstår från det som beviljades"
-    recording.advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
+    services.advance(session, actor, application, ApplicationEvent.CLOSE, sentence, reason=reason)
     application.declined_on = clock.today()
     context = papers.declining_context(session, application, by=actor.name, reason=reason)
     title = f"{context['dokumenttyp']}, {application.name}"
@@ -128,7 +128,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         filename=f"{context['dokumenttyp']} {domain.in_a_name(application.name)}.docx",
         title=title,
     )
-    recording.put_in_case(session, actor, application, Direction.IN, title, [file.id])
+    services.put_in_case(session, actor, application, Direction.IN, title, [file.id])
     then = "Insatsen fortsätter som förut" if application.extends_id else "Ärendet är avslutat"
     notifications.mail(
         session,
@@ -139,7 +139,7 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         file=file,
         attached="Anmälan är bifogad som Word-dokument.",
     )
-    recording.news(session, actor, application, title)
+    services.news(session, actor, application, title)
     return application
 
 

@@ -16,8 +16,7 @@ from app.applications import notifications, queries
 from app.applications.domain import PART_WORDS, Part, completing
 from app.applications.models import Application, Collaborator, SectionComment
 from app.applications.queries import applicant
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.recording import note
+from app.applications.services import note, refuse_personal_numbers
 from app.association import queries as association
 from app.association.services import SeatValues, add_seat
 from app.kernel import clock, history
@@ -174,7 +173,7 @@ def change_part(
         DomainError: ``application.last_to_submit``.
         NotFound: the person does not work with the application.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     found = _found(session, application_id, person_id, leaves=part is not Part.SUBMIT)
     if found.part is part:
         return
@@ -193,7 +192,7 @@ def remove_collaborator(
         DomainError: ``application.last_to_submit``.
         NotFound: the person does not work with the application.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     found = _found(session, application_id, person_id, leaves=True)
     sentence = f"tog bort {found.person.name} från ansökan"
     session.delete(found)
@@ -228,7 +227,7 @@ def replace_contact(
     Raises:
         DomainError: on ``email`` or ``family_name``; ``application.replaced_by_same``.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     told = notifications.recipients(session, application)
     person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
     if person.id == leaving_id:

@@ -5,7 +5,7 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import notifications, queries, services
 from app.applications.documents.application import completion_context
 from app.applications.domain import CompletionEvent, CompletionState, completing, tailoring
 from app.applications.domain.checking import hindering
@@ -15,8 +15,8 @@ from app.applications.domain.refusals import Lack
 from app.applications.domain.tailoring import Form, Start
 from app.applications.models import Application, CompletionPoint, CompletionRequest
 from app.applications.queries import applicant, whole
-from app.applications.services import recording
-from app.applications.services.drafting import refuse_personal_numbers, write_head
+from app.applications.services import refuse_personal_numbers
+from app.applications.services.drafting import write_head
 from app.applications.services.submitting import freeze, lacks_of, register_sending
 from app.documents import services as documents
 from app.documents.kinds import KOMPLETTERING
@@ -50,7 +50,7 @@ def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None
     files = _put_back_files(session, application, sent["files"])
     if texts or files:
         sentence = "lät ansökan vara som den var inskickad; det som inte skickats sparas här"
-        recording.note(session, actor, application, "restored", sentence, replaced=texts)
+        services.note(session, actor, application, "restored", sentence, replaced=texts)
 
 
 def _put_back_files(
@@ -90,7 +90,7 @@ def request(
     Raises:
         DomainError: on ``points`` or ``due_on``; ``completion.not_now``, ``.already_open``.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     completing.check_request(
         form=application.form,
         state=application.state,
@@ -141,7 +141,7 @@ def ask_for_whole(
     Raises:
         DomainError: ``completion.no_idea``, and what :func:`request` says no to.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     if application.form.start is not Start.IDEA:
         raise DomainError("completion.no_idea")
     application.form_version, application.own_form = form.version, tailoring.stored(form)
@@ -173,7 +173,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
         title=f"Begäran om komplettering {made.number}, {application.name}",
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
-    recording.put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    services.put_in_case(session, actor, application, Direction.OUT, content, [file.id])
     notifications.mail(
         session,
         application,
@@ -206,10 +206,10 @@ def withdraw_request(
         NotFound: when there is no such request.
         DomainError: when it has been answered or withdrawn already.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     found = whole.completion_request(session, application_id, number)
     sentence = "tog tillbaka begäran om komplettering"
-    recording.advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
+    services.advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
     restore(session, actor=actor, found=found)
     notifications.mail(
         session,
@@ -234,8 +234,8 @@ def answer(
             words either; on ``text`` for a personnummer.
     """
     text = text.strip()
-    application = applicant.application_for_update(session, application_id)
-    found = whole.open_request(session, application_id)
+    application = queries.application_for_update(session, application_id)
+    found = queries.open_request(session, application_id)
     if found is None:
         raise DomainError("completion.none_open")
     changes = changed_keys(session, application, found)
@@ -251,10 +251,10 @@ def answer(
     found.answered_at, found.answer_number = made.submitted_at, made.number
     found.answer_text = text
     sentence = f"kompletterade ansökan, inskickning {made.number}"
-    recording.advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
+    services.advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
     content = f"Komplettering av ansökan, inskickning {made.number}"
     words = (
-        [recording.keep_text(session, actor, "Svar på begäran om komplettering", text).id]
+        [services.keep_text(session, actor, "Svar på begäran om komplettering", text).id]
         if text
         else []
     )
@@ -267,7 +267,7 @@ def answer(
         f"Inskickning: nummer {made.number}\nKontrollsumma (SHA-256): {made.sha256}",
     )
     sentence = f"Komplettering av ansökan {application.name}"
-    recording.news(session, actor, application, sentence, f"/skillnad/{made.number}")
+    services.news(session, actor, application, sentence, f"/skillnad/{made.number}")
     return found
 
 
@@ -288,7 +288,7 @@ def changed_keys(
     before = queries.submission(session, application.id, found.before_number).content
     now = queries.answers(session, application.id)
     earlier = [one["sha256"] for one in before["files"]]
-    files = [one.file_version.sha256 for one in applicant.attached_files(session, application.id)]
+    files = [one.file_version.sha256 for one in queries.attached_files(session, application.id)]
     asked = {point.key for point in found.points}
     changed = {key for key in asked if (before["sections"].get(key) or {}) != (now.get(key) or {})}
     # An attachment may be what was asked for on any page.

@@ -6,13 +6,13 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications import queries
-from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, Stage, states
+from app.applications import domain, queries
+from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, Stage
 from app.applications.domain.granting import OUTCOMES, Cell, Ruling, same_words
 from app.applications.models import Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import deciding
+from app.applications.services import advance, note
 from app.applications.services.proposing import checked, composed, write_ruling
-from app.applications.services.recording import advance, note
 from app.kernel import clock, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -103,7 +103,7 @@ def returns_itself(session: Session, case_id: int) -> bool:
     Tabled or referred back, it goes its own way to a meeting again: nobody else puts it in a queue.
     """
     application = queries.application_of_case(session, case_id)
-    return application is not None and application.state in states.UNDECIDED
+    return application is not None and application.state in domain.UNDECIDED
 
 
 def is_the_same(

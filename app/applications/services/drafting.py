@@ -1,6 +1,6 @@
 """Writing an application: begin a draft, save one page of it, its attachments, saved lists."""
 
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from copy import deepcopy
 from dataclasses import replace
 from datetime import date, timedelta
@@ -11,7 +11,7 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.applications import queries
-from app.applications.domain import INHERITING, ApplicationState, Direction, Kind, Part
+from app.applications.domain import GRANTED, INHERITING, ApplicationState, Direction, Kind, Part
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import (
@@ -27,7 +27,6 @@ from app.applications.domain.differences import both_texts, merge
 from app.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
 from app.applications.domain.listing import Wanted
 from app.applications.domain.refusals import AnswersRefused
-from app.applications.domain.states import GRANTED
 from app.applications.domain.tailoring import FILES, Start, ready, section, stored
 from app.applications.models import (
     Application,
@@ -40,15 +39,13 @@ from app.applications.models import (
 )
 from app.applications.queries import applicant, applications, changing, deciding
 from app.applications.queries.applicant import call as call_by_id
-from app.applications.services.recording import note
+from app.applications.services import note, refuse_number_in_reason, refuse_personal_numbers
 from app.documents import services as documents
 from app.documents.domain import annex_title
-from app.kernel import clock, finding
+from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict, NotFound
 from app.kernel.words import counted
-from app.release import queries as release_queries
-from app.release import services as release
 
 _SAME_SITTING = timedelta(minutes=15)
 
@@ -204,7 +201,7 @@ def save_section(
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
         NotFound: when the form has no such page.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     page = section(application.form, key)
     if page is None:
         raise NotFound
@@ -279,17 +276,11 @@ def _note_vouched(
     number: int,
     reason: str,
 ) -> None:
-    _refuse_number(reason)
+    refuse_number_in_reason(reason)
     what = counted(number, "ett nummer", "nummer")
     told = f": {reason}" if reason else ""
     sentence = f"angav att {what} i delen {page.title} inte är personnummer{told}"
     note(session, actor, application, "no_personal_number", sentence)
-
-
-def _refuse_number(reason: str) -> None:
-    """Refuse a reason that itself has something like a personnummer."""
-    if finding.personal_number_spans(reason):
-        raise DomainError("release.holds_number", field="what_number")
 
 
 def write_head(session: Session, application: Application, key: str, content: Answers) -> None:
@@ -340,57 +331,6 @@ def _day(text: str | None) -> date | None:
     return date.fromisoformat(text) if text else None
 
 
-def refuse_personal_numbers(
-    session: Session,
-    text: str,
-    *,
-    place: str,
-    field: str,
-    code: str = "opinion.personal_number",
-    mailed: bool = False,
-) -> None:
-    """Stop a text with something like a personnummer (rule F4, rule F6).
-
-    ``place`` is what the text is about (``notifications.letter_place``): what :func:`explain` has
-    been told there is let through. What is ``mailed`` is looked through as everything that leaves.
-
-    Raises:
-        DomainError: ``code`` on ``field``, with the ``number``.
-    """
-    for number in _undecided(session, text, place, mailed=mailed):
-        raise DomainError(code, field=field, number=number)
-
-
-def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:
-    """Yield what looks like a personnummer and that nobody has explained."""
-    found = [text[start:end] for start, end in finding.personal_number_spans(text)]
-    for number in found if mailed else finding.personal_numbers(text):
-        if release_queries.undecided(session, finding.in_text(number, place=place, where="")):
-            yield number
-
-
-def explain(
-    session: Session, *, actor: Actor, place: str, where: str, texts: Mapping[str, Any], reason: str
-) -> None:
-    """Keep why what looks like a personnummer in ``texts`` is none; without a reason, do nothing.
-
-    ``where`` says for the log which text it stands in.
-
-    Raises:
-        DomainError: ``release.holds_number`` on ``what_number``.
-    """
-    _refuse_number(reason)
-    finds = finding.in_data(dict(texts), place=place, where=where)
-    release.still_inside(session, actor=actor, finds=finds, reason=reason, is_none=True)
-
-
-def masked(session: Session, text: str, *, place: str) -> str:
-    """Return a text that is mailed without anybody looking at it, as :func:`explain` allows."""
-    for number in _undecided(session, text, place, mailed=True):
-        text = text.replace(number, finding.MASKED)
-    return text
-
-
 MAX_FILES = 30
 
 
@@ -415,10 +355,10 @@ def add_file(
             personnummer in its name (rule F4);
             ``application.too_many_files``, ``application.not_writable``.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
     media_type = documents.check_upload(filename, content)
-    if len(applicant.attached_files(session, application_id)) >= MAX_FILES:
+    if len(queries.attached_files(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
     refuse_personal_numbers(
         session,
@@ -458,7 +398,7 @@ def remove_file(
         NotFound: when this application has no such attachment.
         DomainError: ``application.not_writable``, ``application.section_not_asked``.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
     found = applicant.attachment(session, application_id, file_id)
     found.removed_at = clock.now()

@@ -2,13 +2,17 @@
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications
-from app.applications.domain import ApplicationEvent, ApplicationState, CompletionEvent, states
+from app.applications import domain, notifications
+from app.applications.domain import ApplicationEvent, ApplicationState, CompletionEvent
 from app.applications.models import Application
-from app.applications.queries.applicant import application_for_update
-from app.applications.queries.whole import open_request
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.recording import advance, advance_request, note, put_in_case
+from app.applications.queries import application_for_update, open_request
+from app.applications.services import (
+    advance,
+    advance_request,
+    note,
+    put_in_case,
+    refuse_personal_numbers,
+)
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
@@ -88,7 +92,7 @@ def set_reserved(
         DomainError: ``application.not_pending`` for one that is decided or has ended.
     """
     application = application_for_update(session, application_id)
-    if application.state in states.SETTLED | {ApplicationState.DRAFT}:
+    if application.state in domain.SETTLED | {ApplicationState.DRAFT}:
         raise DomainError("application.not_pending")
     if application.reserved is not reserved:
         application.reserved = reserved
@@ -109,7 +113,7 @@ def override_parties(
     """
     reason = _given(reason)
     application = application_for_update(session, application_id)
-    if application.state in states.SETTLED:
+    if application.state in domain.SETTLED:
         raise DomainError("application.not_pending")
     application.parties_override = reason
     sentence = f"godtog att bara ett slags part deltar: {reason}"

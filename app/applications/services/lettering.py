@@ -14,7 +14,7 @@ from app.applications.domain.granting import GRANTING, Ruling, clauses, in_full,
 from app.applications.models import Application, ApplicationDecision, DecisionLetter
 from app.applications.queries import deciding, preparing
 from app.applications.queries import frame as frame_queries
-from app.applications.services.recording import advance, note, put_in_case
+from app.applications.services import advance, note, put_in_case
 from app.association import queries as association
 from app.documents import kinds
 from app.documents import services as documents

@@ -9,16 +9,22 @@ from sqlalchemy.orm import Session
 
 from app.applications import domain
 from app.applications.documents import board
-from app.applications.domain import Access, ApplicationState, OpinionEvent, OpinionState, Stance
+from app.applications.domain import (
+    SETTLED,
+    STANCE_WORDS,
+    Access,
+    ApplicationState,
+    OpinionEvent,
+    OpinionState,
+    Stance,
+)
 from app.applications.domain.preparing import RECUSED_WORD, Ground, check_stance, sees_opinions
-from app.applications.domain.states import SETTLED, STANCE_WORDS
 from app.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.applications.notifications import letter_place
 from app.applications.policies import READ_AS_BOARD
 from app.applications.queries import preparing as queries
 from app.applications.queries.preparing import Standing
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.recording import news, note
+from app.applications.services import news, note, refuse_personal_numbers
 from app.association import queries as association
 from app.association.domain import BodyKind
 from app.documents import services as documents

@@ -7,13 +7,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
+from app.applications import queries
 from app.applications.documents.blank import blank_context
 from app.applications.domain import paper
 from app.applications.domain.tailoring import Form
 from app.applications.models import Call
 from app.applications.queries import applicant
+from app.applications.services import note
 from app.applications.services.drafting import save_section
-from app.applications.services.recording import note
 from app.documents import domain, kinds
 from app.documents import services as documents
 from app.documents.engine.blocks import blocks
@@ -21,8 +22,8 @@ from app.documents.services import RenderedFile
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.sealing import queries
 from app.sealing import services as sealing
+from app.sealing.queries import export_of_bytes
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -39,7 +40,7 @@ def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
 
 def blank_pdf(session: Session, call: Call) -> FileVersion | None:
     """Return the PDF of what a call asks now, once the worker has made it."""
-    export = queries.export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
+    export = export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
     return export.file_version if export else None
 
 
@@ -51,7 +52,7 @@ def queue_pdfs(session: Session) -> None:
     """
     for call in applicant.public_calls(session, clock.today()):
         made = blank(session, call.form, call)
-        if queries.export_of_bytes(session, made.rendered.sha256) is None:
+        if export_of_bytes(session, made.rendered.sha256) is None:
             source = documents.store(
                 session,
                 actor=None,
@@ -77,7 +78,7 @@ def bring_in(
     if documents.check_upload(filename, content) != domain.DOCX:
         raise DomainError("paper.not_word", field="file")
     filled = blocks(content)
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     rows = applicant.section_rows(session, application_id)
     begun = {"initiative": {"kind": str(application.kind)}}
     brought = paper.bring_in(

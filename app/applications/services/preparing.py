@@ -15,9 +15,9 @@ from app.applications.domain import (
     Access,
     ApplicationEvent,
     ApplicationState,
+    Kind,
     Stance,
 )
-from app.applications.domain.differences import day_words
 from app.applications.domain.granting import asked
 from app.applications.domain.preparing import (
     TO_GROUP,
@@ -29,28 +29,19 @@ from app.applications.domain.preparing import (
     member_reasons,
     reasons,
 )
-from app.applications.domain.states import Kind
 from app.applications.models import Application, Opinion, Preparation
 from app.applications.notifications import Recipient, letter_place
 from app.applications.queries import preparing as rows
 from app.applications.queries.deciding import matter_of
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.lettering import make_brief
-from app.applications.services.opinions import (
-    going_on,
-    leave_meeting,
-    meeting_of_day,
-    recuse,
-    save_opinion,
-    send_opinion,
-)
-from app.applications.services.recording import advance, note
+from app.applications.services import advance, note, refuse_personal_numbers
+from app.applications.services.opinions import going_on, leave_meeting, meeting_of_day
 from app.association import queries as association
 from app.association.domain import BodyKind
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
+from app.kernel.words import day_words
 from app.registry.domain import RecusalHint
 
 if TYPE_CHECKING:
@@ -98,20 +89,6 @@ def _people(session: Session, body_id: int) -> list[Recipient]:
     """Return everybody who speaks for a member in the group."""
     seats = association.seats_at(session, body_id=body_id, day=clock.today())
     return [Recipient(seat.name, seat.email) for seat in seats if seat.member_organisation_id]
-
-
-__all__ = [
-    "assign",
-    "close",
-    "go_without",
-    "make_brief",
-    "recuse",
-    "reschedule",
-    "save_opinion",
-    "send_opinion",
-    "set_position",
-    "take_back",
-]
 
 
 def assign(

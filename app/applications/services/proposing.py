@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, notifications, queries
+from app.applications import domain, notifications, queries, services
 from app.applications.domain import changing, granting
 from app.applications.domain.granting import Cell, Ruling
 from app.applications.domain.tailoring import Start
@@ -16,7 +16,7 @@ from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import deciding, preparing
 from app.applications.queries.changing import comparison
-from app.applications.services import drafting, lettering, recording
+from app.applications.services import lettering
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -60,7 +60,7 @@ def save_proposal(
     ruling = checked(session, application, wanted)
     row = write_ruling(session, actor, application, domain.Stage.PROPOSAL, ruling, version)
     texts = list(composed(session, application, ruling))
-    recording.note(
+    services.note(
         session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts
     )
     return row
@@ -88,7 +88,7 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     }
     place, code = notifications.letter_place(application), "grant.personal_number"
     for field, text in texts.items():
-        drafting.refuse_personal_numbers(session, text, place=place, field=field, code=code)
+        services.refuse_personal_numbers(session, text, place=place, field=field, code=code)
     purpose = queries.answers(session, application.id).get("purpose", {})
     # A short change keeps the purpose, which for a grant from before the move was tried then.
     tried = application.topic and deciding.chain(session, application)[-1].moved_in
@@ -203,7 +203,7 @@ def _advance_on(
     A cancelled meeting that is held after all has it again whatever is waited for.
     """
     sentence = f"lade ärendet på dagordningen den {held_on.isoformat()}"
-    recording.advance(
+    services.advance(
         session,
         actor,
         application,
@@ -257,9 +257,7 @@ def lost(session: Session, actor: Actor | None, case_id: int) -> None:
     if row is not None:
         row.meeting_on = None
     sentence = "tog ärendet från dagordningen; det är åter klart för styrelsen"
-    recording.advance(
-        session, actor, application, domain.ApplicationEvent.TAKE_OFF_AGENDA, sentence
-    )
+    services.advance(session, actor, application, domain.ApplicationEvent.TAKE_OFF_AGENDA, sentence)
 
 
 def moved(session: Session, case_id: int, held_on: date) -> None:

@@ -8,13 +8,13 @@ from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
 from app.applications.domain import OpinionState, Part, completing
-from app.applications.domain.differences import day_words
 from app.applications.models import Agreement, Application, CompletionRequest, Preparation
 from app.applications.queries import awaiting
+from app.applications.services import masked
 from app.applications.services.completing import letter_of
-from app.applications.services.drafting import masked
 from app.association import queries as association
 from app.kernel import clock, settings
+from app.kernel.words import day_words
 from app.reminders.services import Awaited, Letter
 
 _DRAFT_DAYS = (-7, -2)

@@ -6,17 +6,16 @@ from datetime import date, datetime, time
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, notifications, queries
+from app.applications import domain, notifications, queries, services
 from app.applications.documents import application as papers
-from app.applications.domain import changing, checking, completing
+from app.applications.domain import UNDECIDED, changing, checking, completing, receipt_sentences
 from app.applications.domain.form import Content
 from app.applications.domain.refusals import Lack, error
-from app.applications.domain.states import UNDECIDED, receipt_sentences, written_day, written_moment
 from app.applications.domain.tailoring import Start, attachments
 from app.applications.models import Application, ApplicationFile, Submission
 from app.applications.queries import applicant, preparing, whole
 from app.applications.queries.changing import in_force, obstacle_to_sending
-from app.applications.services import opinions, recording, talking
+from app.applications.services import opinions, talking
 from app.applications.services.preparing import call_off
 from app.documents import kinds
 from app.documents import services as documents
@@ -24,6 +23,7 @@ from app.documents.services import RenderedFile
 from app.kernel import clock, errors, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.words import day_words, moment_words
 from app.registry import services as registry
 from app.registry.domain import Direction
 
@@ -68,7 +68,7 @@ def freeze(session: Session, *, actor: Actor | None, application: Application) -
 def _attachments(session: Session, application: Application) -> list[papers.AttachedFile]:
     return [
         papers.AttachedFile(one.title, one.file_version.filename, one.file_version.sha256)
-        for one in applicant.attached_files(session, application.id)
+        for one in queries.attached_files(session, application.id)
     ]
 
 
@@ -92,9 +92,7 @@ def draft_context(session: Session, application: Application) -> papers.Context:
 
 def lacks_of(session: Session, application: Application, content: Content) -> tuple[Lack, ...]:
     """Return what ``content``, the answers of the application, lacks today; see ``missing``."""
-    files = (
-        applicant.attached_files(session, application.id) if attachments(application.form) else []
-    )
+    files = queries.attached_files(session, application.id) if attachments(application.form) else []
     found = checking.missing(
         application.form,
         content,
@@ -157,7 +155,7 @@ def _board(session: Session, application: Application, prepared_on: date | None)
     today = clock.today()
     came = application.submitted_at
     first = checking.ready_from(clock.day_of(came)) if came else checking.ready_from(today)
-    waited_for = whole.open_request(session, application.id)
+    waited_for = queries.open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
     answers = registry.meetings_ahead(session, earliest)
     days = [one.held_on for answer in answers for one in answer if one.held_on >= earliest]
@@ -192,9 +190,9 @@ def submit(
         DomainError: what is missing, after the last day (the application's machine); on
             ``received_on``, ``late_reason`` or ``scan``.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     if application.extends_id is not None:  # of two changes sent at once, one sees the other
-        applicant.application_for_update(session, application.extends_id)
+        queries.application_for_update(session, application.extends_id)
     came_on = _came_on(application, received_on, late_reason, scan)
     reason = late_reason.strip()
     facts = submission_facts(session, application, came_on, let_in=bool(reason))
@@ -220,12 +218,12 @@ def submit(
     register_sending(session, actor, application, made, heading, also=scanned, dated=came_on)
     talking.register_earlier(session, application)
     sentence = "skickade in ansökan" + (", efter sista dagen" if reason else "")
-    recording.advance(
+    services.advance(
         session, actor, application, domain.ApplicationEvent.SUBMIT, sentence, reason=reason
     )
     _mail_receipt(session, application, made, case.number, link)
     what = f"Ny ansökan: {application.name}, {application.organisation}"
-    recording.news(session, actor, application, what)
+    services.news(session, actor, application, what)
     return made
 
 
@@ -251,11 +249,9 @@ def register_sending(
     dated: date | None = None,
 ) -> None:
     """Put a sending in the register with its attachments (rules O1, O2)."""
-    attached = [one.file_version_id for one in applicant.attached_files(session, application.id)]
+    attached = [one.file_version_id for one in queries.attached_files(session, application.id)]
     files, registrar = [made.file_version_id, *also, *attached], _registrar(actor, application)
-    recording.put_in_case(
-        session, registrar, application, Direction.IN, content, files, dated=dated
-    )
+    services.put_in_case(session, registrar, application, Direction.IN, content, files, dated=dated)
 
 
 def _came_on(
@@ -287,7 +283,7 @@ def _keep_scan(session: Session, actor: Actor, application: Application, scan: S
     except DomainError as error:
         raise DomainError(error.code, field="scan", **error.details) from None
     title = f"Ansökan {application.name}, så som den kom in"
-    return recording.keep_scan(session, actor, title, scan.filename, media_type, scan.content).id
+    return services.keep_scan(session, actor, title, scan.filename, media_type, scan.content).id
 
 
 def _attach_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> None:
@@ -308,7 +304,7 @@ def _mail_receipt(
     session: Session, application: Application, made: Submission, number: str, link: str
 ) -> None:
     said = " ".join(receipt_sentences(number, promised(session, application)))
-    sent = written_moment(made.submitted_at.astimezone(clock.STOCKHOLM))
+    sent = moment_words(made.submitted_at)
     came = application.submitted_at if application.on_paper else None
     arrival = f"Kom in: {clock.day_of(came).isoformat()}\n" if came else ""
     facts = (
@@ -336,7 +332,7 @@ def reopen(
     Raises:
         DomainError: on ``until`` or ``reason``; ``application.only_drafts`` for one that is sent.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     if application.state is not domain.ApplicationState.DRAFT:
         raise DomainError("application.only_drafts")
     if until < clock.today():
@@ -346,14 +342,14 @@ def reopen(
         raise DomainError("application.reason_missing", field="reason")
     application.reopened_until = until
     day, sentence = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
-    recording.note(session, actor, application, "reopen", sentence, until=day, reason=reason)
+    services.note(session, actor, application, "reopen", sentence, until=day, reason=reason)
     where = f"\n\nSkicka in den här: {link}" if link else ""
     notifications.mail(
         session,
         application,
         "Ni kan skicka in ansökan igen",
         "Kansliet har öppnat ansökan. Ni kan skicka in den till och med den "
-        f"{written_day(until)}.{where}",
+        f"{day_words(until)}.{where}",
     )
     return application
 
@@ -369,18 +365,18 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         DomainError: ``application.board_treats_it`` from the day of the meeting; what the
             application's machine says no to.
     """
-    application = applicant.application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     reason = reason.strip()
     _leave_agenda(session, actor, application)
-    if asked := whole.open_request(session, application.id):
+    if asked := queries.open_request(session, application.id):
         sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
-        recording.advance_request(session, actor, asked, domain.CompletionEvent.WITHDRAW, sentence)
+        services.advance_request(session, actor, asked, domain.CompletionEvent.WITHDRAW, sentence)
     event = domain.ApplicationEvent.WITHDRAW
-    recording.advance(session, actor, application, event, "återtog ansökan", reason=reason)
+    services.advance(session, actor, application, event, "återtog ansökan", reason=reason)
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    recording.put_in_case(
+    services.put_in_case(
         session, _registrar(actor, application), application, Direction.IN, content
     )
     notifications.mail(
@@ -389,7 +385,7 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         f"Ansökan är återtagen: {application.name}",
         f"{actor.name} har återtagit ansökan. Den behandlas inte längre.",
     )
-    recording.news(session, actor, application, f"Ansökan {application.name} är återtagen")
+    services.news(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := preparing.open_preparation(session, application.id):
         call_off(session, application=application, preparation=preparation)
         opinions.leave_meeting(preparation)

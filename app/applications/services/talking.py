@@ -6,18 +6,16 @@ from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries
 from app.applications.domain import ApplicationState
-from app.applications.domain.differences import day_words
-from app.applications.domain.talking import check_given, check_wanted
+from app.applications.domain.completing import check_given, check_wanted
 from app.applications.models import Application, Question
-from app.applications.queries import talking as rows
-from app.applications.queries.applicant import application_for_update
-from app.applications.queries.whole import open_request
-from app.applications.services.drafting import refuse_personal_numbers
-from app.applications.services.recording import keep_text, news, note, put_in_case
+from app.applications.queries import applicant as rows
+from app.applications.queries import application_for_update, open_request
+from app.applications.services import keep_text, news, note, put_in_case, refuse_personal_numbers
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.settings import settings
+from app.kernel.words import day_words
 from app.registry.domain import Direction
 
 _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"

@@ -7,7 +7,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import hash_token
-from app.applications.services.recording import keep_text
+from app.applications.services import keep_text
 from app.budget import documents, notifications, queries
 from app.budget.domain import consulting
 from app.budget.domain.consulting import NEEDS_TEXT, STANCE_WORDS, Answer

@@ -189,7 +189,7 @@ class Desk:
     def place(self, key: str, meeting: Meeting) -> None:
         """Put a prepared application on the agenda of a meeting, with its papers."""
         made, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
-        brief = preparing.make_brief(**self.cast.about(made))
+        brief = lettering.make_brief(**self.cast.about(made))
         self.session.flush()
         proposing.put_on_agenda(
             **self.cast.about(made),

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.applications.services.recording import keep_text
+from app.applications.services import keep_text
 from app.economy import queries
 from app.economy.domain import REQUEST_MACHINE, PaymentKind, RequestEvent
 from app.economy.domain.account import Part

@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.accounts.services.strong import with_help_told
-from app.applications.domain.differences import day_words
 from app.documents import services as files
 from app.documents.domain import in_a_name
 from app.documents.kinds.economy import REKVISITION
@@ -32,6 +31,7 @@ from app.kernel.actor import OFFICE, Actor
 from app.kernel.errors import DomainError, sentence
 from app.kernel.finding import without_numbers
 from app.kernel.money import kronor
+from app.kernel.words import day_words
 from app.registry import services as registry
 from app.registry.domain import Direction
 from app.reminders.services.arriving import arrived

@@ -9,14 +9,13 @@ from itertools import takewhile
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain.differences import day_words
 from app.applications.queries import changing
 from app.figures import queries as figures
 from app.figures.domain import Count, Measure, total
 from app.figures.domain.goals import Outcome, recounted
 from app.followup import queries as followup
 from app.followup.models import Initiative
-from app.kernel.words import counted
+from app.kernel.words import counted, day_words
 from app.reports.domain import Period, ReportState
 from app.reports.domain.results import Results, results
 from app.reports.models import ReportVersion

@@ -11,7 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.applications.domain import DIRECTION_WORDS, Direction, Kind
-from app.applications.queries import applications
+from app.applications.queries import answers as application_answers
 from app.association import queries as association
 from app.books import queries as books
 from app.books.domain.lines import member_key
@@ -158,7 +158,7 @@ def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.In
 
 
 def _described(session: Session, found: Initiative) -> Facts:
-    answers = applications.answers(session, found.application_id)
+    answers = application_answers(session, found.application_id)
     group: Mapping[str, Any] = answers.get("target_group", {})
     planned = [n for key in ("women", "men", "other") if isinstance(n := group.get(key), int)]
     applied = {

@@ -10,6 +10,7 @@ from app.applications.domain import ApplicationState, Stance
 from app.applications.models import Application
 from app.applications.queries import preparing as queries
 from app.applications.queries.preparing import OpinionRow, Standing
+from app.applications.services import opinions
 from app.applications.services import preparing as services
 from app.kernel.actor import Actor, Role
 from tests.factories.applications import create_application
@@ -61,7 +62,7 @@ def answer(
 ) -> None:
     """Write and send the opinion of one member organisation."""
     asked = opinion_of(session, application, index)
-    saved = services.save_opinion(
+    saved = opinions.save_opinion(
         session,
         actor=member(world, index),
         opinion_id=asked.id,
@@ -71,7 +72,7 @@ def answer(
         text=text,
     )
     session.flush()
-    services.send_opinion(
+    opinions.send_opinion(
         session, actor=member(world, index), opinion_id=asked.id, version=saved.version_id
     )
     session.flush()

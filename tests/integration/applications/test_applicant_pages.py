@@ -7,13 +7,10 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import AgreementState, ApplicationState, Outcome, Stage
-from app.applications.models import (
-    Agreement,
-    ApplicationDecision,
-    DecisionLetter,
-)
+from app.applications.models import Agreement, ApplicationDecision, DecisionLetter
+from app.applications.services import submitting
 from app.kernel import clock as kernel_clock
 from app.kernel.outbox import queue_mail
 from tests.factories import board
@@ -156,7 +153,7 @@ class TestOwnPage:
                 subject_type="application",
                 subject_id=application.id,
             )
-            services.freeze(db_session, actor=None, application=application)
+            submitting.freeze(db_session, actor=None, application=application)
         db_session.commit()
         with counting() as many:
             client.get(address)

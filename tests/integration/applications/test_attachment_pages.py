@@ -6,9 +6,9 @@ import io
 
 import pytest
 
-from app.applications import services
 from app.applications.domain import ApplicationState, Part
 from app.applications.models import Collaborator
+from app.applications.services import drafting
 from app.kernel import clock
 from app.kernel.actor import Role
 from tests.factories.applications import create_application
@@ -23,7 +23,7 @@ def writer(db_session, client, sign_in):
 
 @pytest.fixture
 def draft(db_session, writer):
-    made = services.create_draft(db_session, actor=writer)
+    made = drafting.create_draft(db_session, actor=writer)
     db_session.flush()
     return made
 

@@ -7,11 +7,10 @@ import zipfile
 
 import pytest
 
-from app.applications import services
 from app.applications.domain import ApplicationState
 from app.applications.models import ApplicationFile
-from app.applications.queries import applicant
-from app.applications.queries.applicant import attached_files
+from app.applications.queries import applicant, attached_files
+from app.applications.services import collaborating, drafting
 from app.applications.services.drafting import MAX_FILES
 from app.kernel import history
 from app.kernel.actor import Actor
@@ -30,11 +29,11 @@ def fatima(db_session):
 
 @pytest.fixture
 def draft(db_session, fatima):
-    return services.create_draft(db_session, actor=fatima)
+    return drafting.create_draft(db_session, actor=fatima)
 
 
 def add(session, actor, application, filename="intyg_2016.pdf", content=PDF, title=""):
-    return services.add_file(
+    return drafting.add_file(
         session,
         actor=actor,
         application_id=application.id,
@@ -102,16 +101,16 @@ def test_a_file_that_is_taken_off_keeps_its_row(db_session, fatima, draft):
     made = add(db_session, fatima, draft)
     db_session.flush()
 
-    services.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
+    drafting.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
 
     assert attached_files(db_session, draft.id) == []
     assert db_session.get(ApplicationFile, made.id).removed_at is not None
     with pytest.raises(NotFound):
-        services.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
+        drafting.remove_file(db_session, actor=fatima, application_id=draft.id, file_id=made.id)
 
 
 def test_a_file_of_another_application_does_not_exist(db_session, fatima, draft):
-    other = services.create_draft(db_session, actor=fatima)
+    other = drafting.create_draft(db_session, actor=fatima)
     made = add(db_session, fatima, other)
     db_session.flush()
 
@@ -128,7 +127,7 @@ def test_attachments_are_closed_once_the_application_is_sent(db_session, fatima)
 
 
 def comment(session, actor, application, text="Räcker det?", key="need"):
-    return services.add_comment(
+    return collaborating.add_comment(
         session, actor=actor, application_id=application.id, key=key, text=text
     )
 
@@ -142,7 +141,7 @@ def test_a_remark_waits_on_its_part_until_it_is_settled(db_session, fatima, draf
     assert applicant.unsettled_comments(db_session, draft.id) == {"files": 1, "need": 1}
 
     for _ in range(2):
-        services.settle_comment(
+        collaborating.settle_comment(
             db_session, actor=fatima, application_id=draft.id, comment_id=made.id
         )
     assert applicant.unsettled_comments(db_session, draft.id) == {"files": 1}
@@ -160,10 +159,10 @@ def test_rule_f6_a_remark_says_something_and_nobodys_personnummer(db_session, fa
 def test_a_remark_on_nothing_is_refused(db_session, fatima, draft):
     with pytest.raises(NotFound):
         comment(db_session, fatima, draft, key="poetry")
-    other = services.create_draft(db_session, actor=fatima)
+    other = drafting.create_draft(db_session, actor=fatima)
     made = comment(db_session, fatima, other)
     db_session.flush()
     with pytest.raises(NotFound):
-        services.settle_comment(
+        collaborating.settle_comment(
             db_session, actor=fatima, application_id=draft.id, comment_id=made.id
         )

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications import queries, services
+from app.applications import queries
+from app.applications.services import drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel.actor import Actor, Role
 
@@ -13,7 +14,7 @@ BUDGET = VAGEN_VIDARE["budget"]
 
 @pytest.fixture
 def draft(db_session, client, sign_in):
-    made = services.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     db_session.flush()
     return made
 
@@ -43,7 +44,7 @@ def sum_of(answer, name):
 
 
 def test_an_empty_budget_begins_with_the_years_of_the_initiative(client, db_session, draft, post):
-    services.save_section(
+    drafting.save_section(
         db_session,
         actor=_actor(db_session, draft),
         application_id=draft.id,
@@ -143,7 +144,7 @@ def test_too_many_rows_are_refused_and_all_are_still_there(db_session, draft, po
 
 @pytest.fixture
 def filled(db_session, draft):
-    services.save_section(
+    drafting.save_section(
         db_session,
         actor=_actor(db_session, draft),
         application_id=draft.id,

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import ApplicationState, Kind, Outcome, Part
 from app.applications.domain.completing import FILES
 from app.applications.domain.differences import fingerprints
@@ -23,6 +23,7 @@ from app.applications.models import (
     CompletionRequest,
 )
 from app.applications.queries import applicant
+from app.applications.services import collaborating, drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock as now_clock
 from app.kernel import history
@@ -46,11 +47,11 @@ def arvid(db_session):
 
 @pytest.fixture
 def draft(db_session, fatima):
-    return services.create_draft(db_session, actor=fatima)
+    return drafting.create_draft(db_session, actor=fatima)
 
 
 def save(session, actor, application, key, content, version=0, seen=None):
-    return services.save_section(
+    return drafting.save_section(
         session,
         actor=actor,
         application_id=application.id,
@@ -70,14 +71,14 @@ def test_who_begins_a_draft_may_write_and_submit_it(db_session, fatima, draft):
 
 
 def test_on_paper_nobody_on_the_applicants_side_writes(db_session, fatima):
-    made = services.create_draft(db_session, actor=fatima, on_paper=True)
+    made = drafting.create_draft(db_session, actor=fatima, on_paper=True)
 
     assert made.on_paper
     assert queries.collaborators(db_session, made.id) == []
 
 
 def test_the_office_can_begin_a_draft_for_somebody_else(db_session, fatima, arvid):
-    made = services.create_draft(db_session, actor=fatima, collaborator_id=arvid.person_id)
+    made = drafting.create_draft(db_session, actor=fatima, collaborator_id=arvid.person_id)
 
     assert list(queries.access(db_session, made).parts) == [arvid.person_id]
 
@@ -306,7 +307,7 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
 def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fatima, kind):
     earlier = create_application(db_session, state=ApplicationState.DECIDED, actor=fatima)
 
-    made = services.create_draft(db_session, actor=fatima, kind=kind, extends_id=earlier.id)
+    made = drafting.create_draft(db_session, actor=fatima, kind=kind, extends_id=earlier.id)
 
     answers = queries.answers(db_session, made.id)
     assert (made.extends_id, made.kind, made.name) == (earlier.id, kind, "Vägen vidare")
@@ -329,13 +330,13 @@ def test_only_what_was_granted_can_be_extended(db_session, fatima, outcome):
     )
 
     with pytest.raises(DomainError) as refused:
-        services.create_draft(db_session, actor=fatima, kind=Kind.EXTENSION, extends_id=earlier.id)
+        drafting.create_draft(db_session, actor=fatima, kind=Kind.EXTENSION, extends_id=earlier.id)
     assert refused.value.code == "application.cannot_extend"
 
 
 def test_an_extension_of_nothing_is_refused(db_session, fatima):
     with pytest.raises(DomainError):
-        services.create_draft(db_session, actor=fatima, kind=Kind.CHANGE)
+        drafting.create_draft(db_session, actor=fatima, kind=Kind.CHANGE)
 
 
 def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
@@ -358,7 +359,7 @@ def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
 def test_the_database_refuses_what_goes_around_the_services(db_session, fatima, draft, statement):
     save(db_session, fatima, draft, "need", {"need": "Stöd"})
     save(db_session, fatima, draft, "budget", {"applied": {"2018": 500}})
-    services.add_comment(
+    collaborating.add_comment(
         db_session, actor=fatima, application_id=draft.id, key="need", text="Räcker det?"
     )
     db_session.flush()

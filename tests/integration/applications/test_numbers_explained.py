@@ -7,8 +7,8 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.applications import services
 from app.applications.domain import ApplicationState
+from app.applications.services import drafting
 from app.kernel.actor import Role
 from app.kernel.history import AuditEntry
 from tests.factories.applications import create_application
@@ -109,7 +109,7 @@ def test_the_office_says_what_a_number_is(client, sign_in, world, application, p
 
 
 def test_a_number_in_the_name_of_an_attachment_is_asked_about(client, sign_in, db_session):
-    made = services.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     address = f"/ansokningar/{made.id}/bilagor"
 
     def add(**typed):
@@ -123,7 +123,7 @@ def test_a_number_in_the_name_of_an_attachment_is_asked_about(client, sign_in, d
 
 
 def test_the_log_keeps_what_the_applicant_says_that_a_number_is(client, sign_in, db_session):
-    made = services.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     address = f"/ansokningar/{made.id}/del/need"
     typed = client.get(address).form() | {"need": f"Se {NUMBER}", "do": "save"}
 

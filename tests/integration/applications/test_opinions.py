@@ -11,7 +11,7 @@ from sqlalchemy.exc import DatabaseError, IntegrityError
 from app.applications import queries as all_queries
 from app.applications.domain import ApplicationState, OpinionState, Stance
 from app.applications.domain.preparing import Ground
-from app.applications.services import preparing as services
+from app.applications.services import opinions
 from app.applications.services.opinions import may_see
 from app.kernel import history
 from app.kernel.actor import Role
@@ -50,7 +50,7 @@ def test_rule_prep_a_sent_opinion_is_locked(db_session, world, application):
     answer(db_session, world, application, 0)
     locked = opinion_of(db_session, application, 0)
 
-    for act in (services.save_opinion, services.send_opinion):
+    for act in (opinions.save_opinion, opinions.send_opinion):
         refused(
             "opinion.locked",
             act,
@@ -112,7 +112,7 @@ def test_a_group_member_writes_for_the_own_organisation_only(db_session, world, 
     values = {"opinion_id": asked.id, "version": asked.version_id, "stance": Stance.GRANT}
 
     for somebody in (member(world, 1), office(world)):
-        refused("opinion.not_yours", services.save_opinion, db_session, actor=somebody, **values)
+        refused("opinion.not_yours", opinions.save_opinion, db_session, actor=somebody, **values)
 
 
 def test_a_member_who_has_left_the_group_writes_no_more(db_session, world, application, clock):
@@ -124,7 +124,7 @@ def test_a_member_who_has_left_the_group_writes_no_more(db_session, world, appli
     clock.move(days=1)
     refused(
         "opinion.not_yours",
-        services.save_opinion,
+        opinions.save_opinion,
         db_session,
         actor=member(world, 0),
         opinion_id=asked.id,
@@ -143,12 +143,12 @@ def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, 
         member=world.members[0],
     )
     first = {"opinion_id": asked.id, "version": asked.version_id}
-    services.save_opinion(
+    opinions.save_opinion(
         db_session, actor=colleague, text="Det första", stance=Stance.GRANT, **first
     )
     db_session.flush()
     with pytest.raises(EditConflict) as conflict:
-        services.save_opinion(
+        opinions.save_opinion(
             db_session,
             actor=member(world, 0),
             text="Det andra",
@@ -168,16 +168,16 @@ def test_two_colleagues_at_once_see_both_texts_and_lose_none(db_session, world, 
 def test_saving_the_same_again_is_no_change(db_session, world, application):
     asked = opinion_of(db_session, application, 0)
     values = {"opinion_id": asked.id, "text": "Samma", "actor": member(world, 0)}
-    saved = services.save_opinion(db_session, version=asked.version_id, **values)
+    saved = opinions.save_opinion(db_session, version=asked.version_id, **values)
     db_session.flush()
     version = saved.version_id
 
-    assert services.save_opinion(db_session, version=1, **values).version_id == version
+    assert opinions.save_opinion(db_session, version=1, **values).version_id == version
 
 
 def test_nobody_sends_another_text_than_the_one_that_was_read(db_session, world, application):
     asked = opinion_of(db_session, application, 0)
-    services.save_opinion(
+    opinions.save_opinion(
         db_session,
         actor=member(world, 0),
         opinion_id=asked.id,
@@ -188,7 +188,7 @@ def test_nobody_sends_another_text_than_the_one_that_was_read(db_session, world,
     db_session.flush()
 
     with pytest.raises(EditConflict):
-        services.send_opinion(
+        opinions.send_opinion(
             db_session, actor=member(world, 0), opinion_id=asked.id, version=asked.version_id
         )
 
@@ -207,7 +207,7 @@ def test_rule_f4_what_could_never_be_sent_is_refused_at_once(
     asked = opinion_of(db_session, application, 0)
     refused(
         code,
-        services.save_opinion,
+        opinions.save_opinion,
         db_session,
         actor=member(world, 0),
         opinion_id=asked.id,
@@ -218,7 +218,7 @@ def test_rule_f4_what_could_never_be_sent_is_refused_at_once(
 
 def test_a_half_written_draft_is_kept_and_not_sent(db_session, world, application):
     asked = opinion_of(db_session, application, 0)
-    saved = services.save_opinion(
+    saved = opinions.save_opinion(
         db_session,
         actor=member(world, 0),
         opinion_id=asked.id,
@@ -231,7 +231,7 @@ def test_a_half_written_draft_is_kept_and_not_sent(db_session, world, applicatio
 
     error = refused(
         "opinion.amount_missing",
-        services.send_opinion,
+        opinions.send_opinion,
         db_session,
         actor=member(world, 0),
         opinion_id=asked.id,
@@ -245,8 +245,8 @@ def test_rule_k12_a_recused_organisation_gives_no_opinion_but_its_ground(
 ):
     asked = opinion_of(db_session, application, 0)
     values = {"actor": member(world, 0), "opinion_id": asked.id, "version": asked.version_id}
-    refused("opinion.ground_missing", services.recuse, db_session, ground=None, **values)
-    services.recuse(db_session, ground=Ground.PARTY, text="Vi är huvudman.", **values)
+    refused("opinion.ground_missing", opinions.recuse, db_session, ground=None, **values)
+    opinions.recuse(db_session, ground=Ground.PARTY, text="Vi är huvudman.", **values)
 
     found = opinion_of(db_session, application, 0)
     assert (found.state, found.stance, found.ground) == (OpinionState.RECUSED, None, "party")

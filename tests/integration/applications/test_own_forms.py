@@ -9,13 +9,14 @@ from io import BytesIO
 import pytest
 from sqlalchemy import select
 
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import ApplicationState
 from app.applications.domain.differences import shown
 from app.applications.domain.refusals import AnswersRefused
 from app.applications.domain.tailoring import Start, sections
 from app.applications.exchange import export_application, import_application
 from app.applications.models import Application, Call
+from app.applications.services import drafting
 from app.applications.services.agreeing import usual_terms
 from app.applications.services.asking import change_form
 from app.applications.services.proposing import application_paper
@@ -66,7 +67,7 @@ def answer(session, application: Application, **own) -> None:
         given = {one.name: sample.get(page.key, {}).get(one.name) for one in page.fields}
         if page.key == "budget":
             given = sample["budget"]
-        services.save_section(
+        drafting.save_section(
             session,
             actor=Actor(1, queries.collaborators(session, application.id)[0].person_id, "Fatima"),
             application_id=application.id,
@@ -212,7 +213,7 @@ def answer_again(session, application):
     actor = Actor(1, queries.collaborators(session, application.id)[0].person_id, "Fatima")
     for key, content in full_answers().items():
         row = queries.section_row(session, application.id, key)
-        services.save_section(
+        drafting.save_section(
             session,
             actor=actor,
             application_id=application.id,
@@ -231,7 +232,7 @@ def test_what_came_by_mail_is_the_application_itself(office, db_session, world):
     for page in sections(application.form):
         names = {field.name for field in page.fields}
         content = {name: value for name, value in sample[page.key].items() if name in names}
-        services.save_section(
+        drafting.save_section(
             db_session,
             actor=actor,
             application_id=application.id,

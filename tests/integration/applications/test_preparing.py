@@ -13,6 +13,7 @@ from app.applications.domain import ApplicationState, OpinionState, Stance
 from app.applications.domain.preparing import Unity
 from app.applications.models import Preparation
 from app.applications.queries import preparing as queries
+from app.applications.services import opinions
 from app.applications.services import preparing as services
 from app.applications.services.preparing import own_hints
 from app.association.domain import BodyKind
@@ -155,7 +156,7 @@ def test_the_application_goes_to_the_board_with_the_groups_position(db_session, 
     asked = opinion_of(db_session, application, 0)
     refused(
         "preparation.none_open",
-        services.save_opinion,
+        opinions.save_opinion,
         db_session,
         actor=member(world, 0),
         opinion_id=asked.id,

@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from app.accounts.models import Person
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import ApplicationState, Part
 from app.applications.models import Collaborator, CompletionPoint, CompletionRequest
-from app.applications.services import collaborating
+from app.applications.services import collaborating, drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock
 from app.kernel.actor import Role
@@ -91,7 +91,7 @@ def test_attachments_that_are_asked_for_can_be_added(client, asked):
 
 def test_the_office_writes_what_came_on_paper(client, db_session, sign_in):
     office = sign_in(client, Role.ADMINISTRATOR)
-    made = services.create_draft(db_session, actor=office, on_paper=True)
+    made = drafting.create_draft(db_session, actor=office, on_paper=True)
     db_session.flush()
 
     typed = {**client.get(page(made, "need")).form(page(made, "need")), "need": "Stöd"}
@@ -100,7 +100,7 @@ def test_the_office_writes_what_came_on_paper(client, db_session, sign_in):
 
 
 def test_a_draft_of_an_applicant_is_not_the_offices(client, new_client, db_session, sign_in):
-    made = services.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     db_session.flush()
     office = new_client()
     sign_in(office, Role.DIRECTOR)
@@ -112,7 +112,7 @@ def test_a_draft_of_an_applicant_is_not_the_offices(client, new_client, db_sessi
 def test_what_was_written_is_kept_when_the_login_has_lapsed(
     client, new_client, db_session, sign_in
 ):
-    made = services.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
+    made = drafting.create_draft(db_session, actor=sign_in(client, Role.APPLICANT))
     db_session.flush()
 
     answer = new_client().post(page(made, "need"), data={"need": "En lång text"})
@@ -124,10 +124,10 @@ def test_what_was_written_is_kept_when_the_login_has_lapsed(
 def test_a_part_is_shown_with_as_many_questions_however_much_is_written(
     client, db_session, writer, counting
 ):
-    empty = services.create_draft(db_session, actor=writer)
-    full = services.create_draft(db_session, actor=writer)
+    empty = drafting.create_draft(db_session, actor=writer)
+    full = drafting.create_draft(db_session, actor=writer)
     for key, content in VAGEN_VIDARE.items():
-        services.save_section(
+        drafting.save_section(
             db_session, actor=writer, application_id=full.id, key=key, version=0, content=content
         )
     client.get(page(full, "goals"))
@@ -143,7 +143,7 @@ def test_a_part_is_shown_with_as_many_questions_however_much_is_written(
 def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(
     client, db_session, writer, sign_in, new_client
 ):
-    made = services.create_draft(db_session, actor=writer)
+    made = drafting.create_draft(db_session, actor=writer)
     made.name = "Vägen vidare"
     lead = db_session.get_one(Person, writer.person_id)
     lead.email = "lead@sokande.example"
@@ -174,7 +174,7 @@ def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(
 
 
 def test_who_may_only_read_from_now_on_keeps_the_text(client, db_session, writer):
-    made = services.create_draft(db_session, actor=writer)
+    made = drafting.create_draft(db_session, actor=writer)
     address = page(made, "need")
     typed = {**client.get(address).form(address), "need": "Det gäller 78 personer."}
     queries.collaborators(db_session, made.id)[0].part = Part.COMMENT

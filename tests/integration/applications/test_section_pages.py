@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import ApplicationState, Part
 from app.applications.domain.form import sections
 from app.applications.models import Collaborator
+from app.applications.services import drafting
 from app.association.domain import PartyType
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock, history
@@ -25,7 +26,7 @@ def writer(db_session, client, sign_in):
 
 @pytest.fixture
 def draft(db_session, writer):
-    made = services.create_draft(db_session, actor=writer)
+    made = drafting.create_draft(db_session, actor=writer)
     db_session.flush()
     return made
 
@@ -33,7 +34,7 @@ def draft(db_session, writer):
 @pytest.fixture
 def full(db_session, writer, draft):
     for key, content in VAGEN_VIDARE.items():
-        services.save_section(
+        drafting.save_section(
             db_session,
             actor=writer,
             application_id=draft.id,
@@ -199,7 +200,7 @@ def test_an_act_that_makes_no_sense_saves_as_usual(client, db_session, draft, ac
 def test_kommuner_of_the_association_are_chosen_and_others_stay(client, db_session, writer, draft):
     make_member(db_session, "Norsjö kommun", PartyType.MUNICIPALITY)
     make_member(db_session, "Älvsbyns kommun", PartyType.MUNICIPALITY)
-    services.save_section(
+    drafting.save_section(
         db_session,
         actor=writer,
         application_id=draft.id,
@@ -345,7 +346,7 @@ def test_who_only_comments_reads_and_does_not_write(client, new_client, sign_in,
     assert "Spara och fortsätt" not in shown.text
     assert other.post(page(full, "goals"), data={}).status_code == 403
     assert "14 243 734 kr" in other.get(page(full, "budget")).words
-    empty = services.create_draft(
+    empty = drafting.create_draft(
         db_session, actor=sign_in(client, Role.APPLICANT), collaborator_id=None
     )
     db_session.flush()

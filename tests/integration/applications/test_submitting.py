@@ -8,13 +8,11 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import ApplicationState
 from app.applications.domain.checking import fingerprint
-from app.applications.models import (
-    Application,
-    Call,
-)
+from app.applications.models import Application, Call
+from app.applications.services import submitting
 from app.applications.services.collaborating import Colleague, add_collaborator
 from app.applications.services.submitting import draft
 from app.documents import services as documents
@@ -80,7 +78,7 @@ class TestSubmit:
     ):
         application = begun(db_session, fatima)
 
-        made = services.submit(
+        made = submitting.submit(
             db_session, actor=applicant, application_id=application.id, link="https://x/ansokan"
         )
 
@@ -106,7 +104,7 @@ class TestSubmit:
         planned(db_session, world, date(2017, 2, 24), date(2017, 3, 24), date(2017, 5, 12))
         application = begun(db_session, fatima)
 
-        services.submit(db_session, actor=applicant, application_id=application.id)
+        submitting.submit(db_session, actor=applicant, application_id=application.id)
 
         assert "väntas tas upp av styrelsen den 24 mars 2017" in outbox()[0].body
 
@@ -114,7 +112,7 @@ class TestSubmit:
         self, db_session, fatima, applicant
     ):
         application = begun(db_session, fatima)
-        made = services.submit(db_session, actor=applicant, application_id=application.id)
+        made = submitting.submit(db_session, actor=applicant, application_id=application.id)
         content = documents.content(made.file_version)
         assert content.startswith(b"PK")
         assert made.file_version.data["inskickning"]["sha256"] == made.sha256
@@ -127,7 +125,7 @@ class TestSubmit:
         db_session.commit()
 
         with pytest.raises(DomainError) as refused:
-            services.submit(db_session, actor=applicant, application_id=application.id)
+            submitting.submit(db_session, actor=applicant, application_id=application.id)
         db_session.rollback()
 
         assert refused.value.details["reasons"] == ["application.incomplete"]
@@ -145,9 +143,9 @@ class TestSubmit:
         ]
         application = begun(db_session, fatima, answers=full_answers(parties={"parties": rows}))
         with pytest.raises(DomainError):
-            services.submit(db_session, actor=applicant, application_id=application.id)
+            submitting.submit(db_session, actor=applicant, application_id=application.id)
         application.parties_override = "Förstudie."
-        services.submit(db_session, actor=applicant, application_id=application.id)
+        submitting.submit(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.SUBMITTED
 
     def test_after_the_last_day_it_is_refused_until_the_office_opens_it(
@@ -156,10 +154,10 @@ class TestSubmit:
         call = in_call(db_session, date(2017, 2, 14))
         application = begun(db_session, fatima, call_id=call.id)
         with pytest.raises(DomainError) as refused:
-            services.submit(db_session, actor=applicant, application_id=application.id)
+            submitting.submit(db_session, actor=applicant, application_id=application.id)
         assert "Kontakta kansliet" in sentence(refused.value)
 
-        services.reopen(
+        submitting.reopen(
             db_session,
             actor=office,
             application_id=application.id,
@@ -168,19 +166,19 @@ class TestSubmit:
             link="https://x/ansokan",
         )
         assert "till och med den 16 februari 2017" in outbox()[0].body
-        services.submit(db_session, actor=applicant, application_id=application.id)
+        submitting.submit(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.SUBMITTED
 
     def test_a_second_time_is_refused(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        services.submit(db_session, actor=applicant, application_id=application.id)
+        submitting.submit(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(DomainError) as refused:
-            services.submit(db_session, actor=applicant, application_id=application.id)
+            submitting.submit(db_session, actor=applicant, application_id=application.id)
         assert refused.value.code == "transition.not_allowed"
 
     def test_the_database_keeps_one_sending_per_number(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        services.submit(db_session, actor=applicant, application_id=application.id)
+        submitting.submit(db_session, actor=applicant, application_id=application.id)
         with pytest.raises(IntegrityError), db_session.begin_nested():
             db_session.execute(
                 text(
@@ -195,12 +193,12 @@ class TestSubmit:
 class TestFreeze:
     def test_each_is_numbered_and_the_earlier_one_stays(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        first = services.submit(db_session, actor=applicant, application_id=application.id)
+        first = submitting.submit(db_session, actor=applicant, application_id=application.id)
         row = queries.section_row(db_session, application.id, "initiative")
         row.content = {**row.content, "summary": "Kortare."}
         db_session.flush()
 
-        second = services.freeze(db_session, actor=None, application=application)
+        second = submitting.freeze(db_session, actor=None, application=application)
 
         assert (first.number, second.number) == (1, 2)
         assert first.sha256 != second.sha256
@@ -218,7 +216,7 @@ class TestFreeze:
             filename="avsikt.pdf",
             content=PDF,
         )
-        made = services.submit(db_session, actor=applicant, application_id=application.id)
+        made = submitting.submit(db_session, actor=applicant, application_id=application.id)
         (file,) = made.content["files"]
         assert file["filename"] == "avsikt.pdf"
         assert len(file["sha256"]) == 64
@@ -237,13 +235,13 @@ class TestOnPaper:
         return begun(session, on_paper=True, **values)
 
     def scan(self):
-        return services.Scan("ansokan.pdf", PDF)
+        return submitting.Scan("ansokan.pdf", PDF)
 
     def test_it_is_registered_as_of_the_day_it_came_with_the_scan(
         self, db_session, world, office, outbox
     ):
         application = self.paper(db_session)
-        services.submit(
+        submitting.submit(
             db_session,
             actor=office,
             application_id=application.id,
@@ -261,7 +259,7 @@ class TestOnPaper:
         answers = full_answers(initiative={"kind": kind})
         application = self.paper(db_session, answers=answers)
         with pytest.raises(DomainError) as refused:
-            services.submit(
+            submitting.submit(
                 db_session,
                 actor=office,
                 application_id=application.id,
@@ -273,7 +271,7 @@ class TestOnPaper:
     def test_one_that_came_in_time_is_taken_in_after_the_last_day(self, db_session, world, office):
         call = in_call(db_session, date(2017, 2, 12))
         application = self.paper(db_session, call_id=call.id)
-        services.submit(
+        submitting.submit(
             db_session,
             actor=office,
             application_id=application.id,
@@ -287,9 +285,9 @@ class TestOnPaper:
         application = self.paper(db_session, call_id=call.id)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan()}
         with pytest.raises(DomainError) as refused:
-            services.submit(db_session, actor=office, application_id=application.id, **values)
+            submitting.submit(db_session, actor=office, application_id=application.id, **values)
         assert refused.value.details["reasons"] == ["application.after_last_day"]
-        services.submit(
+        submitting.submit(
             db_session,
             actor=office,
             application_id=application.id,
@@ -306,7 +304,7 @@ class TestOnPaper:
             ({"received_on": None}, "application.received_missing"),
             ({"received_on": date(2017, 2, 16)}, "application.received_in_future"),
             ({"scan": None}, "application.scan_missing"),
-            ({"scan": services.Scan("ansokan.docm", PDF)}, "documents.macros"),
+            ({"scan": submitting.Scan("ansokan.docm", PDF)}, "documents.macros"),
         ],
     )
     def test_what_is_missing_about_its_coming_is_said_beside_the_field(
@@ -315,14 +313,14 @@ class TestOnPaper:
         application = self.paper(db_session)
         values = {"received_on": date(2017, 2, 10), "scan": self.scan(), **change}
         with pytest.raises(DomainError) as refused:
-            services.submit(db_session, actor=office, application_id=application.id, **values)
+            submitting.submit(db_session, actor=office, application_id=application.id, **values)
         assert refused.value.code == code
         assert refused.value.field in {"received_on", "scan"}
 
     def test_what_belongs_to_paper_is_refused_for_the_others(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
         with pytest.raises(DomainError, match="only_paper"):
-            services.submit(
+            submitting.submit(
                 db_session,
                 actor=applicant,
                 application_id=application.id,
@@ -335,19 +333,19 @@ class TestOnPaper:
 )
 def test_rule_dec_nothing_is_promised_when_it_is_not_under_way(db_session, fatima, state):
     application = begun(db_session, fatima, state=state)
-    assert services.promised(db_session, application).board_on is None
+    assert submitting.promised(db_session, application).board_on is None
 
 
 def test_two_sendings_at_once_are_one(db_session, fatima, applicant):
     application = begun(db_session, fatima)
-    services.submit(db_session, actor=applicant, application_id=application.id)
+    submitting.submit(db_session, actor=applicant, application_id=application.id)
     assert db_session.scalars(select(Application.state)).all() == [ApplicationState.SUBMITTED]
     assert [one.number for one in queries.submissions(db_session, application.id)] == [1]
 
 
 def test_one_that_does_not_exist_cannot_be_sent(db_session, applicant):
     with pytest.raises(NotFound):
-        services.submit(db_session, actor=applicant, application_id=999)
+        submitting.submit(db_session, actor=applicant, application_id=999)
 
 
 def test_a_colleague_needs_an_address(db_session, fatima, applicant):

@@ -8,8 +8,9 @@ from io import BytesIO
 import pytest
 
 from app.accounts.models import Person
-from app.applications import queries, services
+from app.applications import queries
 from app.applications.domain import ApplicationState, Part
+from app.applications.services import submitting
 from app.kernel.actor import Role
 from tests.factories.applications import create_application, full_answers
 from tests.factories.meetings import create_meeting
@@ -203,8 +204,8 @@ class TestSubmit:
         actor_is = db_session.get(Person, fatima.id)
         assert actor_is is fatima
         application.state = ApplicationState.DRAFT
-        services.freeze(db_session, actor=None, application=application)
-        services.freeze(db_session, actor=None, application=application)
+        submitting.freeze(db_session, actor=None, application=application)
+        submitting.freeze(db_session, actor=None, application=application)
         page = client.get(f"/ansokningar/{application.id}/inskickad/1")
         assert "Läs den senaste inskickningen" in page.words
 

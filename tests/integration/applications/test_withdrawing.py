@@ -7,11 +7,10 @@ from datetime import date
 import pytest
 from sqlalchemy import select
 
-from app.applications import services
 from app.applications.domain import ApplicationState, CompletionState
 from app.applications.models import Submission
 from app.applications.queries.preparing import matters_by_meeting
-from app.applications.services import preparing
+from app.applications.services import preparing, submitting
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
@@ -57,13 +56,13 @@ class TestReopen:
         application = begun(db_session, fatima)
         wanted = {"until": date(2017, 2, 20), "reason": "Sjukdom.", **values}
         with pytest.raises(DomainError) as refused:
-            services.reopen(db_session, actor=office, application_id=application.id, **wanted)
+            submitting.reopen(db_session, actor=office, application_id=application.id, **wanted)
         assert refused.value.field == field
 
     def test_one_that_has_been_sent_is_completed_instead(self, db_session, fatima, office):
         application = begun(db_session, fatima, state=ApplicationState.SUBMITTED)
         with pytest.raises(DomainError, match="only_drafts"):
-            services.reopen(
+            submitting.reopen(
                 db_session,
                 actor=office,
                 application_id=application.id,
@@ -75,13 +74,13 @@ class TestReopen:
 class TestWithdraw:
     def test_a_draft_leaves_no_trace_in_the_register(self, db_session, fatima, applicant):
         application = begun(db_session, fatima)
-        services.withdraw(db_session, actor=applicant, application_id=application.id)
+        submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
         assert application.case_id is None
 
     def test_one_that_was_sent_stays_in_its_case(self, db_session, fatima, applicant):
         application = begun(db_session, fatima, state=ApplicationState.IN_PREPARATION)
-        services.withdraw(
+        submitting.withdraw(
             db_session,
             actor=applicant,
             application_id=application.id,
@@ -101,7 +100,7 @@ class TestWithdraw:
         preparing.assign(
             db_session, actor=office, application_id=application.id, body_id=world.group.id
         )
-        services.withdraw(db_session, actor=applicant, application_id=application.id)
+        submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         told = {(mail.recipient, mail.heading) for mail in outbox()}
         assert ("fatima@medlefors.example", f"Ansökan är återtagen: {application.name}") in told
         asked = {to for to, what in told if what == f"Inget yttrande behövs: {application.name}"}
@@ -121,7 +120,7 @@ class TestWithdraw:
         )
         meeting_id = round_.meeting_id
         assert matters_by_meeting(db_session) == {meeting_id: 1}
-        services.withdraw(db_session, actor=applicant, application_id=application.id)
+        submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         assert matters_by_meeting(db_session) == {}
 
     def test_an_open_request_for_completion_is_taken_back(
@@ -129,7 +128,7 @@ class TestWithdraw:
     ):
         application = begun(db_session, fatima, state=ApplicationState.SUBMITTED)
         asked = ask_for_completion(db_session, application)
-        services.withdraw(db_session, actor=applicant, application_id=application.id)
+        submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         assert asked.state is CompletionState.WITHDRAWN
 
     @pytest.mark.parametrize(
@@ -138,7 +137,7 @@ class TestWithdraw:
     def test_after_the_decision_it_is_refused(self, db_session, fatima, applicant, state):
         application = begun(db_session, fatima, state=state)
         with pytest.raises(DomainError) as refused:
-            services.withdraw(db_session, actor=applicant, application_id=application.id)
+            submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         assert refused.value.code == "transition.not_allowed"
 
 
@@ -149,7 +148,7 @@ class TestWithdrawFromAnAgenda:
 
     def test_the_case_leaves_the_agenda(self, db_session, world, application, applicant):
         meeting = board.placed(db_session, world, application)
-        services.withdraw(db_session, actor=applicant, application_id=application.id)
+        submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN
         assert not meetings.item_about(
             db_session, meeting_id=meeting.id, case_id=application.case_id
@@ -161,13 +160,13 @@ class TestWithdrawFromAnAgenda:
         board.placed(db_session, world, application)
         clock.stop("2017-02-24 08:00")
         with pytest.raises(DomainError, match="board_treats_it"):
-            services.withdraw(db_session, actor=applicant, application_id=application.id)
+            submitting.withdraw(db_session, actor=applicant, application_id=application.id)
 
     def test_the_promise_is_the_day_of_the_agenda(self, db_session, world, application):
         board.placed(db_session, world, application)
-        assert services.promised(db_session, application).board_on == date(2017, 2, 24)
+        assert submitting.promised(db_session, application).board_on == date(2017, 2, 24)
 
     def test_without_a_day_there_is_nothing_to_leave(self, db_session, fatima, applicant):
         application = begun(db_session, fatima, state=ApplicationState.ON_AGENDA)
-        services.withdraw(db_session, actor=applicant, application_id=application.id)
+        submitting.withdraw(db_session, actor=applicant, application_id=application.id)
         assert application.state is ApplicationState.WITHDRAWN

@@ -21,6 +21,7 @@ from app.applications.queries import frame as frame_queries
 from app.applications.queries import granted as granted_queries
 from app.applications.queries.changing import declined_untold
 from app.applications.services import (
+    advance,
     agreeing,
     changing,
     collaborating,
@@ -28,7 +29,6 @@ from app.applications.services import (
     lettering,
     proposing,
 )
-from app.applications.services.recording import advance
 from app.economy import queries as economy
 from app.economy.models import LineChange
 from app.followup import queries, services

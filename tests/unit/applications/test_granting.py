@@ -20,7 +20,6 @@ from app.applications.domain.granting import (
     clauses,
     in_full,
     inside,
-    join,
     motivated,
     same_words,
     tidied,
@@ -242,7 +241,6 @@ def test_rule_a5_reasons_become_part_of_the_sentence():
 
 def test_parts_of_sentences():
     assert inside("Att  redovisa.") == "redovisa"
-    assert (join([]), join(["a"]), join(["a", "b", "c"])) == ("", "a", "a, b och c")
 
 
 @pytest.mark.parametrize(

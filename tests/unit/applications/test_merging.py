@@ -3,9 +3,9 @@
 import pytest
 from werkzeug.datastructures import MultiDict
 
+from app.applications.domain import place_name
 from app.applications.domain.differences import both_texts, fingerprints, merge
 from app.applications.domain.form import section
-from app.applications.domain.states import place_name
 from app.applications.forms.budget import act_on_rows
 
 NEED, INITIATIVE = section(1, "need"), section(1, "initiative")

@@ -12,6 +12,7 @@ from typing import Any
 import openpyxl
 import pytest
 
+from app.applications.domain import DecisionKind
 from app.applications.domain.budget import Budget, Cost, Financing, answers_of, budget_of
 from app.applications.domain.calls import FrameFacts, frame_years
 from app.applications.domain.granting import (
@@ -22,7 +23,6 @@ from app.applications.domain.granting import (
     check_ruling,
     in_full,
 )
-from app.applications.domain.states import DecisionKind
 from app.kernel.errors import DomainError
 from app.kernel.money import to_ore
 

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import hashlib
-from datetime import date, datetime
+from datetime import date
 
 import pytest
 
+from app.applications.domain import Promise, receipt_sentences, way_ahead
 from app.applications.domain.calls import CallDays, CallState, call_state
 from app.applications.domain.checking import (
     canonical,
@@ -16,7 +17,6 @@ from app.applications.domain.checking import (
     missing,
     ready_from,
 )
-from app.applications.domain.states import Promise, receipt_sentences, way_ahead, written_moment
 from tests.factories.applications import full_answers
 
 DAY = date(2017, 2, 15)
@@ -111,10 +111,6 @@ def test_what_is_not_known_is_left_out_of_the_receipt(promise, words):
         "Den har fått ärendenummer 2017/0004.",
     )
     assert said[2:] == ((words,) if words else ())
-
-
-def test_a_moment_is_written_as_in_lists():
-    assert written_moment(datetime(2017, 2, 15, 14, 2)) == "2017-02-15 kl. 14.02"  # noqa: DTZ001
 
 
 @pytest.mark.parametrize(

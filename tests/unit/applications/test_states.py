@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.applications.domain import (
+    APPLICANT_WORDS,
     APPLICATION_MACHINE,
     COMPLETION_MACHINE,
     OFFICE_WORDS,
@@ -17,7 +18,6 @@ from app.applications.domain import (
     Part,
     applicants_word,
 )
-from app.applications.domain.states import APPLICANT_WORDS
 from app.applications.policies import (
     HANDLE_APPLICATION,
     READ_APPLICATION,

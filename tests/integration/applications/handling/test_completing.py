@@ -6,8 +6,8 @@ import pytest
 
 from app.applications import queries
 from app.applications.domain import ApplicationState, CompletionState
-from app.applications.queries.applicant import attached_files
-from app.applications.queries.whole import events, open_request, waiting
+from app.applications.queries import attached_files, open_request
+from app.applications.queries.whole import events, waiting
 from app.applications.services import completing, handling
 from app.documents import services as documents
 from app.kernel import clock as kernel_clock

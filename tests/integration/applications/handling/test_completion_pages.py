@@ -7,7 +7,7 @@ import pytest
 from app.applications import queries
 from app.applications.domain import ApplicationState, CompletionState
 from app.applications.models import Submission
-from app.applications.queries.whole import open_request
+from app.applications.queries import open_request
 from app.applications.services import completing
 from app.kernel.actor import Role
 from tests.factories.applications import create_application, full_answers

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.applications.domain import ApplicationState
-from app.applications.queries.whole import open_request
+from app.applications.queries import open_request
 from app.applications.services import completing
 from app.kernel.actor import Role
 from app.kernel.hooks import in_order, tasks

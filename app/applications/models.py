@@ -1,0 +1,767 @@
+"""Rows about applications; the answers of the form are one JSON per section, money is rows."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import Any, cast
+
+from sqlalchemy import (
+    BigInteger,
+    CheckConstraint,
+    ForeignKey,
+    ForeignKeyConstraint,
+    Index,
+    Table,
+    UniqueConstraint,
+    text,
+)
+from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
+
+from app.accounts.models import Person
+from app.applications.domain import (
+    GRANTED,
+    KIND_WORDS,
+    AgreementState,
+    ApplicationState,
+    CompletionState,
+    DecisionKind,
+    Direction,
+    Kind,
+    OpinionState,
+    Outcome,
+    Part,
+    SignedBy,
+    Stage,
+    Stance,
+)
+from app.applications.domain.changing import TOPIC_WORDS, Topic, about_words, title_of
+from app.applications.domain.form import LATEST_FORM
+from app.applications.domain.moving_in import cited
+from app.applications.domain.tailoring import Form
+from app.applications.domain.tailoring import read as read_form
+from app.association.models import Body, MemberOrganisation
+from app.documents.models import FileVersion
+from app.kernel.append_only import append_only, stay_once_set
+from app.kernel.db import Base, in_enum
+from app.registry.domain import DecisionCited
+from app.registry.models import Case
+
+
+class Call(Base):
+    """An open call, or an invitation to those whom the office asks, with its last day."""
+
+    __tablename__ = "application_call"
+    __table_args__ = (
+        CheckConstraint("title <> ''", name="has_title"),
+        CheckConstraint("closes_on IS NULL OR closes_on >= opens_on", name="closes_after_opening"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    title: Mapped[str]
+    text: Mapped[str] = mapped_column(default="")  # what can be applied for
+    criteria: Mapped[str] = mapped_column(default="")  # what is weighed
+    opens_on: Mapped[date]
+    closes_on: Mapped[date | None]  # the last day; None: applications are taken all the time
+    open_to_all: Mapped[bool]  # on the public page, or only by invitation
+    published_at: Mapped[datetime | None]
+    own_form: Mapped[dict[str, Any] | None]  # what it asks otherwise than the whole form
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def form(self) -> Form:
+        """Return what is asked of those who begin now."""
+        return read_form(LATEST_FORM, self.own_form)
+
+
+class Application(Base):
+    """One application for co-financing, from the first draft to its end."""
+
+    __tablename__ = "application"
+    __table_args__ = (
+        in_enum("state", ApplicationState),
+        in_enum("kind", Kind),
+        in_enum("direction", Direction),
+        in_enum("outcome", Outcome),
+        CheckConstraint(
+            "state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"
+        ),
+        # Rule DEC: an outcome, its § and its day come together, and only then is it decided.
+        CheckConstraint(
+            "(outcome IS NOT NULL) = (state IN ('decided', 'closed'))", name="decided_has_outcome"
+        ),
+        CheckConstraint(
+            "moved_in OR (outcome IS NULL) = (decision_record_id IS NULL)", name="outcome_has_par"
+        ),
+        CheckConstraint(
+            "moved_in OR (outcome IS NULL) = (decided_on IS NULL)", name="outcome_has_day"
+        ),
+        CheckConstraint("(outcome IS NULL) = (granted_ore IS NULL)", name="outcome_has_amount"),
+        # Rule DEC: only a § that the minutes have sent back to this very case decides.
+        ForeignKeyConstraint(
+            ["case_id", "decision_record_id"],
+            ["recorded_decision.case_id", "recorded_decision.record_id"],
+            name="fk_application_attested_paragraph",
+        ),
+        # Rule PART.
+        CheckConstraint(
+            "outcome <> 'granted_in_part' OR (granted_ore > 0 AND granted_ore < applied_ore)",
+            name="in_part_is_less",
+        ),
+        CheckConstraint("outcome <> 'granted' OR granted_ore = applied_ore", name="granted_is_all"),
+        CheckConstraint("outcome <> 'rejected' OR granted_ore = 0", name="rejected_is_nothing"),
+        CheckConstraint("declined_on IS NULL OR state = 'closed'", name="declined_is_closed"),
+        CheckConstraint("ends_on IS NULL OR ends_on >= starts_on", name="ends_after_start"),
+        Index(None, "state", "id"),
+        Index(None, "submitted_at"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int | None] = mapped_column(ForeignKey("case_file.id"), unique=True)
+    call_id: Mapped[int | None] = mapped_column(ForeignKey("application_call.id"), index=True)
+    # The application that an extension or a change goes on from.
+    extends_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
+    form_version: Mapped[int]
+    own_form: Mapped[dict[str, Any] | None]  # the call's, as it was when this was begun
+    state: Mapped[ApplicationState] = mapped_column(default=ApplicationState.DRAFT)
+    # What lists and searches ask for; written from the answers by the same service that saves them.
+    name: Mapped[str] = mapped_column(default="")
+    organisation: Mapped[str] = mapped_column(default="")
+    organisation_number: Mapped[str] = mapped_column(default="")
+    kind: Mapped[Kind] = mapped_column(default=Kind.NEW)
+    direction: Mapped[Direction | None]
+    starts_on: Mapped[date | None]
+    ends_on: Mapped[date | None]
+    applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
+    on_paper: Mapped[bool] = mapped_column(default=False)  # the office writes for the applicant
+    created_at: Mapped[datetime]
+    submitted_at: Mapped[datetime | None]
+    reopened_until: Mapped[date | None]  # the office lets it in after the last day, for a reason
+    parties_override: Mapped[str] = mapped_column(default="")  # why one party type is enough (F5)
+    reserved: Mapped[bool] = mapped_column(default=False)  # counts as reserved in the frame (FRAME)
+    outcome: Mapped[Outcome | None]
+    granted_ore: Mapped[int | None] = mapped_column(BigInteger)
+    paragraph_label: Mapped[str] = mapped_column(default="")
+    decided_on: Mapped[date | None]
+    decision_record_id: Mapped[int | None]
+    # The day that the applicant said no to what was granted; the frame has its room back (FRAME).
+    declined_on: Mapped[date | None]
+    # No application: it carries a grant from before the move, and has no pages of its own.
+    moved_in: Mapped[bool] = mapped_column(default=False)
+    version_id: Mapped[int] = mapped_column()
+
+    case: Mapped[Case | None] = relationship()
+    call: Mapped[Call | None] = relationship()
+    extends: Mapped[Application | None] = relationship(remote_side="Application.id")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def form(self) -> Form:
+        """Return the questions that it answers."""
+        return read_form(self.form_version, self.own_form)
+
+    @property
+    def topic(self) -> Topic | None:
+        """Return what it would change, when it is a change with a short form."""
+        change = self.form.change
+        return change.topic if change else None
+
+    @property
+    def applicant(self) -> str:
+        """Return who applies: for a change of owner, the one who leaves."""
+        change = self.form.change
+        return change.before.owner if change else self.organisation
+
+    @property
+    def kind_words(self) -> str:
+        """Return what is applied for, as closely as it is known."""
+        return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
+
+    @property
+    def title(self) -> str:
+        """Return its name, so that a change is told from the application that it changes."""
+        return title_of(self.name, self.topic) or "Ansökan utan namn"
+
+    @property
+    def about(self) -> str:
+        """Return what headings call it: "Ansökan om förlängning"."""
+        return f"Ansökan om {about_words(self.topic)}"
+
+    @property
+    def decision_words(self) -> str:
+        """Return the decision with its day, which may be unknown of one that was moved in."""
+        return cited(self.paragraph_label, self.decided_on)
+
+    @property
+    def decision_cited(self) -> DecisionCited:
+        """Return the decision as the way to it is asked for."""
+        earlier_on = self.decided_on if self.moved_in else None
+        return DecisionCited(self.decision_record_id or 0, self.paragraph_label, earlier_on)
+
+    @property
+    def awaits_agreement(self) -> bool:
+        """Say whether it is granted, and neither signed for nor declined."""
+        return self.state is ApplicationState.DECIDED and self.outcome in GRANTED
+
+
+class ApplicationSection(Base):
+    """The answers of one page of the form: what is saved, locked and compared as one."""
+
+    __tablename__ = "application_section"
+    __table_args__ = (UniqueConstraint("application_id", "key"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    key: Mapped[str]
+    content: Mapped[dict[str, Any]]
+    saved_at: Mapped[datetime]
+    saved_by: Mapped[str]
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class AppliedYear(Base):
+    """What is applied for in one calendar year, from the budget's answers; for sums and charts.
+
+    Less than nothing when a change takes from what has been granted for the year.
+    """
+
+    __tablename__ = "applied_year"
+
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
+    year: Mapped[int] = mapped_column(primary_key=True, index=True)
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
+class ApplicationPlace(Base):
+    """A kommun where the initiative takes place, from the answers; for filters and charts."""
+
+    __tablename__ = "application_place"
+
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), primary_key=True)
+    municipality: Mapped[str] = mapped_column(primary_key=True)
+
+
+class Collaborator(Base):
+    """Somebody on the applicant's side and what she or he may do with this application."""
+
+    __tablename__ = "application_collaborator"
+    __table_args__ = (in_enum("part", Part), UniqueConstraint("application_id", "person_id"))
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
+    part: Mapped[Part]
+    added_at: Mapped[datetime]
+    added_by: Mapped[str]
+
+    person: Mapped[Person] = relationship()
+
+
+class SectionComment(Base):
+    """A remark between those who write, about one page of the form."""
+
+    __tablename__ = "section_comment"
+    __table_args__ = (CheckConstraint("text <> ''", name="has_text"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    key: Mapped[str]  # the section
+    text: Mapped[str]
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    written_by: Mapped[str]
+    written_at: Mapped[datetime]
+    settled_at: Mapped[datetime | None]
+
+
+class ApplicationFile(Base):
+    """An attachment to the application; taking it off keeps the row and the bytes."""
+
+    __tablename__ = "application_file"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    title: Mapped[str]
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    added_at: Mapped[datetime]
+    added_by: Mapped[str]
+    removed_at: Mapped[datetime | None]
+
+    file_version: Mapped[FileVersion] = relationship()
+
+
+class Submission(Base):
+    """The application as it was sent: a frozen snapshot with its hash, one per sending."""
+
+    __tablename__ = "application_submission"
+    __table_args__ = (
+        UniqueConstraint("application_id", "number"),
+        CheckConstraint("length(sha256) = 64", name="sha256_whole"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]
+    form_version: Mapped[int]
+    own_form: Mapped[dict[str, Any] | None]  # an idea answers other questions than what it became
+    content: Mapped[dict[str, Any]]  # {"sections": …, "files": [{"title", "sha256", "filename"}]}
+    sha256: Mapped[str]  # of the content in canonical JSON
+    submitted_at: Mapped[datetime]
+    submitted_by: Mapped[str]
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))  # the Word document
+
+    file_version: Mapped[FileVersion] = relationship()
+
+    @property
+    def form(self) -> Form:
+        """Return the questions that were answered."""
+        return read_form(self.form_version, self.own_form)
+
+
+class SavedView(Base):
+    """A person's own choice of filters for the list of applications."""
+
+    __tablename__ = "application_view"
+    __table_args__ = (
+        UniqueConstraint("person_id", "name"),
+        CheckConstraint("name <> ''", name="has_name"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    name: Mapped[str]
+    query: Mapped[str]  # the address's query string
+
+
+append_only(cast("Table", Submission.__table__))
+
+
+class SignUp(Base):
+    """Somebody's wish to apply; a login is made when the one-time link is used, never before.
+
+    An address that has a login already leaves a row without a token: it counts for the limits and
+    tells nobody anything.
+    """
+
+    __tablename__ = "application_sign_up"
+    __table_args__ = (
+        CheckConstraint("consumed_at IS NULL OR token_hash IS NOT NULL", name="used_by_token"),
+        Index(None, "email", "created_at"),
+        Index(None, "address", "created_at"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    call_id: Mapped[int] = mapped_column(ForeignKey("application_call.id"))
+    given_name: Mapped[str]
+    family_name: Mapped[str]
+    email: Mapped[str]  # as it is compared
+    address: Mapped[str]  # where the question came from; for the limit
+    token_hash: Mapped[str | None] = mapped_column(unique=True)
+    created_at: Mapped[datetime]
+    expires_at: Mapped[datetime]
+    consumed_at: Mapped[datetime | None]  # set on POST only: mail scanners open links by GET
+
+    call: Mapped[Call] = relationship()
+
+
+class CompletionRequest(Base):
+    """What the office asks the applicant to complete, and by when; one at a time."""
+
+    __tablename__ = "completion_request"
+    __table_args__ = (
+        in_enum("state", CompletionState),
+        UniqueConstraint("application_id", "number"),
+        CheckConstraint("(state = 'answered') = (answered_at IS NOT NULL)", name="answered_when"),
+        CheckConstraint("(answered_at IS NULL) = (answer_number IS NULL)", name="answered_by"),
+        CheckConstraint("answer_number > before_number", name="answer_is_later"),
+        CheckConstraint("read_at IS NULL OR state = 'answered'", name="read_once_answered"),
+        Index(
+            "uq_completion_request_open",
+            "application_id",
+            unique=True,
+            sqlite_where=text("state = 'open'"),
+            postgresql_where=text("state = 'open'"),
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]
+    state: Mapped[CompletionState] = mapped_column(default=CompletionState.OPEN)
+    due_on: Mapped[date]
+    message: Mapped[str] = mapped_column(default="")
+    sent_at: Mapped[datetime]
+    sent_by: Mapped[str]
+    reminded_at: Mapped[datetime | None]
+    answered_at: Mapped[datetime | None]
+    read_at: Mapped[datetime | None]  # when the office had looked at what was changed
+    before_number: Mapped[int]  # the submission that was asked about
+    answer_number: Mapped[int | None]  # the submission that answers
+    answer_text: Mapped[str] = mapped_column(default="")  # what the applicant said beside it
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+
+    application: Mapped[Application] = relationship()
+    file_version: Mapped[FileVersion | None] = relationship()
+    points: Mapped[list[CompletionPoint]] = relationship(order_by="CompletionPoint.position")
+
+
+class CompletionPoint(Base):
+    """One thing to complete: which page of the form, what is missing and why."""
+
+    __tablename__ = "completion_point"
+    __table_args__ = (
+        UniqueConstraint("request_id", "position"),
+        CheckConstraint("text <> ''", name="has_text"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    request_id: Mapped[int] = mapped_column(ForeignKey("completion_request.id"))
+    position: Mapped[int]
+    key: Mapped[str]  # the section
+    text: Mapped[str]
+
+
+class Question(Base):
+    """What the applicant's side asks the office about an application, and the answer."""
+
+    __tablename__ = "application_question"
+    __table_args__ = (
+        CheckConstraint("text <> ''", name="has_text"),
+        CheckConstraint("(answered_at IS NULL) = (answer = '')", name="answered_when"),
+        CheckConstraint("given_until IS NULL OR answered_at IS NOT NULL", name="given_by_answer"),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"), index=True)
+    text: Mapped[str]
+    wanted_until: Mapped[date | None]  # more time is asked for, to and with this day
+    asked_by_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
+    asked_by: Mapped[str]
+    asked_at: Mapped[datetime]
+    answer: Mapped[str] = mapped_column(default="")
+    given_until: Mapped[date | None]  # the new last day
+    answered_by: Mapped[str] = mapped_column(default="")
+    answered_at: Mapped[datetime | None]
+
+    application: Mapped[Application] = relationship()
+
+
+class GroupMeeting(Base):
+    """A preparatory group's meeting on a day, with its notes and report."""
+
+    __tablename__ = "group_meeting"
+    __table_args__ = (UniqueConstraint("body_id", "held_on"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
+    held_on: Mapped[date]
+    place: Mapped[str] = mapped_column(default="")
+    present: Mapped[str] = mapped_column(default="")  # one name a line
+    absent: Mapped[str] = mapped_column(default="")  # one name a line
+    other_points: Mapped[str] = mapped_column(default="")
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    version_id: Mapped[int] = mapped_column()
+
+    body: Mapped[Body] = relationship()
+    file_version: Mapped[FileVersion | None] = relationship()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class Preparation(Base):
+    """One round in a preparatory group: opinions by organisation, then the group's position."""
+
+    __tablename__ = "preparation"
+    __table_args__ = (
+        in_enum("position", Stance),
+        UniqueConstraint("application_id", "number"),
+        CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
+        CheckConstraint(
+            "(position_ore IS NOT NULL) = (position IS NOT NULL AND position = 'grant_in_part')",
+            name="amount_in_part",
+        ),
+        CheckConstraint("position_ore IS NULL OR position_ore > 0", name="amount_positive"),
+        Index(
+            "uq_preparation_open",
+            "application_id",
+            unique=True,
+            sqlite_where=text("closed_at IS NULL"),
+            postgresql_where=text("closed_at IS NULL"),
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]  # the round; a case that is referred back gets a new one
+    body_id: Mapped[int] = mapped_column(ForeignKey("body.id"))
+    meeting_id: Mapped[int | None] = mapped_column(ForeignKey("group_meeting.id"), index=True)
+    due_on: Mapped[date | None]  # the last day for opinions
+    assigned_at: Mapped[datetime]
+    notes: Mapped[str] = mapped_column(default="")  # what was said in the group's meeting
+    position: Mapped[Stance | None]
+    position_ore: Mapped[int | None] = mapped_column(BigInteger)
+    position_text: Mapped[str] = mapped_column(default="")
+    position_at: Mapped[datetime | None]
+    closed_at: Mapped[datetime | None]
+    version_id: Mapped[int] = mapped_column()
+
+    application: Mapped[Application] = relationship()
+    body: Mapped[Body] = relationship()
+    meeting: Mapped[GroupMeeting | None] = relationship()
+    opinions: Mapped[list[Opinion]] = relationship(order_by="Opinion.position, Opinion.id")
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class Opinion(Base):
+    """What one member organisation says, by the voice of any of its people (rule PREP)."""
+
+    __tablename__ = "opinion"
+    __table_args__ = (
+        in_enum("state", OpinionState),
+        in_enum("stance", Stance),
+        UniqueConstraint("preparation_id", "member_organisation_id"),
+        CheckConstraint("(state = 'open') = (sent_at IS NULL)", name="sent_when"),
+        CheckConstraint("state <> 'sent' OR stance IS NOT NULL", name="sent_has_stance"),
+        CheckConstraint("state <> 'recused' OR stance IS NULL", name="recused_has_none"),
+        CheckConstraint("state <> 'recused' OR ground <> ''", name="recused_has_ground"),
+        CheckConstraint("ore IS NULL OR ore > 0", name="amount_positive"),
+        CheckConstraint(
+            "state <> 'sent' OR ((stance = 'grant_in_part') = (ore IS NOT NULL))",
+            name="amount_in_part",
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"))
+    member_organisation_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
+    position: Mapped[int]  # the order of the members
+    state: Mapped[OpinionState] = mapped_column(default=OpinionState.OPEN)
+    stance: Mapped[Stance | None]
+    ore: Mapped[int | None] = mapped_column(BigInteger)
+    text: Mapped[str] = mapped_column(default="")
+    ground: Mapped[str] = mapped_column(default="")  # of the recusal (rule K12)
+    given_by_id: Mapped[int | None] = mapped_column(ForeignKey("person.id"))
+    given_by: Mapped[str] = mapped_column(default="")
+    sent_at: Mapped[datetime | None]
+    version_id: Mapped[int] = mapped_column()
+
+    member_organisation: Mapped[MemberOrganisation] = relationship()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+# Rule PREP: what has been sent is locked; the database itself says no.
+stay_once_set(
+    cast("Table", Opinion.__table__),
+    "sent_at",
+    "preparation_id",
+    "member_organisation_id",
+    "state",
+    "stance",
+    "ore",
+    "text",
+    "ground",
+    "given_by_id",
+    "given_by",
+)
+
+
+class FundFrame(Base):
+    """The year's frame for initiatives (rule FRAME)."""
+
+    __tablename__ = "fund_frame"
+    __table_args__ = (CheckConstraint("ore >= 0", name="not_negative"),)
+
+    year: Mapped[int] = mapped_column(primary_key=True, autoincrement=False)
+    id: Mapped[int] = synonym("year")  # by which the log names it
+    ore: Mapped[int] = mapped_column(BigInteger)
+    source: Mapped[str] = mapped_column(default="")  # "Budget 2017, § 62/2016"
+    version_id: Mapped[int] = mapped_column()
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class ApplicationDecision(Base):
+    """What is proposed to the board, or what the board decided, in a form that can be counted.
+
+    A round has one proposal and at most one decision; a decision takes effect when the § is
+    attested (rule DEC), which sets ``record_id``.
+    """
+
+    __tablename__ = "application_decision"
+    __table_args__ = (
+        in_enum("stage", Stage),
+        in_enum("kind", DecisionKind),
+        UniqueConstraint("application_id", "round", "stage"),
+        CheckConstraint(
+            "stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"
+        ),
+        CheckConstraint("kind <> 'reject' OR reasons <> ''", name="rejection_has_reasons"),  # A5
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    round: Mapped[int]
+    stage: Mapped[Stage]
+    kind: Mapped[DecisionKind]
+    conditions: Mapped[str] = mapped_column(default="")  # one a line
+    reasons: Mapped[str] = mapped_column(default="")
+    refer_to: Mapped[str] = mapped_column(default="")  # for what, when it is referred back
+    table_to: Mapped[date | None]  # the meeting that it is tabled to
+    ends_on: Mapped[date | None]  # of a change, when the board gives another than was asked
+    meeting_on: Mapped[date | None]  # the meeting whose agenda it is on
+    record_id: Mapped[int | None] = mapped_column(ForeignKey("record.id"))
+    written_at: Mapped[datetime]
+    written_by: Mapped[str]
+    moved_in: Mapped[bool] = mapped_column(default=False)  # in effect by minutes from before
+    version_id: Mapped[int] = mapped_column()
+
+    application: Mapped[Application] = relationship()
+    lines: Mapped[list[GrantLine]] = relationship(
+        order_by="GrantLine.year, GrantLine.position", cascade="all, delete-orphan"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class RecordedDecision(Base):
+    """A § about a case, as the attested minutes sent it back; nothing else decides (rule DEC)."""
+
+    __tablename__ = "recorded_decision"
+    __table_args__ = (UniqueConstraint("case_id", "record_id"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    case_id: Mapped[int] = mapped_column(ForeignKey("case_file.id"))
+    record_id: Mapped[int] = mapped_column(ForeignKey("record.id"), unique=True)
+    round: Mapped[int | None]  # the application's round when it came; None: not on the agenda
+    meeting_on: Mapped[date]
+    body_name: Mapped[str]
+    paragraph_label: Mapped[str]
+    clauses: Mapped[list[Any]]  # att-satser without the word "att", as they were attested
+    recorded_at: Mapped[datetime]
+
+
+class GrantLine(Base):
+    """An amount granted (or proposed) for one line of the budget in one calendar year.
+
+    Less than nothing when a change takes from what was granted before: the sum is what holds.
+    """
+
+    __tablename__ = "grant_line"
+    __table_args__ = (UniqueConstraint("decision_id", "year", "position"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    decision_id: Mapped[int] = mapped_column(ForeignKey("application_decision.id"))
+    year: Mapped[int] = mapped_column(index=True)
+    position: Mapped[int]  # the line of the budget; 0 when the whole amount is one line
+    text: Mapped[str] = mapped_column(default="")  # the line in words
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
+class DecisionLetter(Base):
+    """The letter that tells the applicant what was decided."""
+
+    __tablename__ = "decision_letter"
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    decision_id: Mapped[int] = mapped_column(ForeignKey("application_decision.id"), unique=True)
+    file_version_id: Mapped[int] = mapped_column(ForeignKey("file_version.id"))
+    sent_at: Mapped[datetime | None]
+    sent_to: Mapped[str] = mapped_column(default="")
+
+    decision: Mapped[ApplicationDecision] = relationship()
+    file_version: Mapped[FileVersion] = relationship()
+
+
+class Agreement(Base):
+    """The agreement with the initiative's owner: budget, report dates, payment plan (rule AGR)."""
+
+    __tablename__ = "agreement"
+    __table_args__ = (
+        in_enum("state", AgreementState),
+        in_enum("signed_by", SignedBy),
+        UniqueConstraint("application_id", "number"),
+        UniqueConstraint("id", "signed_on"),  # what an initiative points at (rule AGR)
+        CheckConstraint("(state = 'signed') = (signed_on IS NOT NULL)", name="signed_when"),
+        CheckConstraint("moved_in OR (signed_on IS NULL) = (signed_by IS NULL)", name="signed_how"),
+        Index(
+            "uq_agreement_living",
+            "application_id",
+            unique=True,
+            sqlite_where=text("state <> 'given_up'"),
+            postgresql_where=text("state <> 'given_up'"),
+        ),
+    )
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
+    number: Mapped[int]
+    state: Mapped[AgreementState] = mapped_column(default=AgreementState.DRAFT)
+    budget: Mapped[dict[str, Any]]  # the revised budget, as the form's section holds it
+    # Its budget, report days and payments are the whole of them, instead of all earlier ones.
+    restates: Mapped[bool] = mapped_column(default=False)
+    terms: Mapped[str] = mapped_column(default="")
+    owner_signatory: Mapped[str] = mapped_column(default="")
+    our_signatory: Mapped[str] = mapped_column(default="")
+    signed_on: Mapped[date | None]
+    signed_by: Mapped[SignedBy | None]
+    file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
+    signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
+    # Nobody signed it here: it holds what was granted before the move, from the day ``signed_on``.
+    moved_in: Mapped[bool] = mapped_column(default=False)
+    version_id: Mapped[int] = mapped_column()
+
+    application: Mapped[Application] = relationship()
+    file_version: Mapped[FileVersion | None] = relationship(foreign_keys=[file_version_id])
+    signed_file: Mapped[FileVersion | None] = relationship(foreign_keys=[signed_file_version_id])
+    reports: Mapped[list[AgreementReport]] = relationship(
+        order_by="AgreementReport.due_on", cascade="all, delete-orphan"
+    )
+    payments: Mapped[list[AgreementPayment]] = relationship(
+        order_by="AgreementPayment.due_on", cascade="all, delete-orphan"
+    )
+
+    __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+
+class AgreementReport(Base):
+    """A day when the owner reports; dates, not only how often."""
+
+    __tablename__ = "agreement_report"
+    __table_args__ = (UniqueConstraint("agreement_id", "due_on"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    agreement_id: Mapped[int] = mapped_column(ForeignKey("agreement.id"))
+    due_on: Mapped[date]
+    final: Mapped[bool] = mapped_column(default=False)
+
+
+class AgreementPayment(Base):
+    """A planned payment."""
+
+    __tablename__ = "agreement_payment"
+    __table_args__ = (CheckConstraint("ore > 0", name="positive"),)
+
+    id: Mapped[int] = mapped_column(primary_key=True)
+    agreement_id: Mapped[int] = mapped_column(ForeignKey("agreement.id"), index=True)
+    due_on: Mapped[date]
+    ore: Mapped[int] = mapped_column(BigInteger)
+
+
+append_only(cast("Table", RecordedDecision.__table__))
+# Rule AGR: what has been signed is neither changed nor taken back.
+stay_once_set(
+    cast("Table", Agreement.__table__),
+    "signed_on",
+    "signed_by",
+    "state",
+    "application_id",
+    "terms",
+    "file_version_id",
+    "signed_file_version_id",
+    unless="moved_in",
+)
