@@ -5,9 +5,10 @@ from __future__ import annotations
 import os
 import shutil
 from dataclasses import dataclass
+from itertools import count
 from pathlib import Path
 
-from sqlalchemy import Engine, create_engine, text
+from sqlalchemy import Connection, Engine, create_engine, inspect, text
 from sqlalchemy.engine import make_url
 
 from app import CAPABILITIES
@@ -15,22 +16,13 @@ from app.kernel import schema
 from app.kernel.db import make_engine
 from tests.support import kept, postgres
 
-# Triggers and foreign keys are off while the tables are emptied, and every series starts anew.
-_EMPTY = """
-CREATE OR REPLACE FUNCTION klubba_test_empty() RETURNS void LANGUAGE plpgsql AS $$
-DECLARE found record;
-BEGIN
-  SET LOCAL session_replication_role = replica;
-  FOR found IN SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace
-               AND relkind = 'r' AND pg_relation_size(oid) > 0 LOOP
-    EXECUTE format('DELETE FROM %I', found.relname);
-  END LOOP;
-  FOR found IN SELECT sequencename FROM pg_sequences
-               WHERE schemaname = 'public' AND last_value IS NOT NULL LOOP
-    PERFORM setval(found.sequencename::regclass, 1, false);
-  END LOOP;
-END $$
-"""
+# Nothing else vacuums, and a table that a thousand tests have emptied is slow to search.
+_SWOLLEN = text(
+    "SELECT relname FROM pg_class WHERE relnamespace = 'public'::regnamespace "
+    "AND relkind = 'r' AND pg_relation_size(oid) > 32768"
+)
+_VACUUM_EVERY = 10
+_cleanings = count(1)
 
 
 @dataclass(frozen=True)
@@ -51,8 +43,11 @@ class TestDatabase:
             shutil.copyfile(path.with_suffix(".empty"), path)
         else:
             assert self.cleaner is not None
-            with self.cleaner.begin() as connection:
+            with self.cleaner.connect() as connection:
                 connection.execute(text("SELECT klubba_test_empty()"))
+                if next(_cleanings) % _VACUUM_EVERY == 0:
+                    for table in connection.scalars(_SWOLLEN).all():
+                        connection.execute(text(f"VACUUM (SKIP_LOCKED) {table}"))
         kept.forget()
 
 
@@ -75,9 +70,26 @@ def prepare_postgresql() -> TestDatabase:
     engine = make_engine(address)
     schema.metadata(CAPABILITIES).create_all(engine)
     with engine.begin() as connection:
-        connection.execute(text(_EMPTY))
+        connection.execute(text(_emptying(connection)))
     engine.dispose()
-    return TestDatabase("postgresql", address, create_engine(address, pool_size=1))
+    cleaner = create_engine(address, pool_size=1, isolation_level="AUTOCOMMIT")
+    return TestDatabase("postgresql", address, cleaner)
+
+
+def _emptying(connection: Connection) -> str:
+    """Return a function that empties every table, past triggers and keys, and restarts the series.
+
+    Each is named in it, so that a connection plans the statements once.
+    """
+    there = inspect(connection)
+    steps = [
+        *(f"DELETE FROM {table};" for table in there.get_table_names()),
+        *(f"PERFORM setval('{series}', 1, false);" for series in there.get_sequence_names()),
+    ]
+    return (
+        "CREATE FUNCTION klubba_test_empty() RETURNS void LANGUAGE plpgsql AS $$ BEGIN "
+        f"SET LOCAL session_replication_role = replica; {' '.join(steps)} END $$"
+    )
 
 
 def create_postgresql(name: str, options: str = "") -> str:

@@ -13,6 +13,8 @@ from pathlib import Path
 
 RUN_DIRECTORY = "KLUBBA_TEST_RUN"
 MISSING = "PostgreSQL's programs (initdb, pg_ctl) were not found on this machine"
+_MEMORY = Path("/dev/shm")  # files that lie there are never waited for
+_ROOM = 8 * 2**30
 
 
 def program(name: str) -> str | None:
@@ -32,11 +34,20 @@ def available() -> bool:
 def make_run_directory() -> None:
     """Make the directory that all worker processes of this run share (called by the first)."""
     if RUN_DIRECTORY not in os.environ:
+        if "TMPDIR" not in os.environ and _suits(_MEMORY):
+            tempfile.tempdir = os.environ["TMPDIR"] = str(_MEMORY)
         folder = Path(tempfile.mkdtemp(prefix="klubba-tests-"))
         folder.chmod(0o755)
         os.environ[RUN_DIRECTORY] = str(folder)
         os.environ["KLUBBA_HOME"] = str(folder / "home")  # never the data of this checkout
         (folder / "owner").write_text(str(os.getpid()))
+
+
+def _suits(folder: Path) -> bool:
+    """Say whether a folder has room for a whole run, and lets tests run programs from it."""
+    if not os.access(folder, os.W_OK):
+        return False
+    return shutil.disk_usage(folder).free > _ROOM and not os.statvfs(folder).f_flag & os.ST_NOEXEC
 
 
 def url(database: str) -> str:
