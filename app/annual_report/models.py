@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.annual_report import domain
@@ -171,7 +170,6 @@ class Discharge(Base):
     extract: Mapped[FileVersion | None] = relationship()
 
 
-append_only(cast("Table", YearSending.__table__))
-_DOCUMENTS = cast("Table", YearDocument.__table__)
-stay_once_set(_DOCUMENTS, "adopted_on", "frozen_id", "chapters", "record_id", "paragraph_label")
-stay_once_set(_DOCUMENTS, "final_id", "signed_on")
+append_only(YearSending)
+stay_once_set(YearDocument, "adopted_on", "frozen_id", "chapters", "record_id", "paragraph_label")
+stay_once_set(YearDocument, "final_id", "signed_on")

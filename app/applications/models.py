@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import Any, cast
+from typing import Any
 
 from sqlalchemy import (
     BigInteger,
@@ -11,7 +11,6 @@ from sqlalchemy import (
     ForeignKey,
     ForeignKeyConstraint,
     Index,
-    Table,
     UniqueConstraint,
     text,
 )
@@ -336,7 +335,7 @@ class SavedView(Base):
     query: Mapped[str]  # the address's query string
 
 
-append_only(cast("Table", Submission.__table__))
+append_only(Submission)
 
 
 class SignUp(Base):
@@ -556,7 +555,7 @@ class Opinion(Base):
 
 # Rule PREP: what has been sent is locked; the database itself says no.
 stay_once_set(
-    cast("Table", Opinion.__table__),
+    Opinion,
     "sent_at",
     "preparation_id",
     "member_organisation_id",
@@ -752,10 +751,10 @@ class AgreementPayment(Base):
     ore: Mapped[int] = mapped_column(BigInteger)
 
 
-append_only(cast("Table", RecordedDecision.__table__))
+append_only(RecordedDecision)
 # Rule AGR: what has been signed is neither changed nor taken back.
 stay_once_set(
-    cast("Table", Agreement.__table__),
+    Agreement,
     "signed_on",
     "signed_by",
     "state",

@@ -34,7 +34,7 @@ def export(year: int, out: Path, incomplete: bool) -> None:  # noqa: FBT001 -- c
             exported = services.export(session, year=year, out=out, incomplete=incomplete)
     except DomainError as error:
         raise click.ClickException(sentence(error)) from error
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         services.note_export(session, actor=None, exported=exported)
     _print_exported(exported)
 

@@ -49,7 +49,7 @@ def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     """Return one task, late from the start, when the last verification found something."""
     if not actor.may(domain.MEND):
         return []
-    last = audit.last_findings(session)
+    last = audit.last_check(session)
     if last is None or not last.findings:
         return []
     number = len(last.findings)

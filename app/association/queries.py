@@ -7,19 +7,8 @@ from functools import cache
 from operator import itemgetter
 from typing import Any, NamedTuple, TypeVar
 
-from sqlalchemy import (
-    JSON,
-    ColumnElement,
-    Select,
-    and_,
-    case,
-    cast,
-    func,
-    literal,
-    null,
-    or_,
-    select,
-)
+import sqlalchemy as sa
+from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.accounts.domain import LoginFactor
@@ -318,11 +307,11 @@ def acted_in(session: Session, seat: Seat) -> bool:
 @prepared
 def _settings() -> Statement:
     """Return the settings, and after them the bodies' own patterns: one question for both."""
-    none = (literal(0).label(name) for name in ("id", "body_id", "from_year"))
+    none = (sa.literal(0).label(name) for name in ("id", "body_id", "from_year"))
     stored = select(Setting.name, Setting.value, *none)
     patterns = select(
         ParagraphPattern.pattern,
-        cast(null(), JSON),
+        sa.cast(sa.null(), sa.JSON),
         ParagraphPattern.id,
         ParagraphPattern.body_id,
         ParagraphPattern.from_year,

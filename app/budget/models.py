@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.models import MemberOrganisation
@@ -263,5 +263,5 @@ class MemberView(Base):
         return Answer(self.stance, self.text, self.answered_by, self.answered_on)
 
 
-append_only(cast("Table", ContributionEntry.__table__), mutable=("struck_on",))
-stay_once_set(cast("Table", Budget.__table__), "adopted_by_id", "state", "reference", "decided_on")
+append_only(ContributionEntry, mutable=("struck_on",))
+stay_once_set(Budget, "adopted_by_id", "state", "reference", "decided_on")

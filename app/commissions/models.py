@@ -1,9 +1,8 @@
 """Rows about commissions."""
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import CheckConstraint, ForeignKey, Table
+from sqlalchemy import CheckConstraint, ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.accounts.models import Person
@@ -42,6 +41,6 @@ class Commission(Base):
 
 
 stay_once_set(
-    cast("Table", Commission.__table__),
+    Commission,
     *("reported_on", "report", "reported_by", "what", "to_words", "due_on", "paragraph_id"),
 )

@@ -1,9 +1,8 @@
 """Rows about rättelser: signed notes on §§ of attested minutes, which themselves never change."""
 
 from datetime import datetime
-from typing import cast
 
-from sqlalchemy import CheckConstraint, ForeignKey, Table, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
@@ -51,10 +50,9 @@ class Correction(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
-_TABLE = cast("Table", Correction.__table__)
-append_only(_TABLE)
+append_only(Correction)
 refuse_unless(
-    _TABLE,
+    Correction,
     "of_attested_minutes",
     """EXISTS (
     SELECT 1 FROM minutes_version AS v JOIN paragraph AS p ON p.meeting_id = v.meeting_id

@@ -1,9 +1,8 @@
 """Rows about decisions outside meetings, and the § that notified each."""
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint
+from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
@@ -59,4 +58,4 @@ class DelegatedDecision(Base):
         return label(self.kind, self.number, self.year)
 
 
-append_only(cast("Table", DelegatedDecision.__table__), mutable=("notified_in", "notified_on"))
+append_only(DelegatedDecision, mutable=("notified_in", "notified_on"))

@@ -97,7 +97,7 @@ def _scanned(number: int) -> bytes:
 
 
 def _make() -> None:
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         meeting = session.scalars(select(Meeting)).one()
         packets.ask(session, actor=None, meeting=meeting)
     make_next()

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, Table, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.disclosure.domain import Kind, Verdict
@@ -102,14 +102,13 @@ class PublishedParagraph(Base):
 
 
 _TAKEN_AWAY = ("unpublished_at", "unpublished_by", "unpublish_reason")
-_PUBLISHED = cast("Table", PublishedVersion.__table__)
-append_only(cast("Table", Masking.__table__))
-append_only(_PUBLISHED, mutable=_TAKEN_AWAY)
-stay_once_set(_PUBLISHED, *_TAKEN_AWAY)
-append_only(cast("Table", PublishedParagraph.__table__))
+append_only(Masking)
+append_only(PublishedVersion, mutable=_TAKEN_AWAY)
+stay_once_set(PublishedVersion, *_TAKEN_AWAY)
+append_only(PublishedParagraph)
 # Rule O5: only what everybody has signed and nobody has voided becomes public.
 refuse_unless(
-    _PUBLISHED,
+    PublishedVersion,
     "of_attested_minutes",
     """EXISTS (
     SELECT 1 FROM minutes_version AS v

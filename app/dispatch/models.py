@@ -1,9 +1,8 @@
 """Rows about whom a § is to be sent to, and every extract that was sent."""
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.dispatch.domain import Way
@@ -73,6 +72,6 @@ class DispatchRecipient(Base):
     dispatch: Mapped[Dispatch | None] = relationship()
 
 
-append_only(cast("Table", Dispatch.__table__), mutable=("outbox_message_id", "posted_on"))
-stay_once_set(cast("Table", Dispatch.__table__), "posted_on")
-append_only(cast("Table", DispatchRecipient.__table__), mutable=("dispatch_id", "not_needed"))
+append_only(Dispatch, mutable=("outbox_message_id", "posted_on"))
+stay_once_set(Dispatch, "posted_on")
+append_only(DispatchRecipient, mutable=("dispatch_id", "not_needed"))

@@ -1,9 +1,9 @@
 """Rows about files: a document is a chain of immutable versions."""
 
 from datetime import datetime
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, Table, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.kernel.append_only import append_only
@@ -46,7 +46,7 @@ class FileVersion(Base):
     document: Mapped[Document] = relationship()
 
 
-append_only(cast("Table", FileVersion.__table__))
+append_only(FileVersion)
 
 
 class Stationery(Base):

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
@@ -274,7 +274,7 @@ class Settlement(Base):
 
 
 stay_once_set(
-    cast("Table", PaymentRequest.__table__),
+    PaymentRequest,
     "approved_by_id",
     "checked_by_id",
     "payee",
@@ -282,11 +282,11 @@ stay_once_set(
     "reference",
 )
 append_only(
-    cast("Table", Payment.__table__),
+    Payment,
     mutable=("list_id", "paid_on", "struck_on", "doubted_by_id", "doubt"),
 )
-stay_once_set(cast("Table", Payment.__table__), "list_id")
-append_only(cast("Table", PaymentPart.__table__))
-append_only(cast("Table", PaymentList.__table__))
-append_only(cast("Table", LineChange.__table__), mutable=("struck_on",))
-append_only(cast("Table", RepaymentClaim.__table__), mutable=("struck_on",))
+stay_once_set(Payment, "list_id")
+append_only(PaymentPart)
+append_only(PaymentList)
+append_only(LineChange, mutable=("struck_on",))
+append_only(RepaymentClaim, mutable=("struck_on",))

@@ -1,9 +1,8 @@
 """Rows of figures and goals, in batches that never change, and the association's breakdowns."""
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, Table, UniqueConstraint
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, Index, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.figures.domain import Common, Gender, Listing, Measure
@@ -103,4 +102,4 @@ class Goal(Base):
 
 
 for _model in (FigureBatch, Figure, Goal):
-    append_only(cast("Table", _model.__table__))
+    append_only(_model)

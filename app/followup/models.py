@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, ForeignKeyConstraint, Table
+from sqlalchemy import BigInteger, CheckConstraint, ForeignKey, ForeignKeyConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.applications.domain import Direction
@@ -89,5 +89,5 @@ class InitiativeExtension(Base):
 
 
 # Rule TYPE: the direction is locked, and an initiative that began here is never removed.
-stay_once_set(cast("Table", Initiative.__table__), "direction", "application_id", unless="moved_in")
-append_only(cast("Table", InitiativeExtension.__table__))
+stay_once_set(Initiative, "direction", "application_id", unless="moved_in")
+append_only(InitiativeExtension)

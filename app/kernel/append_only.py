@@ -11,143 +11,106 @@ import re
 from collections.abc import Iterable, Mapping
 
 from sqlalchemy import DDL, Connection, Executable, MetaData, Table, create_mock_engine, event, text
-from sqlalchemy.schema import ExecutableDDLElement
 
+from app.kernel.db import Base, table_of
+
+DRIVERS = {"sqlite": "sqlite", "postgresql": "postgresql+psycopg"}
+_REFUSE = "EXECUTE FUNCTION klubba_refuse()"
 _FUNCTION = """
 CREATE OR REPLACE FUNCTION klubba_refuse() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN RAISE EXCEPTION 'append-only: %', TG_TABLE_NAME USING ERRCODE = 'restrict_violation'; END $$
 """
 
 
-def statements(dialect: str, table: str, frozen: Iterable[str]) -> list[str]:
-    """Return the DDL that refuses DELETE, and UPDATE of the ``frozen`` columns, on ``table``."""
-    columns = ", ".join(frozen)
-    acts = {"delete": "DELETE", "update": f"UPDATE OF {columns}"}
-    if dialect == "postgresql":
-        refuse = "EXECUTE FUNCTION klubba_refuse()"
-        rows = [
-            f"CREATE TRIGGER {table}_no_{name} BEFORE {act} ON {table} FOR EACH ROW {refuse}"
-            for name, act in acts.items()
-        ]
-        empty = f"CREATE TRIGGER {table}_no_truncate BEFORE TRUNCATE ON {table} {refuse}"
-        return [_FUNCTION, *rows, empty]
-    return [
-        f"CREATE TRIGGER {table}_no_{name} BEFORE {act} ON {table} "
-        f"BEGIN SELECT RAISE(ABORT, 'append-only: {table}'); END"
-        for name, act in acts.items()
-    ]
-
-
 GUARDS: dict[str, set[str]] = {"sqlite": set(), "postgresql": set()}
 """The names of the triggers that the models make, for each kind of database."""
 
 SEALED: dict[str, tuple[Table, tuple[str, ...]]] = {}
-"""The tables whose rows are sealed, with the columns that stand (``kernel.audit_chain``)."""
+"""The tables whose rows are sealed, with the columns that stand (``kernel.audit``)."""
 
 
-def append_only(table: Table, *, mutable: Iterable[str] = (), sealed: bool = True) -> None:
-    """Let created rows of ``table`` stand for ever, but for the ``mutable`` columns.
+def append_only(model: type[Base], *, mutable: Iterable[str] = (), sealed: bool = True) -> None:
+    """Let created rows of a model stand for ever, but for the ``mutable`` columns.
 
     What stands is also sealed, so that a change past the triggers is seen (ADR 30); the table has
     a growing ``id`` then. ``sealed`` is False for the seals themselves.
     """
-    open_columns = set(mutable)
+    table, open_columns = table_of(model), set(mutable)
     frozen = [column.name for column in table.columns if column.name not in open_columns]
     if sealed:
         SEALED[table.name] = (table, tuple(frozen))
-    for dialect in ("sqlite", "postgresql"):
-        for statement in statements(dialect, table.name, frozen):
-            escaped = statement.replace("%", "%%")
-            event.listen(table, "after_create", _on(dialect, escaped))
+    why = f"append-only: {table.name}"
+    for dialect in DRIVERS:
+        _refuse(table, dialect, "no_delete", "DELETE", why=why)
+        _refuse(table, dialect, "no_update", f"UPDATE OF {', '.join(frozen)}", why=why)
+    _create(table, "postgresql", f"{_head(table, 'no_truncate', 'TRUNCATE')} {_REFUSE}")
 
 
-def stay_once_set(table: Table, key: str, *others: str, unless: str = "") -> None:
+def stay_once_set(model: type[Base], key: str, *others: str, unless: str = "") -> None:
     """Let a row stand, with its ``key`` and the ``others``, from when the key is set (rule NUM).
 
     ``unless`` names a flag of rows that are free all the same; no standing row can be given it.
     """
-    for dialect in ("sqlite", "postgresql"):
-        for statement in stay_statements(dialect, table.name, (key, *others), unless):
-            event.listen(table, "after_create", _on(dialect, statement.replace("%", "%%")))
-
-
-def stay_statements(
-    dialect: str, table: str, columns: tuple[str, ...], unless: str = ""
-) -> list[str]:
-    """Return the DDL that refuses, where the first of ``columns`` is set, to change any of them."""
-    is_set = f"OLD.{columns[0]} IS NOT NULL"
+    table, columns, is_set = table_of(model), [key, *others], f"OLD.{key} IS NOT NULL"
     if unless:
-        is_set, columns = f"{is_set} AND NOT OLD.{unless}", (*columns, unless)
-    differs = "IS DISTINCT FROM" if dialect == "postgresql" else "IS NOT"
-    changed = " OR ".join(f"NEW.{name} {differs} OLD.{name}" for name in columns)
-    acts = {
-        "kept": (f"UPDATE OF {', '.join(columns)}", f"{is_set} AND ({changed})"),
-        "stays": ("DELETE", is_set),
-    }
-    if dialect == "postgresql":
-        return [_FUNCTION] + [
-            f"CREATE TRIGGER {table}_{columns[0]}_{name} BEFORE {act} ON {table} "
-            f"FOR EACH ROW WHEN ({condition}) EXECUTE FUNCTION klubba_refuse()"
-            for name, (act, condition) in acts.items()
-        ]
-    return [
-        f"CREATE TRIGGER {table}_{columns[0]}_{name} BEFORE {act} ON {table} WHEN {condition} "
-        f"BEGIN SELECT RAISE(ABORT, 'stays once set: {table}'); END"
-        for name, (act, condition) in acts.items()
-    ]
+        is_set, columns = f"{is_set} AND NOT OLD.{unless}", [*columns, unless]
+    update, why = f"UPDATE OF {', '.join(columns)}", f"stays once set: {table.name}"
+    for dialect, differs in (("sqlite", "IS NOT"), ("postgresql", "IS DISTINCT FROM")):
+        changed = " OR ".join(f"NEW.{name} {differs} OLD.{name}" for name in columns)
+        _refuse(table, dialect, f"{key}_kept", update, f"{is_set} AND ({changed})", why=why)
+        _refuse(table, dialect, f"{key}_stays", "DELETE", is_set, why=why)
 
 
-def refuse_unless(table: Table, name: str, condition: str, *, act: str = "INSERT") -> None:
-    """Let a row of ``table`` be added or changed only when a condition about NEW and OLD holds."""
-    for dialect in ("sqlite", "postgresql"):
-        for statement in guard_statements(dialect, table.name, name, condition, act):
-            event.listen(table, "after_create", _on(dialect, statement.replace("%", "%%")))
-
-
-def guard_statements(dialect: str, table: str, name: str, condition: str, act: str) -> list[str]:
-    """Return the DDL that refuses an ``act`` on ``table`` unless the condition holds."""
-    trigger = f"CREATE TRIGGER {table}_{name} BEFORE {act} ON {table}"
-    if dialect != "postgresql":
-        refusal = f"BEGIN SELECT RAISE(ABORT, 'refused: {table}_{name}'); END"
-        return [f"{trigger} WHEN NOT ({condition}) {refusal}"]
-    function = f"klubba_{table}_{name}()"
+def refuse_unless(model: type[Base], name: str, condition: str, *, act: str = "INSERT") -> None:
+    """Let a row be added or changed only when a condition about NEW and OLD holds."""
+    table = table_of(model)
+    _refuse(table, "sqlite", name, act, f"NOT ({condition})")
+    # A function of its own, since PostgreSQL takes no question about other rows after WHEN.
+    function = f"klubba_{table.name}_{name}()"
     body = f"""
 CREATE OR REPLACE FUNCTION {function} RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN IF NOT ({condition}) THEN RAISE EXCEPTION 'refused: %', TG_NAME
 USING ERRCODE = 'restrict_violation'; END IF; RETURN NEW; END $$
 """
-    return [body, f"{trigger} FOR EACH ROW EXECUTE FUNCTION {function}"]
+    trigger = f"{_head(table, name, act)} FOR EACH ROW EXECUTE FUNCTION {function}"
+    _create(table, "postgresql", body, trigger)
 
 
-def refuse_when(table: Table, name: str, act: str, conditions: Mapping[str, str]) -> None:
+def refuse_when(model: type[Base], name: str, act: str, conditions: Mapping[str, str]) -> None:
     """Refuse an ``act`` ("INSERT", "UPDATE OF last_day") on rows for which a condition holds.
 
     ``conditions`` is the same question in the words of each kind of database, about NEW and OLD.
     """
     for dialect, condition in conditions.items():
-        for statement in refusal_statements(dialect, table.name, name, act, condition):
-            event.listen(table, "after_create", _on(dialect, statement.replace("%", "%%")))
+        _refuse(table_of(model), dialect, name, act, condition)
 
 
-def refusal_statements(dialect: str, table: str, name: str, act: str, condition: str) -> list[str]:
-    """Return the DDL of :func:`refuse_when` for one kind of database."""
-    head = f"CREATE TRIGGER {table}_{name} BEFORE {act} ON {table}"
+def _refuse(
+    table: Table, dialect: str, name: str, act: str, condition: str = "", *, why: str = ""
+) -> None:
+    """Refuse an act on one kind of database, always or on a condition; SQLite is told ``why``."""
+    head = _head(table, name, act)
     if dialect == "postgresql":
-        return [
-            _FUNCTION,
-            f"{head} FOR EACH ROW WHEN ({condition}) EXECUTE FUNCTION klubba_refuse()",
-        ]
-    return [f"{head} WHEN {condition} BEGIN SELECT RAISE(ABORT, 'refused: {table}_{name}'); END"]
+        when = f" WHEN ({condition})" if condition else ""
+        _create(table, dialect, _FUNCTION, f"{head} FOR EACH ROW{when} {_REFUSE}")
+    else:
+        when = f" WHEN {condition}" if condition else ""
+        why = why or f"refused: {table.name}_{name}"
+        _create(table, dialect, f"{head}{when} BEGIN SELECT RAISE(ABORT, '{why}'); END")
 
 
-def _on(dialect: str, statement: str) -> ExecutableDDLElement:
-    """Return the statement as DDL for one kind of database, and note the trigger's name."""
-    GUARDS[dialect].update(re.findall(r"CREATE TRIGGER (\w+)", statement))
-    ddl = DDL(statement)  # type: ignore[no-untyped-call]
-    return ddl.execute_if(dialect=dialect)
+def _head(table: Table, name: str, act: str) -> str:
+    return f"CREATE TRIGGER {table.name}_{name} BEFORE {act} ON {table.name}"
 
 
-DRIVERS = {"sqlite": "sqlite", "postgresql": "postgresql+psycopg"}
+def _create(table: Table, dialect: str, *statements: str) -> None:
+    """Let statements follow the table on one kind of database, and note the triggers' names."""
+    for statement in statements:
+        GUARDS[dialect].update(re.findall(r"CREATE TRIGGER (\w+)", statement))
+        ddl = DDL(statement.replace("%", "%%"))  # type: ignore[no-untyped-call]
+        event.listen(table, "after_create", ddl.execute_if(dialect=dialect))
+
+
 _NAMED = re.compile(r"\s*(CREATE|DROP)(?: OR REPLACE)? (TRIGGER|FUNCTION) (\w+)")
 _FOUND = {
     "sqlite": "SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'",

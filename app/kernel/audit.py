@@ -9,11 +9,12 @@ import hashlib
 import json
 import logging
 import struct
-import time as time_time
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta
-from typing import Any, NamedTuple, cast
+from itertools import groupby
+from time import monotonic
+from typing import Any
 
 from sqlalchemy import JSON, Table, Text, func, select, text, type_coerce
 from sqlalchemy import cast as in_sql
@@ -71,7 +72,7 @@ class AuditSeal(Base):
     sha256: Mapped[str]
 
 
-append_only(cast("Table", AuditSeal.__table__), sealed=False)
+append_only(AuditSeal, sealed=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -210,11 +211,8 @@ def as_stored(asked: ColumnElement[Any], dialect: str) -> ColumnElement[Any]:
     """Ask for what lies there, so that no value that the program refuses stops the check."""
     if isinstance(asked.type, JSON):
         return in_sql(asked, Text)
-    if (
-        dialect == "sqlite"
-        or getattr(asked.type, "enums", None)
-        or isinstance(asked.type, LetterText)
-    ):
+    kind = asked.type
+    if dialect == "sqlite" or getattr(kind, "enums", None) or isinstance(kind, LetterText):
         return type_coerce(asked, Text)
     return asked
 
@@ -256,7 +254,7 @@ class AuditCheck(Base):
     seal_sha256: Mapped[str]
 
 
-append_only(cast("Table", AuditCheck.__table__))
+append_only(AuditCheck)
 
 
 @dataclass(frozen=True, slots=True)
@@ -271,13 +269,13 @@ class Report:
 
 def verify(session: Session) -> Report:
     """Verify the log and everything that capabilities subscribe; writes nothing."""
-    begun = time_time.monotonic()
+    begun = monotonic()
     found = [*verify_chain(session), *_verified_by_others(session)]
     return Report(
         looked=tuple(one.what for one in found),
         findings=tuple(finding for one in found for finding in one.findings),
         head=head(session),
-        milliseconds=round((time_time.monotonic() - begun) * 1000),
+        milliseconds=round((monotonic() - begun) * 1000),
     )
 
 
@@ -299,23 +297,19 @@ def verify_chain(session: Session) -> list[Verified]:
     """Recompute every seal and every sealed row."""
     chain = seals(session)
     links = Verified(f"{len(chain)} förseglingar", tuple(_broken_links(chain)))
-    by_table: dict[str, list[AuditSeal]] = {name: [] for name in SEALED}
-    for made in chain:
-        by_table.setdefault(made.covers, []).append(made)
-    sealed = {name: own for name, own in sorted(by_table.items()) if own}
+    sealed: dict[str, list[AuditSeal]] = {}
+    for made in sorted(chain, key=lambda made: made.covers):
+        sealed.setdefault(made.covers, []).append(made)
+    tables = counted(len(sealed), "1 tabell", "tabeller")
     count = sum(made.count for made in chain)
     findings = [
         found for name, own in sealed.items() for found in _verify_table(session, name, own)
     ]
     return [
         links,
-        Verified(f"{count} förseglade rader i {_tables(len(sealed))}", tuple(findings)),
+        Verified(f"{count} förseglade rader i {tables}", tuple(findings)),
         Verified(f"{unsealed(session)} rader som ännu inte är förseglade"),
     ]
-
-
-def _tables(number: int) -> str:
-    return counted(number, "1 tabell", "tabeller")
 
 
 def _broken_links(chain: Iterable[AuditSeal]) -> Iterator[Finding]:
@@ -345,8 +339,10 @@ def _verify_table(session: Session, name: str, chain: list[AuditSeal]) -> list[F
 def _changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -> Iterator[Finding]:
     """Name every row that is changed, taken away or put in among the sealed ones."""
     last = 0
-    for columns, part in _by_columns(chain):
-        sealed = {row: (digest, made) for made in part for row, digest in _hashes(made)}
+    # A table may have got or lost a column between two seals.
+    for columns, alike in groupby(chain, key=lambda made: made.columns):
+        part = list(alike)
+        sealed = {row: (digest, made) for made in part for row, digest in row_hashes(made).items()}
         present = hashed_rows(session, table, columns, after=last)
         last = max(last, *(made.last_id for made in part))
         for row_id, digest in present:
@@ -359,21 +355,6 @@ def _changed_rows(session: Session, table: Table, chain: list[AuditSeal]) -> Ite
                 yield _finding(table, row_id, f"är ändrad sedan den förseglades {_day(wanted[1])}.")
         for row_id, (_, made) in sealed.items():
             yield _finding(table, row_id, f"är borttagen sedan den förseglades {_day(made)}.")
-
-
-def _by_columns(chain: list[AuditSeal]) -> Iterator[tuple[list[str], list[AuditSeal]]]:
-    """Part the seals of a table where it got or lost a column between two of them."""
-    part: list[AuditSeal] = []
-    for made in chain:
-        if part and part[-1].columns != made.columns:
-            yield part[-1].columns, part
-            part = []
-        part.append(made)
-    yield part[-1].columns, part
-
-
-def _hashes(made: AuditSeal) -> Iterable[tuple[int, bytes]]:
-    return row_hashes(made).items()
 
 
 def _finding(table: Table, row_id: int, what: str) -> Finding:
@@ -399,19 +380,6 @@ def keep(session: Session, report: Report) -> AuditCheck:
     return made
 
 
-class LastFindings(NamedTuple):
-    """When the newest verification was made, and what it found."""
-
-    checked_at: datetime
-    findings: list[list[str]]
-
-
-def last_findings(session: Session) -> LastFindings | None:
-    """Return what the newest kept verification found, for the tasks of the office."""
-    newest = select(AuditCheck.checked_at, AuditCheck.findings).order_by(AuditCheck.id.desc())
-    return db.read_one(session, LastFindings, newest)
-
-
 def last_check(session: Session) -> AuditCheck | None:
     """Return the newest kept verification, or None before the first."""
     return session.scalar(select(AuditCheck).order_by(AuditCheck.id.desc()).limit(1))
@@ -425,12 +393,12 @@ def check_at_night() -> None:
         report = verify(reading)
     for finding in report.findings:
         log.error("Kontrollen av loggen: %s: %s", finding.place, finding.sentence)
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         keep(session, report)
 
 
 def _due(last: AuditCheck | None) -> bool:
     if last is None:
         return True
-    now = clock.now().astimezone(clock.STOCKHOLM)
+    now = clock.local()
     return clock.day_of(last.checked_at) < now.date() and now.hour >= NIGHT

@@ -15,6 +15,7 @@ from werkzeug.exceptions import Unauthorized
 
 from app.environment import origin
 from app.kernel.actor import Actor, Permission, anyone, permission, signed_in
+from app.kernel.db import SAFE_METHODS
 from app.kernel.settings import settings
 
 
@@ -62,7 +63,6 @@ PUBLIC = permission("public", anyone)
 SIGNED_IN = permission("signed_in", signed_in)
 
 csrf = CSRFProtect()
-_SAFE = {"GET", "HEAD", "OPTIONS"}
 
 
 class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login is not typed
@@ -167,7 +167,7 @@ def _gate() -> Response | tuple[str, int] | None:
     actor = current_actor()
     if not needed.allows(actor, None):
         return _not_allowed(actor)
-    if request.method not in _SAFE and not getattr(view, "from_outside", False):
+    if request.method not in SAFE_METHODS and not getattr(view, "from_outside", False):
         csrf.protect()
         if request.is_secure and sender() in {Sender.OTHERS, Sender.INSECURE}:
             raise CSRFError("The form was sent from another site.")

@@ -18,18 +18,8 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
-from sqlalchemy import (
-    JSON,
-    Connection,
-    Engine,
-    Table,
-    Text,
-    cast,
-    create_engine,
-    inspect,
-    select,
-    text,
-)
+import sqlalchemy as sa
+from sqlalchemy import Connection, Engine, Table, inspect, select
 
 from app.config import COMMAND, data_home
 from app.kernel import backup_database, backup_moving, clock, schema, storage
@@ -46,11 +36,6 @@ _LENGTH = 64  # of a SHA-256 in hex
 def stored(folder: Path) -> list[Path]:
     """Return the files of a storage, without what is just being written."""
     return sorted(path for path in folder.glob("??/*") if len(path.name) == _LENGTH)
-
-
-def place(folder: Path, sha256: str) -> Path:
-    """Return where a storage keeps a file."""
-    return folder / sha256[:2] / sha256
 
 
 def named(connection: Connection) -> dict[str, str]:
@@ -76,8 +61,8 @@ def named(connection: Connection) -> dict[str, str]:
 def _names(connection: Connection, table: Table, name: str) -> Iterator[tuple[str, str]]:
     """Give the files in a column, which holds a SHA-256 or a list of {"sha256", "filename"}."""
     column = table.c[name]
-    if isinstance(column.type, JSON):
-        written = cast(column, Text)
+    if isinstance(column.type, sa.JSON):
+        written = sa.cast(column, sa.Text)
         for (value,) in connection.execute(select(written).where(written != "[]").distinct()):
             for file in json.loads(value) or ():
                 yield file["sha256"], file.get("filename", "")
@@ -95,13 +80,13 @@ def copy(source: Path, target: Path, names: list[str]) -> Iterator[tuple[str, bo
     What is there and whole already is left, so that a copying that was cut off can go on.
     """
     for name in names:
-        kept = place(target, name)
+        kept = storage.place(target, name)
         if not (kept.exists() and storage.is_whole(kept)):
             storage.make_directory(kept.parent)
-            with place(source, name).open("rb") as file:
+            with storage.place(source, name).open("rb") as file:
                 storage.write_file(kept, file)
         yield name, storage.is_whole(kept)
-    for folder in {place(target, name).parent for name in names}:
+    for folder in {storage.place(target, name).parent for name in names}:
         storage.flush_names(folder)
 
 
@@ -119,12 +104,7 @@ def number(connection: Connection) -> str:
     """Return the number of the migration that a database has come to, "" when it has none."""
     if not inspect(connection).has_table("alembic_version"):
         return ""
-    return connection.scalar(text("SELECT version_num FROM alembic_version")) or ""
-
-
-def is_newest(connection: Connection) -> bool:
-    """Say whether a database has the schema of this version of the program."""
-    return number(connection) == _numbers()[0]
+    return connection.scalar(sa.text("SELECT version_num FROM alembic_version")) or ""
 
 
 def refuse_newer(version: str) -> None:
@@ -276,8 +256,8 @@ def _beside(storage_dir: Path) -> list[tuple[str, Path]]:
 
 def _missing(storage_dir: Path, files: list[tuple[str, str]]) -> str:
     told = [f"  {called or 'PDF-kopia'} ({sha256})" for sha256, called in files[:_NAMED]]
-    if more := len(files) - _NAMED:
-        told += [f"  och {more} till"] if more > 0 else []
+    if (more := len(files) - _NAMED) > 0:
+        told.append(f"  och {more} till")
     return "\n".join(
         [
             f"{len(files)} filer som databasen nämner finns inte i {storage_dir}:",
@@ -327,7 +307,7 @@ def faults(source: Path, manifest: Manifest) -> list[str]:
     if not database.is_file() or _digest(database) != manifest.sha256:
         found.append("Databasen i säkerhetskopian är skadad.")
     for name in manifest.files:
-        path = place(source / FILES, name)
+        path = storage.place(source / FILES, name)
         if not path.is_file():
             found.append(f"Filen {name} saknas i säkerhetskopian.")
         elif name not in manifest.damaged and _digest(path) != name:
@@ -382,7 +362,7 @@ def _restore_database(engine: Engine, copy: Path, manifest: Manifest) -> None:
             old.dispose()
         return
     backup_database.restore(engine, copy)
-    plain = create_engine(engine.url)
+    plain = sa.create_engine(engine.url)
     with plain.connect() as connection:
         found, version = backup_database.rows(connection), number(connection)
     plain.dispose()
@@ -402,7 +382,7 @@ def copy_all(source: Engine, target: Engine) -> dict[str, backup_moving.Print]:
     backup_database.refuse_without_data(source)
     backup_database.refuse_unless_empty(target)
     with source.connect() as connection:
-        if not is_newest(connection):
+        if number(connection) != schema.wanted():
             raise BackupRefused(f"Uppgradera först databasen: {COMMAND} db upgrade.")
     try:
         backup_database.clear(target)

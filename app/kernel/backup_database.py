@@ -9,27 +9,18 @@ import tempfile
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from pathlib import Path
-from typing import IO
+from typing import IO, Any, cast
 
-from sqlalchemy import (
-    Connection,
-    Engine,
-    MetaData,
-    Table,
-    create_engine,
-    exists,
-    func,
-    inspect,
-    select,
-    text,
-)
+import click
+import sqlalchemy as sa
+from sqlalchemy import Connection, Engine, inspect, select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.kernel import causes, storage
 from app.kernel.db import sqlite_file
 
 
-class BackupRefused(Exception):  # noqa: N818 -- an answer: a sentence for the one who asked
+class BackupRefused(click.ClickException):
     """The backup or the restoring is not done; the text says in Swedish why."""
 
 
@@ -48,8 +39,7 @@ def refusing(what: str, *places: Path) -> Iterator[None]:
         if found := storage.trouble(error, *places):
             raise BackupRefused(f"{what}{where}. {found.sentence} {found.advice}") from error
         cause = causes.of_database(error) if isinstance(error, DBAPIError) else None
-        said = str(getattr(error, "orig", None) or error).strip().partition("\n")[0]
-        told = f"{cause.reason} {cause.advice} ({said})" if cause else said
+        told = causes.in_a_line(cause, error) if cause else causes.first_line(error)
         raise BackupRefused(f"{what}{where}. {told}") from error
 
 
@@ -93,23 +83,17 @@ def restore_postgresql(engine: Engine, source: Path) -> None:
             into, env=environment, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, stderr=said
         ) as writing,
     ):
+        output, target = cast("IO[bytes]", reading.stdout), cast("IO[bytes]", writing.stdin)
         with suppress(BrokenPipeError):  # psql ends at the first fault, and says which
-            pass_on(_stream(reading.stdout), _stream(writing.stdin), known)
-        if reading.stdout:
-            reading.stdout.close()
+            pass_on(output, target, known)
+        output.close()
         if reading.wait():
             writing.kill()  # at the end of its input it would keep the half that came
         with suppress(BrokenPipeError):
-            _stream(writing.stdin).close()
+            target.close()
         if writing.wait() or reading.returncode:
             said.seek(0)
             raise BackupRefused(f"pg_restore misslyckades: {said.read().decode().strip()}")
-
-
-def _stream(stream: IO[bytes] | None) -> IO[bytes]:
-    if stream is None:
-        raise RuntimeError("the program was started without a pipe")
-    return stream
 
 
 def pass_on(script: IO[bytes], target: IO[bytes], known: set[bytes]) -> None:
@@ -126,17 +110,13 @@ def pass_on(script: IO[bytes], target: IO[bytes], known: set[bytes]) -> None:
 def _reader(source: Path, version: int) -> Path:
     """Return the oldest pg_restore that can read a dump, which a newer program may have made."""
     for program in programs("pg_restore", version):
-        if _can_read(program, source):
+        done = subprocess.run([program, "--list", source], check=False, capture_output=True)  # noqa: S603 -- a fixed command
+        if done.returncode == 0:
             return program
     raise BackupRefused(
         "Säkerhetskopian är gjord med nyare klientprogram till PostgreSQL än de som finns här. "
         "Installera dem i samma version eller senare."
     )
-
-
-def _can_read(program: Path, source: Path) -> bool:
-    done = subprocess.run([program, "--list", source], check=False, capture_output=True)  # noqa: S603 -- a fixed command
-    return done.returncode == 0
 
 
 def major(connection: Connection) -> int:
@@ -209,7 +189,10 @@ def refuse_without_data(engine: Engine) -> None:
 def snapshot(engine: Engine, folder: Path) -> Iterator[tuple[Connection, str]]:
     """Copy the database into a directory; give a connection to that very moment, and its name."""
     if engine.dialect.name == "sqlite":
-        with _sqlite_copy(engine, folder / SQLITE) as connection:
+        with engine.connect() as connection:  # read at one moment, while others go on writing
+            driver: Any = connection.connection.dbapi_connection
+            driver.execute("VACUUM INTO ?", (str(folder / SQLITE),))
+        with opened_copy(folder / SQLITE) as connection:
             yield connection, SQLITE
     else:
         reading = engine.connect().execution_options(isolation_level="REPEATABLE READ")
@@ -219,21 +202,9 @@ def snapshot(engine: Engine, folder: Path) -> Iterator[tuple[Connection, str]]:
 
 
 @contextmanager
-def _sqlite_copy(engine: Engine, target: Path) -> Iterator[Connection]:
-    """One statement reads the whole database at one moment; others go on writing meanwhile."""
-    with engine.connect() as connection:
-        driver = connection.connection.dbapi_connection
-        if driver is None:
-            raise RuntimeError("the connection is closed")
-        driver.execute("VACUUM INTO ?", (str(target),))
-    with opened_copy(target) as connection:
-        yield connection
-
-
-@contextmanager
 def opened_copy(file: Path) -> Iterator[Connection]:
     """Read a SQLite file without the program's own PRAGMAs: no journal comes beside it."""
-    copied = create_engine(f"sqlite:///file:{file}?mode=ro&immutable=1&uri=true")
+    copied = sa.create_engine(f"sqlite:///file:{file}?mode=ro&immutable=1&uri=true")
     try:
         with copied.connect() as connection:
             yield connection
@@ -244,7 +215,8 @@ def opened_copy(file: Path) -> Iterator[Connection]:
 def rows(connection: Connection) -> dict[str, int]:
     """Return the number of rows of every table, whatever the program knows of it."""
     return {
-        name: connection.scalar(select(func.count()).select_from(Table(name, MetaData()))) or 0
+        name: connection.scalar(select(sa.func.count()).select_from(sa.Table(name, sa.MetaData())))
+        or 0
         for name in sorted(inspect(connection).get_table_names())
     }
 
@@ -269,7 +241,7 @@ def refuse_unless_empty(engine: Engine) -> None:
 
 
 def _has_rows(connection: Connection, name: str) -> bool:
-    return bool(connection.scalar(select(exists().select_from(Table(name, MetaData())))))
+    return bool(connection.scalar(select(sa.exists().select_from(sa.Table(name, sa.MetaData())))))
 
 
 def clear(engine: Engine) -> None:

@@ -1,6 +1,6 @@
 """Why nothing can be read or saved just now: true, and in words for whoever reads them.
 
-What a disk refuses with is told apart in ``disk``; here come the database and how it is said.
+What a disk refuses with is told apart in ``storage``; here come the database and how it is said.
 """
 
 import re
@@ -8,11 +8,10 @@ import sqlite3
 from dataclasses import dataclass
 from pathlib import Path
 
-from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DBAPIError, InterfaceError, OperationalError
 
 from app.config import COMMAND, Settings
-from app.kernel import storage
+from app.kernel import db, storage
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,12 +78,13 @@ def told(error: BaseException, given: Settings | None) -> str | None:
 
 
 def in_a_line(cause: Cause, error: BaseException) -> str:
-    """Write a cause for the log, with the first line of what the system said.
+    """Write a cause for the log, with what the system said."""
+    return f"{cause.reason} {cause.advice} ({first_line(error)})"
 
-    The statement of a database, which follows it, may hold what people have written.
-    """
-    said = str(getattr(error, "orig", None) or error).strip().partition("\n")[0]
-    return f"{cause.reason} {cause.advice} ({said})"
+
+def first_line(error: BaseException) -> str:
+    """Return what the system said; the statement after it may hold what people have written."""
+    return str(getattr(error, "orig", None) or error).strip().partition("\n")[0]
 
 
 def cause_of(error: BaseException, given: Settings | None) -> Cause | None:
@@ -123,9 +123,5 @@ def _is_our_own(error: BaseException, found: storage.Trouble) -> bool:
 
 def _places(given: Settings | None) -> list[Path]:
     """Return where SQLite writes: the file itself, and the journals beside it."""
-    if given is None:
-        return []
-    url = make_url(given.database_url)
-    if url.get_backend_name() != "sqlite" or not url.database:
-        return []
-    return [Path(url.database).parent, Path(url.database)]
+    file = db.sqlite_file(given.database_url) if given else None
+    return [file.parent, file] if file else []

@@ -12,32 +12,20 @@ from pathlib import Path
 import click
 from flask import Flask, current_app
 from flask.cli import AppGroup, with_appcontext
-from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DatabaseError
 from sqlalchemy.orm import Session
 
 from app.config import Settings, SettingsError, data_home, make_private
-from app.kernel import (
-    audit,
-    backup,
-    causes,
-    clock,
-    conditions,
-    db,
-    health,
-    lemmas,
-    mail,
-    schema,
-    signs,
-    ui,
-    worker,
-)
+from app.kernel import audit, backup, causes, clock, conditions, db, health, schema, signs, worker
 from app.kernel.audit import Finding, Report
 from app.kernel.backup import Manifest
-from app.kernel.backup_database import BackupRefused, refusing
+from app.kernel.backup_database import refusing
 from app.kernel.health import Condition, State
 from app.kernel.json_files import ImportRefused
+from app.kernel.lemmas import prepare as read_dictionary
+from app.kernel.mail import condition as mail
 from app.kernel.settings import settings
+from app.kernel.ui import moment
 from app.kernel.words import moment_words
 
 db_commands = AppGroup("db", help="The database and its migrations.")
@@ -48,9 +36,8 @@ db_commands = AppGroup("db", help="The database and its migrations.")
 def upgrade(revision: str) -> None:
     """Migrate the database to REVISION (the newest when left out)."""
     url = settings().database_url
-    file = make_url(url).database
-    if url.startswith("sqlite") and file:
-        make_private(Path(file).parent)
+    if file := db.sqlite_file(url):
+        make_private(file.parent)
     fault = schema.look(db.engine())
     if fault and fault.advice == causes.UPGRADE:
         _migrate(revision)
@@ -67,10 +54,8 @@ def _migrate(revision: str) -> None:
     except CommandError as error:
         raise click.ClickException(str(error)) from None
     except DatabaseError as error:
-        reason = str(error.orig).strip().partition("\n")[0]
-        raise click.ClickException(
-            f"Databasen gick inte att uppgradera och är som den var: {reason}"
-        ) from error
+        words = "Databasen gick inte att uppgradera och är som den var"
+        raise click.ClickException(f"{words}: {causes.first_line(error)}") from error
 
 
 @click.command("worker")
@@ -80,7 +65,7 @@ def run_worker(pause: float) -> None:
     schema.refuse_faulty(settings().database_url)
     app = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 -- Flask's documented way
     threading.Thread(target=signs.keep_looking, args=(app,), daemon=True).start()
-    lemmas.prepare()  # or it is read while the database is locked
+    read_dictionary()  # or it is read while the database is locked
     worker.run(app, settings(), pause=pause)
 
 
@@ -122,7 +107,7 @@ def _as_text(report: Report, findings: tuple[Finding, ...]) -> str:
 def _as_json(report: Report, findings: tuple[Finding, ...]) -> str:
     said = {
         "looked": list(report.looked),
-        "findings": [{"place": one.place, "sentence": one.sentence} for one in findings],
+        "findings": [asdict(one) for one in findings],
         "head": report.head.sha256 if report.head else None,
         "milliseconds": report.milliseconds,
     }
@@ -139,14 +124,13 @@ def show_head() -> None:
 def _head_words(head: audit.Head | None) -> str:
     if head is None:
         return "Ingen försegling finns ännu."
-    moment = moment_words(head.sealed_at)
-    return f"Försegling {head.number}, {moment}: {head.sha256}"
+    return f"Försegling {head.number}, {moment_words(head.sealed_at)}: {head.sha256}"
 
 
 @trust.command("seal")
 def seal_now() -> None:
     """Seal everything written so far, without waiting for the worker."""
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         count = audit.seal(session)
     click.echo(f"{count} rader förseglade.")
 
@@ -159,7 +143,7 @@ def take(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- c
 
     Without TARGET, it is named after the moment and lies in backup/ among the data.
     """
-    target = target or _named_now()
+    target = target or data_home() / "backup" / f"klubba-{clock.local():%Y%m%d-%H%M%S}"
     files = settings().storage_dir
     if left_out := _left_out(settings()):
         click.echo(
@@ -167,11 +151,8 @@ def take(target: Path | None, allow_missing: bool) -> None:  # noqa: FBT001 -- c
             f"{db.engine().url!r} och filerna i {files}.",
             err=True,
         )
-    try:
-        with refusing(f"Säkerhetskopian i {target} blev inte av", _existing(target)):
-            made = backup.back_up(db.engine(), files, target, allow_missing=allow_missing)
-    except BackupRefused as error:
-        raise click.ClickException(str(error)) from None
+    with refusing(f"Säkerhetskopian i {target} blev inte av", _existing(target)):
+        made = backup.back_up(db.engine(), files, target, allow_missing=allow_missing)
     click.echo(f"Säkerhetskopian ligger i {target}: {_contents(made)}.")
     for name in made.missing:
         click.echo(f"Filen {name} finns inte och följde inte med.", err=True)
@@ -197,11 +178,6 @@ def _existing(path: Path) -> Path:
     return next(one for one in path.absolute().parents if os.path.exists(one))  # noqa: PTH110
 
 
-def _named_now() -> Path:
-    moment = clock.now().astimezone(clock.STOCKHOLM)
-    return data_home() / "backup" / f"klubba-{moment:%Y%m%d-%H%M%S}"
-
-
 def _contents(made: Manifest) -> str:
     return (
         f"{sum(made.rows.values())} rader i {len(made.rows)} tabeller och {len(made.files)} filer, "
@@ -217,12 +193,9 @@ def put_back(source: Path, verify: bool) -> None:  # noqa: FBT001 -- click gives
 
     A backup of an older version is upgraded; one of SQLite can be put back in PostgreSQL.
     """
-    try:
-        with refusing("Det gick inte att återställa", _existing(settings().storage_dir)):
-            made = backup.restore(db.engine(), settings().storage_dir, source)
-    except BackupRefused as error:
-        raise click.ClickException(str(error)) from None
-    taken = ui.moment(datetime.fromisoformat(made.taken_at))
+    with refusing("Det gick inte att återställa", _existing(settings().storage_dir)):
+        made = backup.restore(db.engine(), settings().storage_dir, source)
+    taken = moment(datetime.fromisoformat(made.taken_at))
     click.echo(f"Återställt från kopian som togs {taken}: {_contents(made)}.")
     if verify:
         with db.new_session(read_only=True) as session:
@@ -251,8 +224,6 @@ def copy(url: str) -> None:
             head = audit.head(session)
         with Session(target.execution_options(readonly=True)) as session:
             _verify(session, head.sha256 if head else "")
-    except BackupRefused as error:
-        raise click.ClickException(str(error)) from None
     finally:
         target.dispose()
     click.echo("Sätt DATABASE_URL till den nya databasen och starta webben och worker igen.")
@@ -302,7 +273,7 @@ _MOST_SHOWN = 20
 def importing() -> Iterator[Session]:
     """Commit what the block reads in from a file, or print what is wrong with the file."""
     try:
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             yield session
     except ImportRefused as refused:
         for problem in refused.problems[:_MOST_SHOWN]:
@@ -322,7 +293,7 @@ def init_app(app: Flask) -> None:
         conditions.time,
         signs.worker,
         schema.condition,
-        mail.condition,
+        mail,
         backup.last_backup,
     ):
         health.conditions.subscribe(condition)

@@ -18,7 +18,6 @@ from urllib.parse import urlsplit
 from urllib.request import HTTPRedirectHandler, ProxyHandler, build_opener
 
 from sqlalchemy import column, func, select, table
-from sqlalchemy.engine import make_url
 from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
@@ -33,7 +32,7 @@ DATABASE = "Databas"
 @health.part(DATABASE)
 def database() -> Iterator[Condition]:
     """Say whether the database answers."""
-    if missing := _missing_file():
+    if missing := db.missing_file(settings().database_url):
         advice = f"Rätta DATABASE_URL. Är det en ny installation? {causes.UPGRADE}"
         yield Condition(DATABASE, State.STOPPED, f"Filen {missing} finns inte.", advice)
         return
@@ -42,8 +41,8 @@ def database() -> Iterator[Condition]:
             dialect = session.connection().dialect
     except SQLAlchemyError as error:
         cause = causes.cause_of(error, settings()) or causes.AWAY
-        said = str(getattr(error, "orig", error)).strip().partition("\n")[0]
-        yield Condition(DATABASE, State.STOPPED, f"{cause.reason} ({said})", cause.advice)
+        sentence = f"{cause.reason} ({causes.first_line(error)})"
+        yield Condition(DATABASE, State.STOPPED, sentence, cause.advice)
         return
     number = ".".join(str(n) for n in dialect.server_version_info or ())
     name = {"postgresql": "PostgreSQL", "sqlite": "SQLite"}[dialect.name]
@@ -53,19 +52,10 @@ def database() -> Iterator[Condition]:
 @contextmanager
 def reading() -> Iterator[Session]:
     """Give a session that reads; raises SQLAlchemyError when there is no database."""
-    if missing := _missing_file():
+    if missing := db.missing_file(settings().database_url):
         raise SQLAlchemyError(f"{missing} does not exist")
     with db.new_session(read_only=True) as session:
         yield session
-
-
-def _missing_file() -> Path | None:
-    """Return SQLite's file when it is not there: merely connecting would make an empty one."""
-    url = make_url(settings().database_url)
-    if url.get_backend_name() != "sqlite":
-        return None
-    path = Path(str(url.database))
-    return None if path.exists() else path
 
 
 FILES, DISK = "Filer", "Disk"
@@ -89,12 +79,11 @@ def files() -> Iterator[Condition]:
     named = {row.sha256: row.filename for row in rows}
     missing = [filename for sha256, filename in named.items() if sha256 not in kept]
     if missing:
+        some = ", ".join(missing[:_NAMED])
         more = f" och {len(missing) - _NAMED} till" if len(missing) > _NAMED else ""
         sentence = f"{len(missing)} av {len(named)} filer saknas i {folder}: "
         advice = "Är mappen fel? Rätta KLUBBA_FILES. Annars: hämta filerna ur säkerhetskopian."
-        yield Condition(
-            FILES, State.STOPPED, f"{sentence}{', '.join(missing[:_NAMED])}{more}.", advice
-        )
+        yield Condition(FILES, State.STOPPED, f"{sentence}{some}{more}.", advice)
     else:
         sentence = f"Alla {len(named)} filer finns i {folder}." if named else "Inga filer ännu."
         yield Condition(FILES, State.RIGHT, sentence)
@@ -129,19 +118,14 @@ def disk() -> Iterator[Condition]:
     if free >= _LITTLE:
         yield Condition(DISK, State.RIGHT, sentence)
     else:
-        yield Condition(
-            DISK,
-            State.STOPPED if free < _FULL else State.WARNING,
-            sentence,
-            storage.Trouble.FULL.advice,
-        )
+        state = State.STOPPED if free < _FULL else State.WARNING
+        yield Condition(DISK, state, sentence, storage.Trouble.FULL.advice)
 
 
 def _written() -> Iterator[Path]:
     yield settings().storage_dir
-    url = make_url(settings().database_url)
-    if url.get_backend_name() == "sqlite":
-        yield Path(str(url.database)).parent
+    if file := db.sqlite_file(settings().database_url):
+        yield file.parent
     try:
         yield Path(tempfile.gettempdir())
     except FileNotFoundError:  # none that can be written in
@@ -294,7 +278,7 @@ def time() -> Iterator[Condition]:
     if found := list(_beside_database()):
         yield from found
         return
-    now = clock.now().astimezone(clock.STOCKHOLM)
+    now = clock.local()
     yield Condition(CLOCK, State.RIGHT, f"Klockan är {now:%H.%M} den {now:%Y-%m-%d} i Sverige.")
 
 

@@ -15,30 +15,20 @@ from functools import lru_cache, wraps
 from pathlib import Path
 from typing import Any, NamedTuple, ParamSpec, TypeVar, cast
 
+import sqlalchemy as sa
 from flask import Flask, current_app, g, has_request_context, request
 from flask.typing import ResponseReturnValue
 from sqlalchemy import (
-    JSON,
-    CheckConstraint,
     ColumnElement,
-    CompoundSelect,
     Connection,
-    DateTime,
     Dialect,
     Engine,
-    ExceptionContext,
-    MetaData,
     Result,
     Select,
-    String,
-    Text,
-    bindparam,
-    create_engine,
+    Table,
     event,
-    func,
     select,
 )
-from sqlalchemy import Enum as EnumType
 from sqlalchemy.engine import make_url
 from sqlalchemy.exc import DBAPIError, IntegrityError, OperationalError
 from sqlalchemy.orm import DeclarativeBase, InstrumentedAttribute, Session
@@ -51,7 +41,7 @@ from app.kernel.occasion import Occasion, address_of
 
 P = ParamSpec("P")
 
-Statement = Select[*tuple[Any, ...]] | CompoundSelect[*tuple[Any, ...]]
+Statement = Select[*tuple[Any, ...]] | sa.CompoundSelect[*tuple[Any, ...]]
 
 
 class Question(NamedTuple):
@@ -77,7 +67,7 @@ def prepared(build: Callable[P, Statement]) -> Callable[P, Question]:
 
     @lru_cache(maxsize=128)
     def statement(names: tuple[str, ...], *shape: Any) -> Statement:
-        values: dict[str, Any] = {name: bindparam(name) for name in names}
+        values: dict[str, Any] = {name: sa.bindparam(name) for name in names}
         return build(*shape, **values)
 
     @wraps(build)
@@ -104,13 +94,14 @@ PRAGMAS = (
     "temp_store=MEMORY",
 )
 COMPILED = 500  # statements that stay compiled: enough for the busy pages, and little memory
-_SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
+_SECONDS = "5"  # that a database server may take before we start without knowing
+SAFE_METHODS = {"GET", "HEAD", "OPTIONS"}
 
 
 class UTCDateTime(TypeDecorator[datetime]):
     """A timezone-aware moment; SQLite would lose the offset, so it stores UTC and gives it back."""
 
-    impl = DateTime(timezone=True)
+    impl = sa.DateTime(timezone=True)
     cache_ok = True
 
     def process_bind_param(self, value: datetime | None, dialect: Dialect) -> datetime | None:
@@ -132,22 +123,20 @@ class UTCDateTime(TypeDecorator[datetime]):
 class OccasionType(TypeDecorator[Occasion]):
     """Stores an occasion as its address."""
 
-    impl = String
+    impl = sa.String
     cache_ok = True
 
-    def process_bind_param(self, value: date | None, dialect: Dialect) -> str | None:
+    def process_bind_param(self, value: date | None, dialect: Dialect) -> str | None:  # noqa: ARG002
         """Write the address."""
-        del dialect
         return None if value is None else address_of(value)
 
-    def process_result_value(self, value: str | None, dialect: Dialect) -> Occasion | None:
+    def process_result_value(self, value: str | None, dialect: Dialect) -> Occasion | None:  # noqa: ARG002
         """Read the address."""
-        del dialect
         return None if value is None else Occasion.read(value)
 
 
 # An enum is text with its value, known by a CHECK (``in_enum``) rather than by a database type.
-_ENUM = EnumType(
+_ENUM = sa.Enum(
     Enum, native_enum=False, length=40, values_callable=lambda kind: [str(v.value) for v in kind]
 )
 
@@ -155,7 +144,7 @@ _ENUM = EnumType(
 class Base(DeclarativeBase):
     """Base of every mapped class; constraints get names so that migrations can find them."""
 
-    metadata = MetaData(
+    metadata = sa.MetaData(
         naming_convention={
             "ix": "ix_%(table_name)s_%(column_0_N_name)s",
             "uq": "uq_%(table_name)s_%(column_0_N_name)s",
@@ -166,17 +155,22 @@ class Base(DeclarativeBase):
     )
     type_annotation_map = {  # noqa: RUF012 -- SQLAlchemy reads it from the class
         datetime: UTCDateTime(),
-        str: Text(),
-        dict[str, Any]: JSON(),
-        list[Any]: JSON(),
+        str: sa.Text(),
+        dict[str, Any]: sa.JSON(),
+        list[Any]: sa.JSON(),
         Enum: _ENUM,
     }
+
+
+def table_of(model: type[Base]) -> Table:
+    """Return the table of a model."""
+    return cast("Table", model.__table__)
 
 
 def make_engine(url: str) -> Engine:
     """Return an engine with the project's own BEGIN and PRAGMAs on SQLite."""
     sqlite = make_url(url).get_backend_name() == "sqlite"
-    engine = create_engine(
+    engine = sa.create_engine(
         url, pool_pre_ping=not sqlite, hide_parameters=True, query_cache_size=COMPILED
     )
     event.listen(engine, "handle_error", _keep_rows_out_of_errors)
@@ -184,9 +178,8 @@ def make_engine(url: str) -> Engine:
         event.listen(engine, "connect", _prepare_sqlite)
         event.listen(engine, "begin", _begin_sqlite)
     else:
-        event.listen(
-            engine, "connect", _refuse_other_letters, insert=True
-        )  # before the first query
+        # Before the first query.
+        event.listen(engine, "connect", _refuse_other_letters, insert=True)
     return engine
 
 
@@ -201,7 +194,7 @@ def _refuse_other_letters(dbapi: Any, _record: object) -> None:
         raise psycopg.OperationalError(f"server_encoding={encoding}") from None
 
 
-def _keep_rows_out_of_errors(context: ExceptionContext) -> None:
+def _keep_rows_out_of_errors(context: sa.ExceptionContext) -> None:
     """Keep what people have written out of logs: PostgreSQL tells the whole row in its DETAIL."""
     for error in filter(None, (context.original_exception, context.sqlalchemy_exception)):
         error.args = tuple(
@@ -228,10 +221,7 @@ def init_app(app: Flask, url: str) -> None:
     """Give the application its engine and close the request's session when it ends."""
     app.extensions["engine"] = make_engine(url)
     app.extensions["reading_engine"] = app.extensions["engine"].execution_options(readonly=True)
-
-    @app.teardown_appcontext
-    def close(_error: BaseException | None) -> None:
-        forget_session()
+    app.teardown_appcontext(lambda _error: forget_session())
 
 
 def forget_session() -> None:
@@ -246,9 +236,29 @@ def engine() -> Engine:
     return cast("Engine", current_app.extensions["engine"])
 
 
-def sqlite_file(engine: Engine) -> Path | None:
-    """Return where a SQLite database lies, or None for another kind."""
-    return Path(str(engine.url.database)) if engine.dialect.name == "sqlite" else None
+def sqlite_file(database: Engine | str) -> Path | None:
+    """Return where a SQLite database lies, by its engine or address; None for another kind."""
+    url = make_url(database) if isinstance(database, str) else database.url
+    return Path(url.database) if url.get_backend_name() == "sqlite" and url.database else None
+
+
+def missing_file(database: Engine | str) -> Path | None:
+    """Return SQLite's file when it is not there: merely connecting would make an empty one."""
+    file = sqlite_file(database)
+    return file if file and not file.exists() else None
+
+
+@contextmanager
+def engine_at_start(address: str) -> Iterator[Engine]:
+    """Read with little patience, by connections that no process made later inherits."""
+    url = make_url(address)
+    if url.get_backend_name() == "postgresql":
+        url = url.set(query={"connect_timeout": _SECONDS, **url.query})
+    made = make_engine(url.render_as_string(hide_password=False))
+    try:
+        yield made.execution_options(readonly=True)
+    finally:
+        made.dispose()
 
 
 def forget_earlier_versions() -> None:
@@ -286,12 +296,12 @@ def session() -> Session:
 
 
 def _reading() -> bool:
-    return has_request_context() and request.method in _SAFE_METHODS
+    return has_request_context() and request.method in SAFE_METHODS
 
 
 @contextmanager
 def transaction() -> Iterator[Session]:
-    """Commit what the block did in the request's session, then run what waits for the commit.
+    """Commit what the block did in the request's session.
 
     Raises:
         RuntimeError: inside GET, HEAD or OPTIONS, which never write.
@@ -303,6 +313,13 @@ def transaction() -> Iterator[Session]:
 
 
 @contextmanager
+def own_transaction() -> Iterator[Session]:
+    """Commit what the block did in a session of its own: a worker's, or beside a request's."""
+    with new_session() as current, committing(current):
+        yield current
+
+
+@contextmanager
 def committing(current: Session) -> Iterator[Session]:
     """Commit the session at the end of the block, or roll everything back."""
     try:
@@ -310,13 +327,10 @@ def committing(current: Session) -> Iterator[Session]:
         current.commit()
     except BaseException:
         current.rollback()
-        current.info.pop("after_commit", None)
         for action in current.info.pop("after_rollback", []):
             action()
         raise
     current.info.pop("after_rollback", None)
-    for action in current.info.pop("after_commit", []):
-        action()
 
 
 def rows(current: Session, asked: Statement | Question) -> Result[*tuple[Any, ...]]:
@@ -365,12 +379,7 @@ def years(current: Session, moment: InstrumentedAttribute[Any]) -> tuple[int, ..
 @prepared
 def _ends(moment: InstrumentedAttribute[Any]) -> Statement:
     # Asked for together, SQLite would go through all of them instead of looking at the ends.
-    return select(*(select(end(moment)).scalar_subquery() for end in (func.min, func.max)))
-
-
-def after_commit(current: Session, action: Callable[[], None]) -> None:
-    """Run ``action`` once the transaction has been committed; never when it is rolled back."""
-    current.info.setdefault("after_commit", []).append(action)
+    return select(*(select(end(moment)).scalar_subquery() for end in (sa.func.min, sa.func.max)))
 
 
 def after_rollback(current: Session, action: Callable[[], None]) -> None:
@@ -381,10 +390,10 @@ def after_rollback(current: Session, action: Callable[[], None]) -> None:
     current.info.setdefault("after_rollback", []).append(action)
 
 
-def in_enum(column: str, values: type[StrEnum], name: str | None = None) -> CheckConstraint:
+def in_enum(column: str, values: type[StrEnum], name: str | None = None) -> sa.CheckConstraint:
     """Return a CHECK that the column holds one of the enum's values."""
     allowed = ", ".join(f"'{value}'" for value in values)
-    return CheckConstraint(f"{column} IN ({allowed})", name=name or f"{column}_known")
+    return sa.CheckConstraint(f"{column} IN ({allowed})", name=name or f"{column}_known")
 
 
 TRIES = 3

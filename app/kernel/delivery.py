@@ -8,8 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.config import Settings
 from app.kernel import clock, db, outbox
-from app.kernel.mail import Mailer
-from app.kernel.mail.letters import compose
+from app.kernel.mail.letters import Mailer, compose
 from app.kernel.mail.problems import HaltedError, LaterError, RefusedError, UncertainError
 from app.kernel.mail_states import STANDS_STILL, UNCERTAIN
 from app.kernel.outbox import OutboxMessage

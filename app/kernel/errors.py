@@ -68,9 +68,8 @@ def known_codes() -> frozenset[str]:
 def sentence(error: DomainError) -> str:
     """Return the Swedish sentence for the error; reasons are codes that are looked up in turn."""
     details = dict(error.details)
-    reasons = details.get("reasons")
-    if isinstance(reasons, (list, tuple)):
-        details["reasons"] = " ".join(_sentences.get(str(r), str(r)) for r in reasons)
+    if isinstance(details.get("reasons"), (list, tuple)):
+        details["reasons"] = " ".join(sentences(error))
     return _sentences[error.code].format_map(details)
 
 

@@ -11,15 +11,8 @@ from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
 from wtforms import Field, FieldList, PasswordField, StringField, TextAreaField
 from wtforms.i18n import get_builtin_gnu_translations
-from wtforms.validators import (
-    DataRequired,
-    Email,
-    InputRequired,
-    Length,
-    Optional,
-    StopValidation,
-    ValidationError,
-)
+from wtforms.validators import DataRequired, Email, InputRequired, Length, Optional, StopValidation
+from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- offered here
 from wtforms.widgets import HiddenInput, TextInput
 
 from app.kernel import db, money, reading, texts
@@ -310,11 +303,10 @@ class StrongForm(Form):
         return {name: field.data or "" for name, field in fields.items()}
 
 
-class _Typed:
+class _Typed(Field):
     """What a field is typed as: read into a value, and shown again as typed when it cannot be."""
 
-    data: Any
-    raw_data: list[str] | None
+    widget = TextInput()  # the native fields of browsers send nothing when they are half filled
 
     def read(self, text: str) -> Any:
         """Return the value; raises UnreadableError with a sentence on what to write."""
@@ -339,17 +331,11 @@ class _Typed:
         return "" if self.data is None else self.show(self.data)
 
 
-def _needed(required: str | None) -> list[Any]:
-    return [InputRequired(required)] if required else [Optional()]
-
-
-class _Plain(_Typed, Field):
-    """Typed as text: native fields of browsers send nothing when they are half filled."""
-
-    widget = TextInput()
+class _Plain(_Typed):
+    """Typed, and ``required`` when there is a sentence that says so."""
 
     def __init__(self, label: str, required: str | None = None, **kwargs: Any) -> None:
-        super().__init__(label, _needed(required), **kwargs)
+        super().__init__(label, [InputRequired(required) if required else Optional()], **kwargs)
 
 
 class Day(_Plain):
@@ -372,10 +358,9 @@ class Clock(_Plain):
         return value.strftime("%H.%M")
 
 
-class Money(_Typed, Field):
+class Money(_Typed):
     """An amount in kronor; ``data`` is whole öre."""
 
-    widget = TextInput()
     data: int | None
 
     def read(self, text: str) -> int:
@@ -414,34 +399,14 @@ class VersionForm(Form):
         return self.version.data or 0
 
 
-class Whole(_Typed, Field):
+class Whole(_Typed):
     """A whole number."""
 
-    widget = TextInput()
     data: int | None
 
     def read(self, text: str) -> int:
         """Read the number, or say what to write."""
         return reading.whole(text)
-
-
-__all__ = [
-    "Clock",
-    "Day",
-    "EmailAddress",
-    "Form",
-    "LongText",
-    "Money",
-    "Password",
-    "ReleaseReason",
-    "StrongForm",
-    "Text",
-    "ValidationError",
-    "Version",
-    "Whole",
-    "clean",
-    "no_control_characters",
-]
 
 
 _LONGEST = 4000  # characters of one att-sats

@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import takewhile
 from typing import Any, Generic, Protocol, TypeVar, cast
 
-from sqlalchemy import Index, Table, select
+from sqlalchemy import Index, select
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel import clock
@@ -51,8 +51,8 @@ class StateChange(Base):
     note: Mapped[str]
 
 
-append_only(cast("Table", AuditEntry.__table__))
-append_only(cast("Table", StateChange.__table__))
+append_only(AuditEntry)
+append_only(StateChange)
 
 SYSTEM = "Klubba"
 
@@ -203,9 +203,7 @@ def events_of(
         .order_by(AuditEntry.id.desc())
         .limit(limit)
     ).all()
-    if since := list(takewhile(lambda entry: not entry.details.get("gone"), found)):
-        return since
-    return found
+    return list(takewhile(lambda entry: not entry.details.get("gone"), found)) or found
 
 
 def changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:

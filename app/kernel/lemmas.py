@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from simplemma.strategies import DefaultStrategy
 
+from app.kernel.reading import MONTHS
 from app.kernel.searching import DAY, MONTH, ROUNDED, day_in, spellings
 from app.kernel.texts import SEARCHABLE
 
@@ -29,7 +30,6 @@ _ENDING = re.compile(r"(?:[aeo]r(?:na)?|na|en|et|ade|ad|at|a|e)$")
 _GENITIVE = re.compile(r"(?<=[^s])s$")
 _SHORTEST_ROOT, _SHORTEST_PART = 4, 4
 _LONGEST = 60  # letters; what is longer is no word
-_MONTHS = ("jan", "feb", "mar", "apr", "maj", "jun", "jul", "aug", "sep", "okt", "nov", "dec")
 _ALSO = {  # two words to the dictionary, one thing to whoever searches
     "ansökning": "ansökan",
     "avslag": "avslå",
@@ -89,8 +89,8 @@ def _of_a_month(written: str) -> tuple[str, ...]:
     """Return what "december 2026" is found by, or "18 december" of whatever year."""
     first, last = written.split(" ")
     if first.isdecimal():
-        return (f"{_MONTHS.index(last[:3]) + 1:02d}-{int(first):02d}",)
-    return f"{last}-{_MONTHS.index(first[:3]) + 1:02d}", last
+        return (f"{MONTHS.index(last[:3]) + 1:02d}-{int(first):02d}",)
+    return f"{last}-{MONTHS.index(first[:3]) + 1:02d}", last
 
 
 @lru_cache(maxsize=1 << 16)

@@ -75,7 +75,7 @@ class Turns(Generic[R]):
     @contextmanager
     def locked(self, turn: Turn) -> Iterator[tuple[Session, R]]:
         """Give the row in a transaction of its own; raises TakenOver when the turn is over."""
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             row = session.scalar(
                 select(self._model)
                 .where(self._model.id == turn.row_id, self._number == turn.number, self._open)
@@ -125,7 +125,7 @@ class Jobs(Turns[R]):
 
     def begin(self) -> Turn | None:
         """Take a turn; what has ended its worker every time is given up instead."""
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             while taken := self.take(session):
                 turn, row = taken
                 job: Any = row
@@ -150,7 +150,8 @@ class Jobs(Turns[R]):
         except Uncertain as error:
             self._again(turn, errors.sentence(error))
         except DomainError as error:
-            self._give_up(turn, errors.sentence(error))
+            with self.locked(turn) as (_, row):
+                _fail(row, errors.sentence(error))
         except Exception as error:
             if told := causes.told(error, None):
                 log.warning("%s gjordes inte, och görs om. %s", name, told)
@@ -185,10 +186,6 @@ class Jobs(Turns[R]):
                 _fail(job, because)
             else:
                 job.claimed_until = clock.now() + machine.AGAIN_AFTER
-
-    def _give_up(self, turn: Turn, because: str) -> None:
-        with self.locked(turn) as (_, row):
-            _fail(row, because)
 
 
 def _fail(job: Any, because: str) -> None:

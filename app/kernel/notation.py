@@ -14,12 +14,9 @@ def written(document: dict[str, Any]) -> bytes:
     return f"{text}\n".encode()
 
 
-def clock_text(value: time | None) -> str | None:
+def clock_text(value: time) -> str:
     """Write "09:00", with seconds only where there are any."""
-    if value is None:
-        return None
-    exact = value.second or value.microsecond
-    return value.isoformat() if exact else value.isoformat("minutes")
+    return value.isoformat("auto" if value.second or value.microsecond else "minutes")
 
 
 def read_clock(text: str | None) -> time | None:
@@ -27,24 +24,14 @@ def read_clock(text: str | None) -> time | None:
     return time.fromisoformat(text) if text else None
 
 
-def day_text(value: date | None) -> str | None:
-    """Write "2016-11-18"."""
-    return value.isoformat() if value else None
-
-
 def read_day(text: str | None) -> date | None:
     """Read a date."""
     return date.fromisoformat(text) if text else None
 
 
-def moment_text(value: datetime | None) -> str | None:
+def moment_text(value: datetime) -> str:
     """Write "2016-11-18T13:00:00Z"."""
-    return value.astimezone(UTC).isoformat().replace("+00:00", "Z") if value else None
-
-
-def read_moment(text: str | None) -> datetime | None:
-    """Read a moment."""
-    return datetime.fromisoformat(text) if text else None
+    return value.astimezone(UTC).isoformat().replace("+00:00", "Z")
 
 
 def keys_for(names: Iterable[str]) -> list[str]:

@@ -5,19 +5,8 @@ from collections.abc import Sequence
 from datetime import datetime, timedelta
 from typing import Any
 
-from sqlalchemy import (
-    CheckConstraint,
-    ColumnElement,
-    Index,
-    Select,
-    and_,
-    case,
-    delete,
-    func,
-    not_,
-    select,
-    update,
-)
+import sqlalchemy as sa
+from sqlalchemy import CheckConstraint, ColumnElement, Index, Select, func, select, update
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel import clock, storage
@@ -172,7 +161,7 @@ def postpone(session: Session, error: str, *, until: datetime) -> None:
         update(OutboxMessage)
         .where(*_due(clock.now()))
         .values(
-            last_error=case(
+            last_error=sa.case(
                 (OutboxMessage.last_error == UNCERTAIN, UNCERTAIN), else_=STANDS_STILL + error
             ),
             next_try_at=until,
@@ -218,7 +207,7 @@ def set_aside(message: OutboxMessage) -> bool:
 def undelivered() -> tuple[ColumnElement[bool], ...]:
     """Hold for letters that did not arrive and that somebody has to decide about."""
     set_aside = func.coalesce(OutboxMessage.last_error, "").startswith(SET_ASIDE)
-    return OutboxMessage.failed_at > clock.now() - KEPT_UP, not_(set_aside)
+    return OutboxMessage.failed_at > clock.now() - KEPT_UP, sa.not_(set_aside)
 
 
 def readdress(session: Session, *, old: str, new: str) -> bool:
@@ -252,11 +241,11 @@ def forget(session: Session, *, subject_type: str, left: Select[*tuple[int]]) ->
 
     One that is under way right now is left for the next time.
     """
-    under_way = and_(*_waiting(), OutboxMessage.attempts > 0)
+    under_way = sa.and_(*_waiting(), OutboxMessage.attempts > 0)
     session.execute(
-        delete(OutboxMessage).where(
+        sa.delete(OutboxMessage).where(
             OutboxMessage.subject_type == subject_type,
             OutboxMessage.subject_id.not_in(left),
-            not_(under_way),
+            sa.not_(under_way),
         )
     )

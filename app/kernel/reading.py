@@ -19,10 +19,10 @@ class UnreadableError(ValueError):
 
 
 _YEARS = range(1900, 2101)
-_MONTHS = ("jan", "feb", "mar", "apr", "maj", "jun", "jul", "aug", "sep", "okt", "nov", "dec")
+MONTHS = ("jan", "feb", "mar", "apr", "maj", "jun", "jul", "aug", "sep", "okt", "nov", "dec")
 _WEEKDAYS = ("måndag", "tisdag", "onsdag", "torsdag", "fredag", "lördag", "söndag")
 _IN_ENGLISH = {"may": "maj", "oct": "okt"}  # as a spreadsheet in English writes them
-_MONTH = "|".join([*_MONTHS, *_IN_ENGLISH])
+_MONTH = "|".join([*MONTHS, *_IN_ENGLISH])
 _NAMED = re.compile(
     rf"(?P<day>\d{{1,2}})(?::?[ae])?[-.\s]*(?P<name>{_MONTH})[a-z]*[-.,\s]*'?(?P<year>\d+)?"
 )
@@ -76,7 +76,7 @@ def _weekday(text: str) -> tuple[str, str]:
 def _date(found: re.Match[str], typed: str, meant: int | None) -> date:
     parts = found.groupdict()
     name = parts.get("name")
-    month = _MONTHS.index(_IN_ENGLISH.get(name, name)) + 1 if name else int(parts["month"])
+    month = MONTHS.index(_IN_ENGLISH.get(name, name)) + 1 if name else int(parts["month"])
     year = parts["year"] or (str(meant) if meant else None)
     if year is None:
         raise UnreadableError(f"Skriv året också, till exempel {found[0]} {_nearest_year(month)}.")
@@ -88,7 +88,7 @@ def _date(found: re.Match[str], typed: str, meant: int | None) -> date:
             f"Året {year} kan inte stämma. Skriv det med fyra siffror: {whole or today().year}."
         )
     number = int(parts["day"])
-    if found.re is _DAY_FIRST and "/" in typed and month > len(_MONTHS) >= number:
+    if found.re is _DAY_FIRST and "/" in typed and month > len(MONTHS) >= number:
         month, number = number, month  # 2/24/2017, as a spreadsheet in English writes it
     try:
         return date(int(year), month, number)

@@ -16,7 +16,7 @@ from importlib.util import find_spec
 from types import ModuleType
 from typing import TYPE_CHECKING
 
-from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, inspect, make_url, text
+from sqlalchemy import CheckConstraint, Connection, Engine, MetaData, inspect, text
 from sqlalchemy.exc import SQLAlchemyError
 
 from app.config import ROOT
@@ -46,7 +46,6 @@ _FOREIGN = (
     "säkerhetskopia i en tom databas."
 )
 _SHOWN = 5
-_SECONDS = "5"  # that a server may take before we start without knowing
 _VALUE = re.compile(r"'((?:[^']|'')*)'")
 
 _NUMBER = """CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL,
@@ -109,8 +108,7 @@ def migrate(engine: Engine, revision: str = "head") -> None:
 
 def look(engine: Engine) -> Fault | None:
     """Return what keeps this program from using the database, or None."""
-    file = db.sqlite_file(engine)
-    if file and not file.exists():  # merely connecting would make an empty one
+    if file := db.missing_file(engine):
         return Fault(f"Databasen {file} finns inte.", causes.UPGRADE)
     with engine.connect() as connection:
         return fault(connection)
@@ -124,7 +122,7 @@ def condition() -> Iterator[Condition]:
         SQLAlchemyError: the database cannot be asked, which ``conditions.database`` tells.
     """
     engine = db.engine().execution_options(readonly=True)
-    if (file := db.sqlite_file(engine)) and not file.exists():
+    if file := db.missing_file(engine):
         raise SQLAlchemyError(f"{file} does not exist")
     if found := look(engine):
         yield Condition(PART, State.STOPPED, found.sentence, found.advice)
@@ -140,17 +138,12 @@ def refuse_faulty(url: str) -> None:
     Raises:
         SystemExit: with what is wrong and what to do, in Swedish.
     """
-    address = make_url(url)
-    if address.get_backend_name() == "postgresql":
-        address = address.set(query={"connect_timeout": _SECONDS, **address.query})
-    engine = db.make_engine(address.render_as_string(hide_password=False))
     try:
-        found = look(engine.execution_options(readonly=True))
+        with db.engine_at_start(url) as engine:
+            found = look(engine)
     except SQLAlchemyError as error:
         log.warning("%s", causes.told(error, None) or error)
         return
-    finally:
-        engine.dispose()  # what the server forks may not share a connection
     if found:
         raise SystemExit(f"Klubba startar inte. {found}")
 

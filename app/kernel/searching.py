@@ -12,7 +12,7 @@ from app.kernel.words import day_words
 
 _AFTER_SECTION = re.compile(r"^§ ?(?=\d)")
 _THOUSAND, _LONGEST_SUM = 4, 12  # digits
-MONTH = "jan|feb|mar|apr|maj|jun|jul|aug|sep|okt|nov|dec"
+MONTH = "|".join(reading.MONTHS)
 DAY = (
     r"\d{4}-\d\d-\d\d|\d{1,2}/\d{1,2}[ -]\d{4}"
     rf"|\d{{1,2}} (?:{MONTH})[a-z]*\.? \d{{4}}"

@@ -140,7 +140,7 @@ def look_and_keep() -> list[Condition]:
     """Look at every part now; nobody waits for the database meanwhile."""
     db.forget_session()
     found = health.look()
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         keep(session, found)
     return found
 

@@ -11,7 +11,6 @@ import logging
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from functools import cache
-from pathlib import Path
 
 import click
 from flask import Flask
@@ -34,7 +33,6 @@ SENTENCES = {
 }
 PART = "Inställningar"
 _DECISIVE = {"KLUBBA_ENV", "DATABASE_URL"}  # misspelt, they begin another installation
-_SECONDS = "5"  # that a database server may take before we start without knowing
 _NO_TABLE = "42P01"  # as PostgreSQL says it
 _ALIKE = str.maketrans("018", "OIB", "-–")  # the code has none of these
 
@@ -163,27 +161,17 @@ def _known() -> frozenset[str]:
 
 
 def has_association(database_url: str) -> bool | None:
-    """Say whether an association has been set up; None when the database cannot be asked.
-
-    Asks by a connection of its own, which no process made later inherits.
-    """
-    url = make_url(database_url)
-    if url.get_backend_name() == "sqlite":
-        if url.database and not Path(url.database).exists():
-            return False  # connecting would make an empty one
-    elif "connect_timeout" not in url.query:
-        url = url.update_query_dict({"connect_timeout": _SECONDS})
-    engine = db.make_engine(url.render_as_string(hide_password=False))
+    """Say whether an association has been set up; None when the database cannot be asked."""
+    if db.missing_file(database_url):
+        return False
     try:
-        with engine.execution_options(readonly=True).connect() as connection:
+        with db.engine_at_start(database_url) as engine, engine.connect() as connection:
             found = connection.execute(select(table("association", column("id")))).first()
             return found is not None
     except SQLAlchemyError as error:
         cause = getattr(error, "orig", None)
         no_table = getattr(cause, "sqlstate", "") == _NO_TABLE or "no such table" in str(cause)
         return False if no_table else None
-    finally:
-        engine.dispose()
 
 
 def read(env: Mapping[str, str]) -> Settings:

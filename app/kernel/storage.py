@@ -19,7 +19,7 @@ from contextlib import contextmanager, suppress
 from enum import Enum
 from io import BytesIO
 from pathlib import Path
-from typing import BinaryIO, Protocol, cast
+from typing import BinaryIO, cast
 
 from flask import Flask, current_app
 
@@ -180,44 +180,21 @@ NAMES_FILES = "names_files"
 SHA-256, or as JSON a list of {"sha256", "filename"}; a backup is whole when it has all of them."""
 
 
-class Storage(Protocol):
-    """Immutable bytes under the SHA-256 of their content."""
-
-    def put(self, content: bytes) -> str:
-        """Keep the bytes and return their SHA-256 in hex; safe to run again."""
-        ...
-
-    def get(self, sha256: str) -> bytes:
-        """Return the bytes; raises FileNotFoundError, or ValueError when they have changed."""
-        ...
-
-    def put_file(self, file: BinaryIO) -> str:
-        """Keep what an open file holds, a little at a time, and return its SHA-256 in hex."""
-        ...
-
-    def open(self, sha256: str) -> BinaryIO:
-        """Return the bytes as an open file, checked as by ``get``; the caller closes it."""
-        ...
-
-
-class DirectoryStorage:
-    """Files in a local directory, two levels deep; a file is whole or not there at all."""
+class Storage:
+    """Immutable bytes in a directory, under their SHA-256; a file is whole or not there at all."""
 
     def __init__(self, root: Path) -> None:
         self._root = root
         self._lasting: set[Path] = set()  # directories whose own names have reached the disk
 
-    def _path(self, sha256: str) -> Path:
-        return self._root / sha256[:2] / sha256
-
     def put(self, content: bytes) -> str:
-        """Have the bytes on the disk under their name when this returns; never half a file."""
+        """Have the bytes on the disk when this returns their SHA-256 in hex; safe to run again."""
         return self.put_file(BytesIO(content))
 
     def put_file(self, file: BinaryIO) -> str:
         """Do the same with an open file, a little at a time; mends a file that was damaged."""
         sha256 = digest_of(file)
-        path = self._path(sha256)
+        path = place(self._root, sha256)
         make_directory(path.parent)
         if not is_whole(path):
             write_file(path, file)
@@ -229,19 +206,24 @@ class DirectoryStorage:
         return sha256
 
     def get(self, sha256: str) -> bytes:
-        """Read the bytes and check that they are still the ones that were put there."""
-        content = self._path(sha256).read_bytes()
+        """Return the bytes; raises FileNotFoundError, or ValueError when they have changed."""
+        content = place(self._root, sha256).read_bytes()
         if hashlib.sha256(content).hexdigest() != sha256:
             raise ValueError(f"the stored file {sha256} has been changed")
         return content
 
     def open(self, sha256: str) -> BinaryIO:
-        """Open the bytes for reading, after a check that they are still the ones put there."""
-        file = self._path(sha256).open("rb")
+        """Return the bytes as an open file, checked as by ``get``; the caller closes it."""
+        file = place(self._root, sha256).open("rb")
         if digest_of(file) != sha256:
             file.close()
             raise ValueError(f"the stored file {sha256} has been changed")
         return file
+
+
+def place(folder: Path, sha256: str) -> Path:
+    """Return where a storage keeps a file."""
+    return folder / sha256[:2] / sha256
 
 
 def digest_of(file: BinaryIO) -> str:
@@ -265,7 +247,7 @@ def is_whole(path: Path) -> bool:
 
 def init_app(app: Flask, root: Path) -> None:
     """Let the application keep its files in a directory."""
-    app.extensions["storage"] = DirectoryStorage(root)
+    app.extensions["storage"] = Storage(root)
 
 
 def storage() -> Storage:

@@ -162,11 +162,7 @@ def init_app(app: Flask) -> None:
             "csrf_token": csrf_token,
         }
 
-    app.jinja_env.globals.update(
-        remembered=remembered,
-        csrf_token=csrf_token,
-        way=way,
-    )
+    app.jinja_env.globals.update(remembered=remembered, csrf_token=csrf_token, way=way)
 
 
 _FOR_EVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"

@@ -9,18 +9,8 @@ from http import HTTPStatus
 from typing import Any, Protocol, cast
 from urllib.parse import quote
 
-from flask import (
-    Flask,
-    Response,
-    current_app,
-    flash,
-    g,
-    jsonify,
-    redirect,
-    render_template,
-    request,
-    url_for,
-)
+import flask
+from flask import Flask, Response, current_app, jsonify, render_template, request, url_for
 from flask.sessions import SecureCookieSessionInterface
 from flask_wtf.csrf import CSRFError
 from itsdangerous import URLSafeTimedSerializer
@@ -126,12 +116,12 @@ def health() -> Response:
 
 def see_other(endpoint: str, **values: Any) -> Response:
     """Send the browser on after a POST (303)."""
-    return cast("Response", redirect(url_for(endpoint, **values), HTTPStatus.SEE_OTHER))
+    return cast("Response", flask.redirect(url_for(endpoint, **values), HTTPStatus.SEE_OTHER))
 
 
 def see_done(sentence: str, endpoint: str, /, **values: Any) -> Response:
     """Send the browser on after a POST, where the sentence stands above the page."""
-    flash(sentence, "success")
+    flask.flash(sentence, "success")
     return see_other(endpoint, **values)
 
 
@@ -253,7 +243,7 @@ def _http_error(error: HTTPException) -> Answer:
     if code < HTTPStatus.BAD_REQUEST:
         return cast("Response", error.get_response())
     if code == HTTPStatus.NOT_FOUND and (meant := _meant()):
-        return cast("Response", redirect(meant, HTTPStatus.MOVED_PERMANENTLY))
+        return cast("Response", flask.redirect(meant, HTTPStatus.MOVED_PERMANENTLY))
     if code in _OWN_PAGES:
         return _page(code)
     # The library's own pages are in English. An address that only takes what a form sends (405)
@@ -396,7 +386,7 @@ def _crash(error: Exception) -> Answer:
 
 def _reader() -> str:
     """Say who reads a page that may ask no database: the office, somebody else, or "" unknown."""
-    actor = current_actor() if "_login_user" in g else None
+    actor = current_actor() if "_login_user" in flask.g else None
     if actor is None:
         return ""
     return "office" if office(actor, None) else "other"

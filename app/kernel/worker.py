@@ -20,10 +20,9 @@ from app.config import Settings
 from app.kernel import causes, db, outbox
 from app.kernel.delivery import deliver_one
 from app.kernel.hooks import Hook
-from app.kernel.mail import Mailer, mailer_for
+from app.kernel.mail import mailer_for
+from app.kernel.mail.letters import Mailer
 from app.kernel.settings import settings as current_settings
-
-__all__ = ["deliver_one", "long_work", "mailer_for", "now_and_then", "run", "run_round", "seldom"]
 
 log = logging.getLogger(__name__)
 
@@ -72,7 +71,7 @@ def _now_and_then() -> None:
 
 
 def _in_transaction(subscriber: Callable[[Session], None]) -> None:
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         subscriber(session)
 
 

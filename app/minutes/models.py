@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date, datetime, time
-from typing import cast
 
 from sqlalchemy import (
     CheckConstraint,
@@ -239,7 +238,7 @@ class UnsavedText(Base):
     paragraph: Mapped[Paragraph] = relationship()
 
 
-stay_once_set(cast("Table", Paragraph.__table__), "number", "series", "meeting_id")  # rule NUM
+stay_once_set(Paragraph, "number", "series", "meeting_id")  # rule NUM
 
 
 motion_mover = Table(
@@ -516,10 +515,10 @@ class Extract(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
-append_only(cast("Table", MinutesVersion.__table__), mutable=("voided_at", "void_reason"))
+append_only(MinutesVersion, mutable=("voided_at", "void_reason"))
 # What everybody has signed is never voided, and what was voided never holds again (rule UNL).
 refuse_unless(
-    cast("Table", MinutesVersion.__table__),
+    MinutesVersion,
     "signed_by_all_holds",
     """OLD.voided_at IS NULL AND EXISTS (
     SELECT 1 FROM signer AS s LEFT JOIN attestation AS a
@@ -528,10 +527,10 @@ refuse_unless(
 )""",
     act="UPDATE OF voided_at, void_reason",
 )
-append_only(cast("Table", Signer.__table__))
+append_only(Signer)
 # Who signs is settled when a version is frozen: nobody joins those who have begun (rule ATT).
 refuse_unless(
-    cast("Table", Signer.__table__),
+    Signer,
     "before_signatures",
     """NOT EXISTS (
     SELECT 1 FROM attestation AS a WHERE a.minutes_version_id = NEW.minutes_version_id
@@ -539,7 +538,7 @@ refuse_unless(
 )
 # Nobody signs a § by itself that they were recused from (rules ATT, IMM).
 refuse_unless(
-    cast("Table", Signer.__table__),
+    Signer,
     "not_recused",
     """NOT EXISTS (
     SELECT 1 FROM minutes_version AS v JOIN paragraph AS p ON p.id = v.paragraph_id
@@ -552,13 +551,13 @@ refuse_unless(
     AND (u.id IS NULL OR p.position <= u.position)
 )""",
 )
-append_only(cast("Table", Attestation.__table__))
+append_only(Attestation)
 # What has been unlocked is not signed (rule UNL).
 refuse_unless(
-    cast("Table", Attestation.__table__),
+    Attestation,
     "of_holding_version",
     """EXISTS (
     SELECT 1 FROM minutes_version AS v WHERE v.id = NEW.minutes_version_id AND v.voided_at IS NULL
 )""",
 )
-append_only(cast("Table", Extract.__table__))
+append_only(Extract)

@@ -129,7 +129,7 @@ def _save(kind: Kind, readings: Sequence[Reading], context: Context) -> None:
         raise click.ClickException("Förbundet är inte upplagt ännu. Gör det först, i webbläsaren.")
     by_part: dict[int, Reading] = {}
     try:
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             move = drafting.add(session, actor=None, readings=readings)
             by_part = {part.id: one for part, one in zip(move.parts, readings, strict=True)}
             hidden = not sys.stderr.isatty()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import cast
 
 from sqlalchemy import (
     JSON,
@@ -11,7 +10,6 @@ from sqlalchemy import (
     ForeignKey,
     ForeignKeyConstraint,
     Index,
-    Table,
     UniqueConstraint,
 )
 from sqlalchemy.orm import Mapped, mapped_column, relationship
@@ -192,10 +190,10 @@ class PerCapsulamAnswer(Base):
     )
 
 
-append_only(cast("Table", PerCapsulamVoter.__table__))
-append_only(cast("Table", PerCapsulamAnswer.__table__))
+append_only(PerCapsulamVoter)
+append_only(PerCapsulamAnswer)
 stay_once_set(
-    cast("Table", PerCapsulamDecision.__table__),
+    PerCapsulamDecision,
     "frozen_sha256",
     "frozen",
     "sent_at",
@@ -206,7 +204,7 @@ stay_once_set(
     "deadline",
 )
 stay_once_set(
-    cast("Table", PerCapsulamDecision.__table__),
+    PerCapsulamDecision,
     "number",
     "year",
     "decided_on",

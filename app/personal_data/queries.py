@@ -4,14 +4,14 @@ from collections import deque
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress
 from functools import cache
-from typing import Any, cast
+from typing import Any
 
 from sqlalchemy import Column, ColumnElement, FromClause, String, Table, and_, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person, User
 from app.applications.queries.applications import named_in
-from app.kernel.db import Base
+from app.kernel.db import Base, table_of
 from app.kernel.searching import contains
 from app.kernel.texts import folded
 from app.personal_data import domain
@@ -21,7 +21,7 @@ Facts = tuple[tuple[str, Any], ...]
 _SUBJECT = ("subject_type", "subject_id")
 Hop = tuple[Column[Any], Column[Any]]  # a column that points, and the key that it points at
 
-_PERSON, _USER = cast("Table", Person.__table__), cast("Table", User.__table__)
+_PERSON, _USER = table_of(Person), table_of(User)
 
 
 def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:

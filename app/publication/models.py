@@ -1,9 +1,8 @@
 """Rows about the notice board: what was posted, until when, and that it was really shown."""
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, Table, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.models import NoticeBoard
@@ -74,12 +73,10 @@ class BoardWatch(Base):
 
 
 _SET_ONCE = ("taken_down_at", "broken_at", "proof_id", "closing_proof_id")
-_POSTING = cast("Table", Posting.__table__)
-_WATCH = cast("Table", BoardWatch.__table__)
 
-append_only(_POSTING, mutable=_SET_ONCE)
+append_only(Posting, mutable=_SET_ONCE)
 for _column in _SET_ONCE:
-    stay_once_set(_POSTING, _column)
+    stay_once_set(Posting, _column)
 
 # A whole notice comes down when its last day is over in Sweden, not before (rules K19, K20).
 # SQLite knows no time zones: it lets through what is early by the hours of the summer.
@@ -89,11 +86,11 @@ _EARLY = {
     "postgresql": _DOWN
     + "NEW.taken_down_at < (NEW.take_down_on::timestamp AT TIME ZONE 'Europe/Stockholm')",
 }
-refuse_when(_POSTING, "down_too_early", "UPDATE OF taken_down_at", _EARLY)
-refuse_when(_POSTING, "never_up", "INSERT", _EARLY)
+refuse_when(Posting, "down_too_early", "UPDATE OF taken_down_at", _EARLY)
+refuse_when(Posting, "never_up", "INSERT", _EARLY)
 # The appeal period is three weeks at the least (rule K20).
 refuse_when(
-    _POSTING,
+    Posting,
     "too_short",
     "INSERT",
     {
@@ -103,10 +100,10 @@ refuse_when(
 )
 
 # What was seen stays seen: a span only grows.
-append_only(_WATCH, mutable=("last_seen_at", "longest_pause"))
+append_only(BoardWatch, mutable=("last_seen_at", "longest_pause"))
 _SHRINKS = "NEW.last_seen_at < OLD.last_seen_at OR NEW.longest_pause < OLD.longest_pause"
 refuse_when(
-    _WATCH,
+    BoardWatch,
     "shrinks",
     "UPDATE OF last_seen_at, longest_pause",
     {"sqlite": _SHRINKS, "postgresql": _SHRINKS},

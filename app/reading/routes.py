@@ -260,7 +260,7 @@ def _at_their_items(notes: Iterable[NoteRow], items: Iterable[ItemRow]) -> list[
 def _first_time(meeting: Meeting, shown: Digests) -> None:
     """Note what is read the first time, so that the next time shows what has changed."""
     try:
-        with db.new_session() as own, db.committing(own):
+        with db.own_transaction() as own:
             services.mark_read(own, actor=acting(), meeting=meeting, shown=shown)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.

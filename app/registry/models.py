@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import cast
 
-from sqlalchemy import CheckConstraint, ForeignKey, Index, Table, UniqueConstraint, text
+from sqlalchemy import CheckConstraint, ForeignKey, Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
@@ -104,7 +103,7 @@ class RecordFile(Base):
 # Rule O7: nothing is deleted, and no number is changed; the database itself says no.
 _MARK = ("confidentiality_provision", "confidentiality_authority", "confidentiality_marked_on")
 append_only(
-    cast("Table", Case.__table__),
+    Case,
     mutable=(
         *_MARK,
         "heading",
@@ -117,7 +116,7 @@ append_only(
     ),
 )
 append_only(
-    cast("Table", Record.__table__),
+    Record,
     mutable=(*_MARK, "direction", "dated", "counterpart", "content", "struck_at"),
 )
-append_only(cast("Table", RecordFile.__table__))
+append_only(RecordFile)

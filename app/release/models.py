@@ -1,9 +1,9 @@
 """Rows about what was found in files, and what a person has let out all the same."""
 
 from datetime import datetime
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import JSON, CheckConstraint, Table
+from sqlalchemy import JSON, CheckConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from app.kernel.append_only import append_only
@@ -39,4 +39,4 @@ class FileLook(Base):
     finds: Mapped[list[Any]] = mapped_column(JSON)  # [what, place in the file, text]
 
 
-append_only(cast("Table", Release.__table__))
+append_only(Release)

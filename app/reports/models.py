@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, Table, UniqueConstraint
+from sqlalchemy import CheckConstraint, ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.models import FileVersion
@@ -68,5 +68,5 @@ class ReportVersion(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
-append_only(cast("Table", ReportVersion.__table__), mutable=("accepted_at",))
-stay_once_set(cast("Table", ReportVersion.__table__), "accepted_at")
+append_only(ReportVersion, mutable=("accepted_at",))
+stay_once_set(ReportVersion, "accepted_at")

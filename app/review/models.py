@@ -1,7 +1,7 @@
 """Rows about the round before the signatures: comments, ready marks, refusals, what was read."""
 
 from datetime import date, datetime
-from typing import Any, cast
+from typing import Any
 
 from sqlalchemy import (
     JSON,
@@ -9,7 +9,6 @@ from sqlalchemy import (
     ForeignKey,
     ForeignKeyConstraint,
     Index,
-    Table,
     UniqueConstraint,
 )
 from sqlalchemy.orm import Mapped, mapped_column
@@ -122,7 +121,7 @@ class ReviewReminder(Base):
     sent_on: Mapped[date]
 
 
-append_only(cast("Table", ReviewComment.__table__), mutable=("resolved_at", "resolved_by"))
-append_only(cast("Table", ReviewRefusal.__table__))
-append_only(cast("Table", ReviewReading.__table__))
-append_only(cast("Table", ReviewReminder.__table__))
+append_only(ReviewComment, mutable=("resolved_at", "resolved_by"))
+append_only(ReviewRefusal)
+append_only(ReviewReading)
+append_only(ReviewReminder)

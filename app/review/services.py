@@ -259,7 +259,7 @@ def remember_reading(session: Session, *, version: MinutesVersion, person_id: in
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
     try:
-        with db.new_session() as own, db.committing(own):
+        with db.own_transaction() as own:
             note_reading(own, version=version, person_id=person_id)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.

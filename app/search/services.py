@@ -86,7 +86,7 @@ def fill(*, most: int | None = None) -> int:
     number = 0
     for kind in Kind:
         while most is None or number < most:
-            with db.new_session() as session, db.committing(session):
+            with db.own_transaction() as session:
                 taken = _fill(session, kind)
             if not taken:
                 break

@@ -1,9 +1,9 @@
 """Rows about signing: what outside services have been asked, and minutes with signatures in."""
 
 from datetime import datetime
-from typing import Any, cast
+from typing import Any
 
-from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, Table, text
+from sqlalchemy import CheckConstraint, ForeignKey, ForeignKeyConstraint, Index, text
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.documents.models import FileVersion
@@ -90,11 +90,10 @@ class AttestedDocument(Base):
     file_version: Mapped[FileVersion] = relationship()
 
 
-_DOCUMENT = cast("Table", AttestedDocument.__table__)
-append_only(_DOCUMENT)
+append_only(AttestedDocument)
 # A document with signatures is of a version that holds and that every signer has signed.
 refuse_unless(
-    _DOCUMENT,
+    AttestedDocument,
     "of_signed_version",
     """EXISTS (
     SELECT 1 FROM minutes_version AS v JOIN signer AS s ON s.minutes_version_id = v.id

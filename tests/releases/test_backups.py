@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from app.kernel import backup
+from app.kernel import backup, schema
 from tests.support import postgres, releases
 from tests.support.installations import empty_app, run
 
@@ -27,6 +27,6 @@ def test_a_backup_of_every_release_comes_back(release, taken_on, kind, tmp_path)
         done = run(other, "restore", copy, "--verify")
         assert done.exit_code == 0, done.output
         with other.extensions["engine"].connect() as connection:
-            assert backup.is_newest(connection)
+            assert backup.number(connection) == schema.wanted()
     assert done.output.strip().endswith("Allt är som det lämnades.")
     assert len(backup.read(copy).files) > 100

@@ -13,16 +13,7 @@ from contextlib import contextmanager
 from functools import lru_cache
 
 import flask
-from flask import (
-    Blueprint,
-    Response,
-    after_this_request,
-    current_app,
-    flash,
-    redirect,
-    render_template,
-    request,
-)
+from flask import Blueprint, Response, flash, render_template, request
 from flask_login import login_user, logout_user
 from itsdangerous import BadSignature, URLSafeSerializer
 from sqlalchemy.exc import OperationalError
@@ -51,7 +42,9 @@ def _signer(secret: str | bytes) -> URLSafeSerializer:
 def known_browser() -> KnownBrowser:
     """Return who has logged in with this browser; nobody, when it shows no cookie of ours."""
     try:
-        name, users = _signer(current_app.secret_key or "").loads(request.cookies.get(_COOKIE, ""))
+        name, users = _signer(flask.current_app.secret_key or "").loads(
+            request.cookies.get(_COOKIE, "")
+        )
         return KnownBrowser(str(name), tuple(int(one) for one in users))
     except (BadSignature, TypeError, ValueError):
         return KnownBrowser(secrets.token_urlsafe(12))
@@ -61,9 +54,9 @@ def remember_browser(user_id: int) -> None:
     """Know the browser again when this person logs in with it the next time."""
     found = known_browser()
     users = [user_id, *(one for one in found.users if one != user_id)][:_MOST]
-    value = _signer(current_app.secret_key or "").dumps([found.name, users])
+    value = _signer(flask.current_app.secret_key or "").dumps([found.name, users])
 
-    @after_this_request
+    @flask.after_this_request
     def keep(answer: Response) -> Response:
         answer.set_cookie(
             _COOKIE,
@@ -135,7 +128,7 @@ def _reading() -> Iterator[Session]:
 
 def _mark_seen(session_id: int) -> None:
     try:
-        with db.new_session() as own, db.committing(own):
+        with db.own_transaction() as own:
             sessions.mark_seen(own, session_id=session_id)
     except OperationalError:
         # A full disk or a busy database is no reason to keep anybody from reading.
@@ -277,7 +270,7 @@ def _try_login(form: LoginForm) -> int:
 
 def go(target: str | None) -> Response:
     """Lead to the address within this site that somebody was on the way to, or to the overview."""
-    found: Response = redirect(local_target(target, HOME), 303)  # type: ignore[assignment]
+    found: Response = flask.redirect(local_target(target, HOME), 303)  # type: ignore[assignment]
     return found
 
 

@@ -111,7 +111,7 @@ def count_failure(session: Session, allowed: Mapping[str, int]) -> None:
         own.add_all(LoginAttempt(key=key, at=at) for key in allowed)
 
     def again() -> None:
-        with db.new_session() as own, db.committing(own):
+        with db.own_transaction() as own:
             add(own)
 
     add(session)

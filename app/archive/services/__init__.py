@@ -34,7 +34,7 @@ def prepare(year: int) -> int:
     The worker makes them as well; two never make the same one. What cannot be made is left, and
     the export tells of it. Opens its own transactions.
     """
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         for version in queries.attested_versions(session, year):
             if signing.attested_document(session, version.id) is None:
                 told = minutes.attested_version(session, version)

@@ -8,20 +8,20 @@ does the writing and the reading.
 
 from __future__ import annotations
 
-import inspect as inspect_inspect
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, time
 from enum import Enum
 from functools import cache
+from inspect import getdoc
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar, cast
 
 from sqlalchemy import BigInteger, CheckConstraint, Column, Table, UniqueConstraint, inspect, select
 
 from app.kernel.db import UTCDateTime
 from app.kernel.json_files import Problem
-from app.kernel.notation import clock_text, day_text, moment_text, read_clock, read_day, read_moment
+from app.kernel.notation import clock_text, moment_text
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -172,16 +172,10 @@ def pointed_at(column: Column[Any]) -> Table | None:
     return None
 
 
-_Values = dict[type[Any], Callable[[Any], Any]]
-_WRITERS: _Values = {
+_WRITERS: dict[type[Any], Callable[[Any], str]] = {
     datetime: moment_text,
-    date: day_text,
+    date: date.isoformat,
     time: clock_text,
-}
-_READERS: _Values = {
-    datetime: read_moment,
-    date: read_day,
-    time: read_clock,
 }
 _NAMED = {datetime: "moment", date: "date", time: "clock"}
 _TYPES = {str: "string", bool: "boolean", object: "object"}  # JSON
@@ -209,8 +203,8 @@ def written_value(value: Any) -> Any:
 def read_value(column: Column[Any], value: Any) -> Any:
     """Return what JSON had as the column's own type."""
     kind = python_type(column)
-    if value is None or kind in _READERS:
-        return value and _READERS[kind](value)
+    if value is None or kind in _WRITERS:
+        return value and kind.fromisoformat(value)
     return kind(value) if issubclass(kind, Enum) else value
 
 
@@ -476,7 +470,7 @@ def _part_schema(form: Format, part: Part | Parts) -> Json:
 def _row(form: Format, part: Part) -> Json:
     fields = {one.key: _field(part, one) for one in form.fields(part)}
     needed = [one.key for one in form.fields(part) if is_needed(one.column)]
-    about = (inspect_inspect.getdoc(part.model) or "").partition("\n")[0]
+    about = (getdoc(part.model) or "").partition("\n")[0]
     below = {name: _part_schema(form, inner) for name, inner in part.parts.items()}
     needed += below.keys() - form.later.keys()
     return {"description": about, **closed(fields | below, needed)}
@@ -487,5 +481,4 @@ def _field(part: Part, field: Field) -> Json:
         if "list[" in str(part.model.__annotations__.get(field.name)):
             return _list({"type": "string"}, 0)
         return described(field.column, part.instead)
-    shape = field.link.shape
-    return {"anyOf": [shape, {"type": "null"}]} if field.column.nullable else shape
+    return _or_null(field.column, field.link.shape)

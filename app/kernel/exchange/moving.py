@@ -171,8 +171,7 @@ def read(
     """
     document: Json = read_json(source)
     if isinstance(document, dict):
-        _refuse_other(form, document.get("format", form.name))
-        _refuse_newer(form, document.setdefault("version", 1))
+        _refuse_other(form, document.get("format", form.name), document.setdefault("version", 1))
     follow(document, exchange.schema(form))
     _complete(form, document)
     refuse_if_any(problem for one in form.lists for problem in one.problems(document))
@@ -184,16 +183,12 @@ def read(
     return document
 
 
-def _refuse_other(form: Format, name: Any) -> None:
-    """Say alone that the file holds something else: nothing in it is then as expected."""
+def _refuse_other(form: Format, name: Any, version: Any) -> None:
+    """Say alone that the file holds something else, or newer: nothing in it is then as expected."""
     if name != form.name:
-        words = (
-            f"väntade {json.dumps(form.name)}, fann {json.dumps(name, ensure_ascii=False)[:80]}."
-        )
+        found = json.dumps(name, ensure_ascii=False)[:80]
+        words = f"väntade {json.dumps(form.name)}, fann {found}."
         raise ImportRefused([Problem("$.format", f"{words} Läs in filen med dess eget kommando.")])
-
-
-def _refuse_newer(form: Format, version: Any) -> None:
     if isinstance(version, int) and version > form.version:
         words = f"väntade {form.version}, fann {version}. Filen är skriven av en nyare Klubba."
         advice = "Uppgradera den här, och läs in filen igen."

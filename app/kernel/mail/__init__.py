@@ -6,7 +6,6 @@ from datetime import timedelta
 from email.message import EmailMessage
 from email.utils import parseaddr
 from pathlib import Path
-from typing import Protocol
 
 from sqlalchemy.exc import SQLAlchemyError
 
@@ -14,7 +13,7 @@ from app.config import Settings
 from app.kernel import clock, health, outbox
 from app.kernel.conditions import reading
 from app.kernel.health import Condition, State
-from app.kernel.mail.letters import WholeHeadings, ascii_domain
+from app.kernel.mail.letters import Mailer, WholeHeadings, ascii_domain
 from app.kernel.mail.problems import HaltedError, MailError
 from app.kernel.mail.smtp import Patience, SmtpMailer
 from app.kernel.settings import settings
@@ -22,39 +21,13 @@ from app.kernel.settings import settings
 NO_SERVER = "Ingen e-postserver är inställd. Ange den i SMTP_HOST och starta om Klubba."
 
 
-class Mailer(Protocol):
-    """Something that takes finished letters and hands them on; errors are ``MailError``."""
-
-    keeps: bool
-    """Whether letters are kept as files instead of leaving."""
-
-    def open(self) -> None:
-        """Be ready to send; raises HaltedError when no letter can leave."""
-        ...
-
-    def send(self, message: EmailMessage) -> None:
-        """Hand over one letter; it has left when this returns."""
-        ...
-
-    def close(self) -> None:
-        """Let go of what ``open`` took."""
-        ...
-
-    def stop(self) -> None:
-        """Stop at once; may be called from another thread."""
-        ...
-
-
-class FolderMailer:
+class FolderMailer(Mailer):
     """Keep letters as .eml files, named by Message-ID so that a repeated sending is one file."""
 
     keeps = True
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
-
-    def open(self) -> None:
-        """Do nothing: a folder is always there."""
 
     def send(self, message: EmailMessage) -> None:
         """Write the letter to the folder."""
@@ -64,31 +37,13 @@ class FolderMailer:
         content = message.as_bytes(policy=WholeHeadings(utf8=beyond))
         (self._folder / f"{name}.eml").write_bytes(content)
 
-    def close(self) -> None:
-        """Do nothing."""
 
-    def stop(self) -> None:
-        """Do nothing: a file is written in a moment."""
-
-
-class WaitingMailer:
+class WaitingMailer(Mailer):
     """Let every letter wait until there is a server: nobody reads files in a server's folder."""
-
-    keeps = False
 
     def open(self) -> None:
         """Say that there is no server."""
         raise HaltedError(NO_SERVER, rest=timedelta(minutes=1))
-
-    def send(self, _message: EmailMessage) -> None:
-        """Say the same."""
-        self.open()
-
-    def close(self) -> None:
-        """Do nothing."""
-
-    def stop(self) -> None:
-        """Do nothing."""
 
 
 def mail_folder(settings: Settings) -> Path:

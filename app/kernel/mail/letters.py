@@ -118,3 +118,22 @@ def compose(row: OutboxMessage, *, sender: str, storage: Storage) -> EmailMessag
             event, maintype="application", subtype="ics", filename=_CALENDAR_FILE
         )
     return message
+
+
+class Mailer:
+    """Something that takes finished letters and hands them on; errors are ``MailError``."""
+
+    keeps = False  # whether letters are kept as files instead of leaving
+
+    def open(self) -> None:
+        """Be ready to send; raises HaltedError when no letter can leave."""
+
+    def send(self, message: EmailMessage) -> None:
+        """Hand over one letter; it has left when this returns."""
+        raise NotImplementedError
+
+    def close(self) -> None:
+        """Let go of what ``open`` took."""
+
+    def stop(self) -> None:
+        """Stop at once; may be called from another thread."""

@@ -24,19 +24,13 @@ from urllib.request import HTTPSHandler, Request, build_opener
 from app.config import OAuthSettings, Settings
 from app.kernel import clock, mail_states
 from app.kernel.mail import problems
-from app.kernel.mail.letters import Envelope, WholeHeadings, envelope
-from app.kernel.mail.problems import (
-    HaltedError,
-    LaterError,
-    MailError,
-    RefusedError,
-    Reply,
-    UncertainError,
-)
+from app.kernel.mail.letters import Envelope, Mailer, WholeHeadings, envelope
+from app.kernel.mail.problems import HaltedError, LaterError, MailError, RefusedError, Reply
 
 _IMPLICIT_TLS = 465  # RFC 8314
 _EXPIRED, _NOT_YET = 10, 9
 _OTHER_NAME = {62, 64}
+_REST = timedelta(minutes=30)  # a wrong password that is repeated can lock the account
 LOST = (OSError, ValueError, smtplib.SMTPException)
 """What is raised when a connection breaks; ValueError when TLS had ended already."""
 
@@ -148,7 +142,6 @@ def _certificate(error: ssl.SSLCertVerificationError, host: str) -> str:
 _TIMEOUT = 20
 _MOST = 1 << 20
 _BEFORE = timedelta(minutes=5)  # a token is renewed so long before it expires
-_OAUTH_REST = timedelta(minutes=30)
 
 
 class TokenSource:
@@ -190,7 +183,7 @@ class TokenSource:
             lifetime = timedelta(seconds=int(found.get("expires_in") or 0))
             return str(found["access_token"]), lifetime
         except HTTPError as error:
-            raise HaltedError(_oauth_refused(error, oauth), rest=_OAUTH_REST) from error
+            raise HaltedError(_oauth_refused(error, oauth), rest=_REST) from error
         except (OSError, HTTPException, ValueError, KeyError, TypeError) as error:
             raise HaltedError(
                 f"Det gick inte att hämta en inloggning från {oauth.token_url}. Kontrollera "
@@ -223,7 +216,6 @@ def _oauth_refused(error: HTTPError, oauth: OAuthSettings) -> str:
 _LOGIN_GO_ON = 334
 _WEAK = {504, 534}  # this mechanism will not do, another may
 _REFUSED = 535
-_REST = timedelta(minutes=30)  # a wrong password that is repeated can lock the account
 
 
 def log_in(server: smtplib.SMTP, settings: Settings, tokens: TokenSource | None) -> None:
@@ -383,10 +375,8 @@ class Patience:
         return cls(*[seconds] * 6)
 
 
-class SmtpMailer:
+class SmtpMailer(Mailer):
     """Hand letters to the configured server, many over one connection."""
-
-    keeps = False
 
     def __init__(self, settings: Settings, patience: Patience | None = None) -> None:
         self._settings = settings
@@ -506,7 +496,7 @@ class SmtpMailer:
         except LOST as error:
             self._drop()
             self._losses += 1
-            raise UncertainError(mail_states.UNCERTAIN) from error
+            raise problems.UncertainError(mail_states.UNCERTAIN) from error
         if not reply.good:
             raise problems.of_letter(reply, to.sender, host)
 

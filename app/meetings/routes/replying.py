@@ -200,7 +200,7 @@ def _no_link(error: DomainError) -> Answer:
     """Say that the link leads nowhere; guesses from an address are counted."""
     too_many = error.code == "reply.too_many"
     if not too_many:
-        with db.new_session() as own, db.committing(own):
+        with db.own_transaction() as own:
             replying.count_unknown(own, request.remote_addr or "")
     page = render_template("meetings/reply_lapsed.html", reason=sentence(error))
     return _unlisted(page, _TOO_MANY if too_many else _GONE)

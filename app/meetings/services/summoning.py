@@ -481,7 +481,7 @@ def remember_opening(session: Session, *, summons_id: int, person_id: int) -> No
     if sending.opened_at(session, summons_id=summons_id, person_id=person_id) is not None:
         return
     try:
-        with db.new_session() as own, db.committing(own):
+        with db.own_transaction() as own:
             note_opened(own, summons_id=summons_id, person_id=person_id)
     except (IntegrityError, OperationalError):
         # Another tab was first, or the database is busy: no reason to keep anybody from reading.

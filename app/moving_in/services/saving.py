@@ -186,7 +186,7 @@ def save_next() -> None:
         if not isinstance(error, DomainError):
             log.exception("Inflyttning %s kunde inte sparas.", move_id)
         why = error if isinstance(error, DomainError) else DomainError("moving_in.failed")
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             keep_refusals(session, move_id=move_id, error=why)
     finally:
         _progress_file(move_id).unlink(missing_ok=True)
@@ -199,7 +199,7 @@ def _save_waiting(move_id: int) -> None:
                 storage.make_directory(settings().storage_dir)  # a new installation has none
                 _progress_file(move_id).write_text(str(done))
 
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         move = queries.move(session, move_id, locked=True)
         if move.state is MoveState.SAVING:
             actor = actor_of(accounts.user(session, db.required(move.user_id)))

@@ -123,7 +123,7 @@ def office_pdf(content: bytes, suffix: str) -> bytes:
 
 def _keep(source: str, made: str) -> None:
     try:
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             session.add(PdfCopy(source_sha256=source, pdf_sha256=made))
     except IntegrityError:
         log.info("En annan worker gjorde samma fil samtidigt.")

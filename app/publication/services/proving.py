@@ -355,7 +355,7 @@ def keep_watch(own: Window, listening: socket.socket | None = None) -> None:
     if found is not Look.SHOWN:
         log.warning("Den publika anslagstavlan visade inte sina anslag.")
     if at is not None and pace.steady():
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             note_seen(session, at=at)
 
 

@@ -153,7 +153,7 @@ def look_at_next() -> bool:
             content = b""
     found = finds_in(content, media_type) if content else [(What.UNREAD, "", "")]
     try:
-        with db.new_session() as session, db.committing(session):
+        with db.own_transaction() as session:
             finds = [list(one) for one in found]
             session.add(FileLook(sha256=sha256, looked_at=clock.now(), finds=finds))
     except IntegrityError:  # another worker was first

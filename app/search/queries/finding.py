@@ -9,18 +9,8 @@ from itertools import islice
 from operator import add
 from typing import Any, NamedTuple
 
-from sqlalchemy import (
-    ColumnElement,
-    Subquery,
-    and_,
-    case,
-    false,
-    func,
-    or_,
-    select,
-    true,
-    union_all,
-)
+import sqlalchemy as sa
+from sqlalchemy import ColumnElement, Subquery, and_, case, func, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from app.association.models import Body
@@ -156,11 +146,11 @@ def _may_read(
 ) -> ColumnElement[bool]:
     # As an OR, SQLite could look up all that may be read instead of checking what is found.
     ways = [
-        (SearchEntry.kind == kind, true() if ids is None else SearchEntry.subject_id.in_(ids))
+        (SearchEntry.kind == kind, sa.true() if ids is None else SearchEntry.subject_id.in_(ids))
         for kind, ids in readable(actor, bodies, today).items()
         if kind in kinds or not kinds
     ]
-    return case(*ways, else_=false()) if ways else false()
+    return case(*ways, else_=sa.false()) if ways else sa.false()
 
 
 class _Forms(NamedTuple):

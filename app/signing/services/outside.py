@@ -133,7 +133,7 @@ requests = Turns(
 
 def work_on_next() -> bool:
     """Do the next thing about one request that is due; returns False when there was none."""
-    with db.new_session() as session, db.committing(session):
+    with db.own_transaction() as session:
         taken = requests.take(session)
     if taken is None:
         return False

@@ -20,7 +20,7 @@ from app.kernel.backup_database import BackupRefused
 from app.kernel.health import State
 from app.kernel.history import AuditEntry
 from app.kernel.outbox import queue_mail
-from app.kernel.storage import storage
+from app.kernel.storage import place, storage
 from app.packets.models import PdfCopy
 from tests.conftest import settings_for
 from tests.support import processes, tampering
@@ -151,7 +151,7 @@ def test_files_half_written_are_left_out(kept, tmp_path):
 
 
 def lose(app, sha256):
-    path = backup.place(app.extensions["settings"].storage_dir, sha256)
+    path = place(app.extensions["settings"].storage_dir, sha256)
     path.unlink()
 
 

@@ -49,27 +49,21 @@ def test_a_savepoint_that_is_rolled_back_takes_its_rows_along(db_session):
     assert db_session.scalars(select(Person.family_name)).all() == ["Kvar"]
 
 
-def test_a_committed_block_is_seen_by_others_and_runs_what_waited(app, db_session):
-    seen = []
+def test_a_block_is_seen_by_others_when_it_is_committed(app, db_session):
     with db.committing(db_session):
         people.make_person(db_session)
-        db.after_commit(db_session, lambda: seen.append(others_view(app, select(Person.id))))
-        assert seen == []
+        assert others_view(app, select(Person.id)) is None
 
-    assert seen == [1]
+    assert others_view(app, select(Person.id)) == 1
 
 
-def test_a_failing_block_leaves_nothing_and_runs_nothing(app, db_session):
-    ran = []
-
+def test_a_failing_block_leaves_nothing(app, db_session):
     with pytest.raises(ValueError, match="stop"), db.committing(db_session):
         people.make_person(db_session)
-        db.after_commit(db_session, lambda: ran.append(1))
         raise ValueError("stop")
     with db.committing(db_session):
         people.make_body(db_session, "board")
 
-    assert ran == []
     assert others_view(app, select(Person.id)) is None
     assert others_view(app, select(Body.id)) == 1
 
