@@ -2,20 +2,39 @@
 
 from flask import Flask
 
-from app.correction import domain, exchange, routes, services
+from app.correction import domain, routes, services
+from app.correction.models import Correction
 from app.kernel import errors
 from app.kernel.audit import verifications
+from app.kernel.exchange import Left, Part
 from app.meetings.services import workspace_panels
+from app.minutes.exchange import MEETING
 from app.minutes.services import paragraph_notes
+from app.registry.exchange import FILES
 from app.registry.services import case_panels
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    exchange.join()
+    _join_the_file()
     app.register_blueprint(routes.pages)
     paragraph_notes.subscribe(services.paragraph_notes)
     workspace_panels.subscribe(routes.meeting_panel)
     case_panels.subscribe(routes.case_panel)
     verifications.subscribe(services.verify_corrections)
+
+
+def _join_the_file() -> None:
+    """Let the file of a meeting hold its rättelser."""
+    MEETING.join(
+        "corrections",
+        Part(
+            model=Correction,
+            parent="meeting_id",
+            order=("number",),
+            whole=True,  # after the versions, which have to be attested by all
+            left={"sha256": Left("the file's own", FILES.sha256)},
+        ),
+        since=2,
+    )

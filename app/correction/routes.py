@@ -18,16 +18,16 @@ from app.correction.documents import correction_filename
 from app.correction.domain import title
 from app.correction.forms import CorrectionForm, SignCorrectionForm, wanted
 from app.correction.models import Correction
-from app.correction.policies import MAKE_CORRECTIONS, READ_CORRECTIONS
 from app.documents import services as documents
 from app.kernel import db, ui
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
 from app.kernel.web import Answer, download, download_stored, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
+from app.meetings.policies import chairs_its_body, in_its_body
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
 from app.minutes.domain.terms import ATTESTED, label
@@ -39,6 +39,12 @@ if TYPE_CHECKING:
     from app.registry.models import Case
 
 pages = Blueprint("correction", __name__, url_prefix="/sammantraden/<day:day>")
+
+# Correct an obvious clerical error: the chair of the body, or the director (FL 36 §).
+MAKE_CORRECTIONS = permission("correction.make", has_role(Role.DIRECTOR), chairs_its_body)
+# Read the rättelser of attested minutes, which are public records (rule O5).
+READ_CORRECTIONS = permission("correction.read", office, (board, in_its_body), auditor)
+
 
 _ONE = "/rattelser/<int(max=999999):number>"
 _NEW = "/paragraf/<int(max=999999):number>/ratta"

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.decisions import domain, routes, services
-from app.decisions.routes import reading
+from app.decisions.routes import by_mail  # adds its pages
 from app.disclosure.services import decided_in
 from app.kernel import errors, menu, worker
 from app.kernel.authz import PUBLIC
@@ -16,11 +16,11 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.front)
     app.register_blueprint(routes.pages)
-    read_at.subscribe(reading.read_at)
-    decided_at.subscribe(reading.decided_at)
-    decided_in.subscribe(reading.decided_in)
-    decisions_published.subscribe(reading.granted_pages)
-    services.announced_grants.subscribe(reading.announced_grants)
+    read_at.subscribe(routes.read_at)
+    decided_at.subscribe(routes.decided_at)
+    decided_in.subscribe(routes.decided_in)
+    decisions_published.subscribe(routes.granted_pages)
+    services.announced_grants.subscribe(routes.announced_grants)
     worker.now_and_then.subscribe(services.queue_letters)
     worker.now_and_then.subscribe(services.tidy)
     for door, label, order in (

@@ -8,10 +8,10 @@ from app.kernel import audit, errors, menu
 from app.kernel.hooks import tasks
 from app.meetings.services import may_read_annex, previous_changed, put_back_other, workspace_panels
 from app.minutes import cli, queries, routes, services
-from app.minutes.domain.refusals import SENTENCES
+from app.minutes.domain import SENTENCES
 from app.minutes.policies import READ_DECISIONS
+from app.minutes.routes import attendance, leading, panel  # they bring the other pages along
 from app.minutes.routes.immediate import immediate_links
-from app.minutes.routes.panel import decision_places, minutes_panel, minutes_tasks, treatment_panel
 from app.minutes.services import access, attestation, freezing, immediate, outcomes, writing
 from app.registry.services import case_panels, decision_worded, decisions_read
 
@@ -19,18 +19,19 @@ from app.registry.services import case_panels, decision_worded, decisions_read
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(SENTENCES)
-    routes.init_app(app)
+    app.register_blueprint(routes.pages)
+    app.add_template_global(routes.inside, "inside_meeting")
     cli.init_app(app)
     register_renderer("protokoll", services.render_minutes)
     register_renderer("protokollsutdrag", services.render_extract)
     put_back_other.subscribe(services.put_back)
     previous_changed.subscribe(writing.follow)
     may_read_annex.subscribe(queries.signs_with_annex)
-    workspace_panels.subscribe(minutes_panel)
+    workspace_panels.subscribe(panel.minutes_panel)
     workspace_panels.subscribe(immediate_links)
-    case_panels.subscribe(treatment_panel)
+    case_panels.subscribe(panel.treatment_panel)
     decision_worded.subscribe(outcomes.word_decision)
-    decisions_read.subscribe(decision_places)
+    decisions_read.subscribe(panel.decision_places)
     services.attested.subscribe(outcomes.bring_back)
     services.attested_immediately.subscribe(immediate.bring_back_immediate)
     services.attested_immediately.subscribe(outcomes.bring_back)
@@ -38,7 +39,7 @@ def init_app(app: Flask) -> None:
     numbers_given.subscribe(queries.numbers_given)
     number_series.subscribe(freezing.paragraph_series)
     seat_used.subscribe(queries.attended_by_seat)
-    tasks.subscribe(minutes_tasks)
+    tasks.subscribe(panel.minutes_tasks)
     audit.verifications.subscribe(attestation.verify_minutes)
     menu.add_place(
         app,

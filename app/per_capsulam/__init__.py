@@ -6,8 +6,7 @@ from app.association.services import number_series
 from app.kernel import audit, errors, worker
 from app.kernel.hooks import tasks
 from app.minutes.services import attested
-from app.per_capsulam import domain, routes
-from app.per_capsulam.services import asking, ending
+from app.per_capsulam import domain, routes, services
 from app.registry.services import case_panels
 from app.sealing.services import may_read_pdf
 
@@ -16,10 +15,10 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    attested.subscribe(ending.notified)
-    number_series.subscribe(ending.decision_series)
+    attested.subscribe(services.notified)
+    number_series.subscribe(services.decision_series)
     tasks.subscribe(routes.answer_tasks)
     case_panels.subscribe(routes.decisions_panel)
     may_read_pdf.subscribe(routes.may_read_pdf)
-    audit.verifications.subscribe(ending.verify_answers)
-    worker.now_and_then.subscribe(asking.watch_deadlines)
+    audit.verifications.subscribe(services.verify_answers)
+    worker.now_and_then.subscribe(services.watch_deadlines)

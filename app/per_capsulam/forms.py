@@ -13,7 +13,7 @@ from app.documents.domain import ACCEPT, ALLOWED_WORDS
 from app.kernel import forms
 from app.kernel.forms import ClauseForm, Day, Form, LongText, RunningText, StrongForm, Text
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
-from app.per_capsulam.services.asking import QuestionFacts
+from app.per_capsulam.services import QuestionFacts
 
 if TYPE_CHECKING:
     from app.association.queries import SeatRow

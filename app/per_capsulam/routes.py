@@ -19,10 +19,9 @@ from app.kernel.hooks import PanelLink, Task
 from app.kernel.web import Answer, download_stored, see_done, see_other
 from app.kernel.words import listed
 from app.meetings import queries as meetings
-from app.per_capsulam import forms, policies, queries
+from app.per_capsulam import forms, policies, queries, services
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, STATE_WORDS, PcState, votes_words
 from app.per_capsulam.models import PerCapsulamDecision
-from app.per_capsulam.services import asking, ending
 from app.registry.domain import CasePanel
 from app.sealing import queries as sealing
 
@@ -91,7 +90,7 @@ def _lacking(session: Session, found: PerCapsulamDecision) -> list[str]:
     """Return in words what stops a draft from being sent."""
     if found.state is not PcState.DRAFT:
         return []
-    reasons = asking.lacking(session, found)
+    reasons = services.lacking(session, found)
     return sentences(DomainError("transition.blocked", reasons=reasons))
 
 
@@ -131,7 +130,7 @@ def answer(decision_id: int) -> Answer:
     authorize(policies.ANSWER_PER_CAPSULAM, found)
     form = forms.AnswerForm()
     if form.validate_on_submit() and form.does(
-        asking.answer, actor=actor, decision_id=decision_id, **form.to_values()
+        services.answer, actor=actor, decision_id=decision_id, **form.to_values()
     ):
         return see_done("Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered(
@@ -152,7 +151,7 @@ def call_in(decision_id: int, voter_id: int) -> Answer:
     form = forms.CallInForm()
     form.offer(places.substitutes, member=before.member)
     if form.validate_on_submit() and form.does(
-        ending.call_in,
+        services.call_in,
         actor=acting(),
         decision_id=decision_id,
         voter_id=voter_id,
@@ -185,7 +184,9 @@ def new() -> Answer:
     if not association_queries.charter(db.session()).per_capsulam:
         return see_other("per_capsulam.index")
     form = forms.QuestionForm()
-    if _sent(form) and (made := form.makes(asking.prepare, actor=acting(), facts=form.to_facts())):
+    if _sent(form) and (
+        made := form.makes(services.prepare, actor=acting(), facts=form.to_facts())
+    ):
         return see_other("per_capsulam.papers", decision_id=made.id)
     return form.rendered("per_capsulam/question.html", found=None)
 
@@ -212,7 +213,7 @@ def edit(decision_id: int) -> Answer:
     found = _draft(decision_id)
     form = forms.QuestionForm.from_question(found)
     if _sent(form) and form.does(
-        asking.edit, actor=acting(), decision_id=decision_id, facts=form.to_facts()
+        services.edit, actor=acting(), decision_id=decision_id, facts=form.to_facts()
     ):
         return see_done("Frågan är sparad.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/question.html", found=found)
@@ -227,7 +228,7 @@ def papers(decision_id: int) -> Answer:
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             for file in form.file.data:
-                asking.add_paper(
+                services.add_paper(
                     session,
                     actor=acting(),
                     decision_id=decision_id,
@@ -246,7 +247,7 @@ def papers(decision_id: int) -> Answer:
 def remove_paper(decision_id: int, paper_id: int) -> Answer:
     """Take a paper from a draft."""
     with db.transaction() as session:
-        asking.remove_paper(session, actor=acting(), decision_id=decision_id, paper_id=paper_id)
+        services.remove_paper(session, actor=acting(), decision_id=decision_id, paper_id=paper_id)
     return see_other("per_capsulam.papers", decision_id=decision_id)
 
 
@@ -258,7 +259,7 @@ def send(decision_id: int) -> Answer:
     form = forms.SendForm()
     voters = queries.regulars(db.session(), found.body_id)
     if form.validate_on_submit() and form.does(
-        asking.send,
+        services.send,
         actor=acting(),
         decision_id=decision_id,
         nobody_recused=bool(form.nobody_recused.data),
@@ -277,7 +278,7 @@ def withdraw(decision_id: int) -> Answer:
         return see_other("per_capsulam.decision", decision_id=decision_id)
     form = forms.WithdrawForm()
     if form.validate_on_submit() and form.does(
-        asking.withdraw, actor=acting(), decision_id=decision_id, reason=form.reason.data or ""
+        services.withdraw, actor=acting(), decision_id=decision_id, reason=form.reason.data or ""
     ):
         return see_done("Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/withdraw.html", found=found)

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association.domain import Charter
 from app.kernel import clock, db, ui
-from app.kernel.actor import Actor, Permission
+from app.kernel.actor import Actor, Permission, office, permission, signed_in
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
@@ -27,17 +27,23 @@ from app.minutes import services as minutes_services
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import attestation_dates
 from app.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
-from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES
+from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, signs
 from app.review import domain, queries, services
 from app.review.domain import CommentRow, Difference, ReadingRow
 from app.review.forms import CommentForm, RefusalForm
-from app.review.policies import COMMENT_MINUTES, JUDGE_MINUTES, READ_REVIEW
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
     from app.minutes.models import MinutesVersion
 
 pages = Blueprint("review", __name__, url_prefix="/sammantraden/<day:day>/granskning")
+
+# Read the round: the text, the comments, who is ready. Working material until attested (rule O5).
+READ_REVIEW = permission("review.read", office, (signed_in, signs))
+# Write a comment at a §.
+COMMENT_MINUTES = permission("review.comment", office, (signed_in, signs))
+# Say that one is ready, or send the minutes back.
+JUDGE_MINUTES = permission("review.judge", (signed_in, signs))
 
 
 @pages.get("")

@@ -10,24 +10,26 @@ from app.registry.services import signed_copies
 from app.sealing.services import may_read_pdf
 from app.signing import queries, routes, services
 from app.signing.domain import SENTENCES
+from app.signing.routes import outside as outside_pages  # adds its pages
+from app.signing.services import outside, returned, ways
 
 
 def init_app(app: Flask) -> None:
     """Register the capability; refuses to start with a faulty file of settings."""
     found = app.extensions["settings"]
     if isinstance(found, Settings):
-        services.read(found)
+        ways.read(found)
     errors.add_sentences(SENTENCES)
     app.register_blueprint(routes.pages)
     attested.subscribe(services.make_attested_document)
-    signed_files.subscribe(services.attested_document)
+    signed_files.subscribe(queries.attested_document)
     signed_copies.subscribe(queries.signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     unlocked.subscribe(services.cancel_all)
     may_read_pdf.subscribe(services.may_read)
-    verifications.subscribe(services.verify)
+    verifications.subscribe(returned.verify)
     worker.long_work.subscribe(_work)
 
 
 def _work() -> None:
-    services.work_on_next()
+    outside.work_on_next()

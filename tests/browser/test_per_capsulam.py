@@ -14,8 +14,8 @@ from sqlalchemy.orm import Session
 from app.accounts.models import User
 from app.association.models import Setting
 from app.kernel import clock as kernel_clock
+from app.per_capsulam import services
 from app.per_capsulam.domain import FormAnswer, MatterAnswer
-from app.per_capsulam.services import asking
 from tests.factories import meetings as make
 from tests.factories.people import PASSWORD, actor_for, create_world
 from tests.support.browser import HEIGHT, WIDTHS
@@ -28,16 +28,16 @@ def asked(session: Session) -> None:
     session.add(Setting(name="per_capsulam", value=True, changed_at=kernel_clock.now()))
     session.flush()
     director = make.director(world)
-    facts = asking.QuestionFacts(
+    facts = services.QuestionFacts(
         heading="Medfinansiering av föräldrakurs",
         reason="Kommunen behöver besked.",
         clauses=["bevilja 180 000 kr"],
         deadline=kernel_clock.today() + timedelta(days=7),
         considered=True,
     )
-    made = asking.prepare(session, actor=director, facts=facts)
-    asking.send(session, actor=director, decision_id=made.id, nobody_recused=True)
-    asking.answer(
+    made = services.prepare(session, actor=director, facts=facts)
+    services.send(session, actor=director, decision_id=made.id, nobody_recused=True)
+    services.answer(
         session,
         actor=actor_for(world.vice_chair),
         decision_id=made.id,

@@ -26,6 +26,7 @@ from app.kernel.errors import DomainError
 from app.minutes import services as minutes
 from app.sealing import services as sealing
 from app.signing import services as signing
+from app.signing.queries import attested_document
 
 
 def prepare(year: int) -> int:
@@ -36,7 +37,7 @@ def prepare(year: int) -> int:
     """
     with db.own_transaction() as session:
         for version in queries.attested_versions(session, year):
-            if signing.attested_document(session, version.id) is None:
+            if attested_document(session, version.id) is None:
                 told = minutes.attested_version(session, version)
                 signing.make_attested_document(session, None, told)
         wanted = [paper for one in bundles(session, year) for paper in one.papers]

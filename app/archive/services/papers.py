@@ -25,8 +25,8 @@ from app.per_capsulam import queries as per_capsulam
 from app.publication import queries as publication
 from app.registry import queries as registry
 from app.sealing import queries as sealing
-from app.signing import services as signing
 from app.signing.domain import how_signed
+from app.signing.queries import attested_document
 
 if TYPE_CHECKING:
     from app.annual_report.models import YearDocument
@@ -281,7 +281,7 @@ def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
 def _minutes(session: Session, version: MinutesVersion) -> Paper:
     """Return the whole minutes or a § attested at once, as signed and with signatures."""
     frozen = version.file_version
-    made = signing.attested_document(session, version.id)
+    made = attested_document(session, version.id)
     others = [Other(frozen, "original", "De byte som undertecknades (Word)")]
     if made is not None:
         others.append(Other(made, "med-underskrifter", "Med underskrifterna ifyllda (Word)"))

@@ -7,12 +7,18 @@ from flask import render_template, request
 
 from app.association import queries as association
 from app.decisions import queries, services
-from app.decisions.forms import AnswerForm, AskForm
-from app.decisions.routes.reading import pages
+from app.decisions.routes import pages
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import DomainError, NotFound
+from app.kernel.forms import EmailAddress, Form
 from app.kernel.web import Answer, see_done, see_other
+
+
+class AskForm(Form):
+    """Where the letters should go."""
+
+    email = EmailAddress("Din e-postadress", "Skriv din e-postadress.")
 
 
 @pages.route("/med-e-post", methods=["GET", "POST"])
@@ -48,7 +54,7 @@ def asked() -> Answer:
 def answer(key: str) -> Answer:
     """Ask before anything happens: mail scanners open the link too."""
     found = queries.subscription(db.session(), key)
-    page = render_template("decisions/answer.html", found=found, key=key, form=AnswerForm())
+    page = render_template("decisions/answer.html", found=found, key=key, form=Form())
     return page, HTTPStatus.OK if found else HTTPStatus.GONE
 
 
@@ -70,7 +76,7 @@ def leave(key: str) -> Answer:
 
 def _does(act: Callable[..., None], key: str, told: str) -> Answer:
     """Do what the button says; a link that has been used up says so itself."""
-    if not AnswerForm().validate_on_submit() or queries.subscription(db.session(), key) is None:
+    if not Form().validate_on_submit() or queries.subscription(db.session(), key) is None:
         return answer(key)
     with db.transaction() as session:
         act(session, key=key)

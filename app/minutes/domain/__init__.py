@@ -1,1 +1,217 @@
-"""Minutes: who was present at which §, what must be there before freezing, who signs. Pure."""
+"""Minutes: who was present at which §, what must be there before freezing, who signs. Pure.
+
+Here stands what they say no with, from attendance to attestation.
+"""
+
+SENTENCES = {
+    "minutes.proposal_fell": (
+        "Enligt {paragraph} i protokollet beslutade styrelsen inte som förslaget. Ange vad den "
+        "beslutade, eller rätta först propositionen eller omröstningen där."
+    ),
+    "minutes.not_open": (
+        "Protokollet kan inte ändras nu. Det går från att sammanträdet öppnas tills protokollet "
+        "låses för justering."
+    ),
+    "minutes.closed_before_opened": (
+        "Sammanträdet kan inte avslutas före kl. {opened}, då det öppnades. Ange ett senare "
+        "klockslag."
+    ),
+    "minutes.closed_ahead": (
+        "Det klockslaget har inte kommit än. Nu är det {now}. Skriv när sammanträdet verkligen "
+        "avslutades, eller vänta tills det är slut."
+    ),
+    "minutes.chair_attests": (
+        "{name} leder sammanträdet och undertecknar redan protokollet. Välj en annan justerare."
+    ),
+    "minutes.secretary_attests": (
+        "{name} för protokollet och undertecknar det redan. Välj en annan justerare."
+    ),
+    "minutes.only_board_attests": "Bara ledamöter och ersättare kan leda eller justera.",
+    "minutes.attester_absent": (
+        "{name} är inte närvarande vid sammanträdet. Ändra närvaron eller välj en annan justerare."
+    ),
+    "minutes.heading_missing": "Skriv en rubrik för paragrafen.",
+    "minutes.numbered": (
+        "Paragrafen har fått sitt nummer och kan inte flyttas eller tas bort. Nya paragrafer "
+        "läggs efter de numrerade."
+    ),
+    "minutes.used_in_attendance": (
+        "Någon kommer, går eller tjänstgör vid den här paragrafen. Ändra det i närvaron först."
+    ),
+    "minutes.breaks_attendance": (
+        "Flytten gör att ett undantag i närvaron slutar innan det börjar. Ändra närvaron först."
+    ),
+    "minutes.no_agenda_paragraph": "Protokollet har ingen paragraf om dagordningen.",
+    "minutes.no_additions": "Inget ärende har lagts till på sammanträdet.",
+    "attendance.already_there": "{name} finns redan i närvaron.",
+    "attendance.name_missing": "Välj en person eller skriv ett efternamn.",
+    "attendance.only_outsiders": (
+        "Ledamöter och ersättare kommer från mandaten under Förbundet och kan inte läggas till här."
+    ),
+    "attendance.cannot_remove": (
+        "Bara gäster, föredragande, adjungerade och tjänstepersoner utan uppdrag kan tas bort. "
+        "Markera i stället som frånvarande."
+    ),
+    "attendance.only_substitutes": "Bara en ersättare kan tjänstgöra för någon annan.",
+    "attendance.replaces_whom": "Välj vilken ledamot som {name} tjänstgör för.",
+    "attendance.seat_taken": (
+        "{other} tjänstgör redan för {regular}. Två ersättare kan inte ha samma plats."
+    ),
+    "attendance.span_backwards": "Den sista paragrafen ligger före den första. Byt plats på dem.",
+    "attendance.question_missing": (
+        "Skriv vilken fråga det gäller. Den som inte deltar i beslutet i hela paragrafen anges vid "
+        "paragrafen, under Deltar inte i beslutet."
+    ),
+    "attendance.question_span": (
+        "En fråga hör till en enda paragraf. Välj bara den paragrafen, eller lämna frågan tom. Den "
+        "som kom eller gick mitt i paragrafen anges som inte med i de frågor som det gäller."
+    ),
+    "attendance.duty_while_away": (
+        "{name} är inte med vid {span} och kan inte vara den som {does} paragrafen. Välj någon "
+        "annan."
+    ),
+    "attendance.duty_taken": (
+        "{other} {does} redan {span}. Ta bort det undantaget först, eller välj andra paragrafer."
+    ),
+    "attendance.already_recused": (
+        "Frågan om jäv för {name} är redan antecknad vid {span}. Ta bort den först om den ska "
+        "ändras."
+    ),
+    "attendance.substitute_busy": (
+        "{name} är inte ledig vid {span}. Välj en ersättare som är närvarande och inte tjänstgör "
+        "redan."
+    ),
+    "attendance.nobody_to_replace": (
+        "{name} tjänstgör inte vid paragrafen, så ingen ersättare behövs. Välj ingen."
+    ),
+    "attendance.keeps_seat": ("{name} är inte jävig och tjänstgör själv. Välj ingen ersättare."),
+    "attendance.raised_recusal": (
+        "{name} har väckt en fråga om jäv som står i protokollet och kan inte tas bort ur närvaron."
+    ),
+    "outcome.no_quorum": (
+        "{body} är inte beslutsför i ärendet. Det kan bara bordläggas eller antecknas som "
+        "information."
+    ),
+    "outcome.no_reason": "Skriv till vem eller varför ärendet återremitteras.",
+    "outcome.day_passed": (
+        "Ange en dag efter sammanträdet den {day}, eller lämna dagen tom: då kommer ärendet upp "
+        "vid nästa sammanträde, även om det är samma dag."
+    ),
+    "outcome.numbered_at_once": (
+        "Paragrafen justeras omedelbart. Ta bort den omedelbara justeringen innan ärendet utgår."
+    ),
+    "at_once.no_decision": "Skriv beslutet innan paragrafen förklaras omedelbart justerad.",
+    "at_once.no_quorum": (
+        "{body} är inte beslutsför i ärendet. Paragrafen kan inte justeras omedelbart."
+    ),
+    "break.backwards": "Sammanträdet återupptas efter att det har ajournerats. Byt klockslagen.",
+    "break.before_opening": (
+        "Sammanträdet öppnades kl. {opened}. Ange ett klockslag som inte ligger före."
+    ),
+    "break.after_closing": (
+        "Sammanträdet avslutades kl. {closed}. Ange ett klockslag som inte ligger efter."
+    ),
+    "break.overlaps": "Sammanträdet är redan ajournerat under en del av den tiden.",
+    "minutes.has_break": "Paragrafen har en ajournering. Ta bort den först.",
+    "election.nobody": "Skriv namnet på den som utses.",
+    "election.no_office": "Skriv vad personen utses till, till exempel vice ordförande.",
+    "election.backwards": "Tiden slutar innan den börjar. Byt plats på dagarna.",
+    "election.no_first": "Ange också från vilken dag.",
+    "freeze.changed": "Någon har ändrat protokollet sedan du öppnade sidan. Läs igenom det igen "
+    "och lås det sedan.",
+    "freeze.unsaved": "{names} har skrivit text som inte är sparad. Fråga först, eller kryssa för "
+    "att den inte ska med.",
+    "freeze.left_out": "Er Word-mall utelämnar text som står på sidan. Rätta mallen, eller kryssa "
+    "för att texten inte ska undertecknas.",
+    "freeze.incomplete": "Protokollet går inte att låsa ännu: {reasons}",
+    "freeze.not_drafting": "Protokollet kan låsas när sammanträdet är avslutat.",
+    "unlock.no_reason": "Skriv varför protokollet låses upp. Skälet sparas i historiken.",
+    "unlock.not_frozen": "Protokollet är inte låst.",
+    "unlock.attested": "Protokollet är justerat och kan inte låsas upp. Ett fel rättas genom en "
+    "rättelse.",
+    "attest.not_frozen": "Protokollet är inte låst för justering.",
+    "attest.not_done": "Protokollet är inte justerat av alla ännu.",
+    "attest.done": "Protokollet är redan justerat av alla.",
+    "attest.other_bytes": "Protokollet har fått en ny lydelse sedan du läste det. Läs den nya "
+    "lydelsen innan du justerar.",
+    "attest.not_signer": "{name} ska inte justera det här protokollet.",
+    "attest.twice": "{name} har redan justerat protokollet.",
+    "attest.before_freezing": "Dagen ligger före den {day}, då protokollet låstes. Kontrollera "
+    "datumet på den underskrivna sidan.",
+    "attest.in_future": "Dagen har inte varit ännu. Ange den dag då sidan skrevs under.",
+    "attest.scan_kind": "Välj en skannad sida som PDF, JPEG eller PNG.",
+    "extract.not_attested": "Utdrag kan göras när protokollet är justerat.",
+    "extract.no_paragraphs": "Välj minst en paragraf.",
+    "extract.unknown": "Protokollet har ingen § {number}.",
+    "immediate.incomplete": "{label} går inte att låsa för justering ännu: {reasons}",
+    "immediate.changed": "Någon har ändrat paragrafen sedan du öppnade sidan. Läs igenom den igen "
+    "och lås den sedan.",
+    "immediate.frozen": "{label} är låst för omedelbar justering och kan inte ändras. Lås upp den "
+    "först om något är fel.",
+    "immediate.attested": "{label} är omedelbart justerad av alla och kan inte ändras eller låsas "
+    "upp. Ett skrivfel rättas genom en rättelse.",
+    "immediate.would_change": "Ändringen gör att {what} blir en annan i {label}, som är låst för "
+    "omedelbar justering. Begränsa ändringen till andra paragrafer, eller lås upp {label} först om "
+    "alla inte har justerat den.",
+    "immediate.not_frozen": "Paragrafen är inte låst för omedelbar justering.",
+    "extract.one_alone": "Protokollet är inte justerat ännu. Ta utdrag av en omedelbart justerad "
+    "paragraf i taget.",
+    "motion.mover_missing": "Välj vem eller vilka som yrkar.",
+    "motion.mover_not_serving": (
+        "Bara den som tjänstgör vid ärendet kan yrka något. Det gör inte {name}. Ändra närvaron "
+        "om den är fel."
+    ),
+    "motion.text_missing": "Skriv vad som ska ändras eller läggas till.",
+    "proposition.asked_missing": "Skriv vad ordföranden ställde proposition på.",
+    "proposition.found_missing": "Skriv vad ordföranden fann.",
+    "ballot.meaning_missing": "Skriv vad rösten innebär, till exempel bifall till förslaget.",
+    "ballot.not_serving": (
+        "Bara den som tjänstgör vid ärendet och deltar i beslutet kan rösta. Det gör inte {name}. "
+        "Ändra närvaron om den är fel."
+    ),
+    "ballot.too_many": (
+        "Rösterna är fler än de som får rösta. Högst {number} kan ha röstat. Räkna igen eller "
+        "ändra närvaron."
+    ),
+    "ballot.chair_abstains": (
+        "Ordföranden kan inte avstå när röstetalet är lika. Ange ordförandens röst."
+    ),
+    "ballot.majority_not_in_charter": (
+        "Kvalificerad majoritet gäller bara där förbundsordningen säger det. Skriv först in vilka "
+        "beslut det är bland förbundets inställningar."
+    ),
+    "ballot.candidate_missing": "Skriv minst en kandidat.",
+    "ballot.candidate_twice": "Samma kandidat står två gånger. Lägg ihop rösterna på en rad.",
+    "ballot.lot_outside": (
+        "Lotten kan bara falla på någon av dem som fick lika många röster: {names}."
+    ),
+    "deliberating.not_serving": (
+        "{name} tjänstgör inte vid ärendet och behöver ingen markering. Ändra närvaron om den är "
+        "fel."
+    ),
+    "deliberating.has_voted": (
+        "{name} har röstat vid den här paragrafen. Ta bort rösten i omröstningen först."
+    ),
+    "deliberating.has_dissented": (
+        "{name} har reserverat sig mot beslutet. Den som inte deltar i beslutet kan inte reservera "
+        "sig. Ta bort reservationen först."
+    ),
+    "dissent.not_taking_part": (
+        "Bara den som har deltagit i beslutet kan reservera sig. Det har inte {name}."
+    ),
+    "dissent.twice": "Personen har redan reserverat sig mot beslutet. Ändra den reservationen.",
+    "dissent.late": (
+        "En reservation ska anmälas medan sammanträdet pågår, {when}. Ange "
+        "klockslaget då den anmäldes."
+    ),
+    "dissent.motion_gone": "Yrkandet finns inte längre. Välj ett annat eller inget.",
+    "statement.text_missing": "Skriv yttrandet eller anteckningen.",
+    "minutes.used_in_deliberations": (
+        "I paragrafen finns yrkanden, omröstningar, reservationer eller yttranden. Ta bort dem "
+        "först."
+    ),
+    "attendance.named_in_paragraphs": (
+        "{name} har ett yttrande i protokollet. Ta bort det först, eller markera personen som "
+        "frånvarande."
+    ),
+}

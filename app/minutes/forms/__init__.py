@@ -1,1 +1,123 @@
-"""Forms of attendance, of the text of minutes, of freezing, attestation and extracts."""
+"""Forms of the minutes' text, of freezing them and of extracts."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMultipleField
+from wtforms.validators import InputRequired, Optional
+from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
+
+from app.kernel import forms
+from app.kernel.forms import ClauseForm, Form, LongText, RunningText, Text, Version, Whole
+from app.meetings.domain import KIND_WORDS, ItemKind
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
+
+_LAST = 0
+
+
+class ParagraphForm(ClauseForm):
+    """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
+
+    autosaved = True
+    heading = Text("Rubrik", "Skriv en rubrik för paragrafen.")
+    background = RunningText("Bakgrund")
+    clauses = forms.clause_rows()
+    notes = RunningText(
+        "Anteckningar efter beslutet",
+        description="Yttranden och reservationer skrivs in längre ned.",
+    )
+    dispatch_to = LongText("Expedieras till", limit=2000, description="En mottagare på varje rad.")
+    kind = RadioField(
+        "Vad paragrafen gäller",
+        [InputRequired("Välj vad paragrafen gäller.")],
+        choices={str(kind): word for kind, word in KIND_WORDS.items()},
+        coerce=ItemKind,
+    )
+    paragraph = Whole("Paragraf", widget=HiddenInput())
+    version = Version()
+
+    @classmethod
+    def of(cls, paragraph: ParagraphFacts) -> ParagraphForm:
+        """Return the form filled from a §."""
+        form = cls(obj=paragraph, data={"paragraph": paragraph.id})
+        if not form.is_submitted():
+            form.paragraph.data = paragraph.id
+        return form
+
+    @property
+    def whole_text(self) -> str:
+        """Return everything that was typed, to be read."""
+        clauses = [f"att {text}" for text in self.clause_texts if text.strip()]
+        parts = (self.heading.data, self.background.data, "\n".join(clauses), self.notes.data)
+        return "\n\n".join(part for part in parts if part)
+
+    def to_values(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return {
+            "heading": self.heading.data or "",
+            "background": self.background.data or "",
+            "clauses": self.clause_texts,
+            "notes": self.notes.data or "",
+            "dispatch_to": self.dispatch_to.data or "",
+            "kind": self.kind.data,
+            "version": self.version.data or 0,
+        }
+
+
+class NewParagraphForm(Form):
+    """A § for something that came up at the meeting."""
+
+    heading = Text("Rubrik", "Skriv en rubrik för paragrafen.")
+    kind = RadioField(
+        "Vad paragrafen gäller",
+        [InputRequired("Välj vad paragrafen gäller.")],
+        choices={str(kind): word for kind, word in KIND_WORDS.items()},
+        coerce=ItemKind,
+        default=ItemKind.DECISION,
+    )
+    after = SelectField("Placering", [Optional()], coerce=int)
+
+    @classmethod
+    def of(cls, facts: MinutesFacts, after: int) -> NewParagraphForm:
+        """Return the form with the §§ that the new one may follow; ``after`` is a place."""
+        form = cls()
+        form.after.choices = {str(p.id): f"Efter {p.label} {p.heading}" for p in facts.paragraphs}
+        if not form.is_submitted() and facts.paragraphs:
+            form.after.data = facts.at(min(after, len(facts.paragraphs))).id
+        return form
+
+
+class FreezeForm(Form):
+    """Freeze the minutes in the very text that was read."""
+
+    version = HiddenField()
+    without_unsaved = BooleanField("Lås utan den text som inte är sparad")
+    without_left_out = BooleanField("Lås utan den text som Word-mallen utelämnar")
+
+
+class UnlockParagraphForm(Form):
+    """Open again a § that was frozen by itself."""
+
+    reason = LongText(
+        "Varför behöver paragrafen låsas upp?",
+        "Skriv varför paragrafen låses upp. Skälet sparas i historiken.",
+        limit=1000,
+    )
+
+
+class ExtractForm(Form):
+    """Which §§ an extract holds."""
+
+    numbers = SelectMultipleField(
+        "Paragrafer i utdraget",
+        [InputRequired("Välj minst en paragraf.")],
+        coerce=int,
+        widget=ListWidget(prefix_label=False),
+        option_widget=CheckboxInput(),
+    )
+
+    def choose_from(self, paragraphs: Sequence[tuple[int, str]]) -> None:
+        """Offer the §§ of the minutes, (number, words)."""
+        self.numbers.choices = list(paragraphs)

@@ -35,7 +35,7 @@ from app.minutes.forms.attendance import (
     RosterForm,
 )
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes, origin, pages
+from app.minutes.routes import FROM_LEADING, meeting_with_minutes, origin, pages
 from app.minutes.routes.outcomes import substitute_words
 
 if TYPE_CHECKING:

@@ -30,7 +30,13 @@ from app.minutes.domain.motions import may_move, meanings, offered
 from app.minutes.domain.terms import BallotKind, Weight
 from app.minutes.forms import deliberating
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import access
+from app.minutes.routes import (
+    back_to_paragraph,
+    meeting_with_minutes,
+    origin,
+    pages,
+    paragraph_address,
+)
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -59,8 +65,8 @@ SECTION = "hande"  # the section's id on the page of the §
 def _act_page(part: ActKind) -> Callable[[View], View]:
     """Give a view the address of something new and that of something written."""
     rule, methods = f"{ONE}/{PATHS[part]}", ["GET", "POST"]
-    new = access.pages.route(rule, methods=methods, defaults={"row_id": 0})
-    stored = access.pages.route(f"{rule}/{ROW}", methods=methods)
+    new = pages.route(rule, methods=methods, defaults={"row_id": 0})
+    stored = pages.route(f"{rule}/{ROW}", methods=methods)
     return lambda view: stored(new(view))
 
 
@@ -86,7 +92,7 @@ class Here:
     @property
     def editor(self) -> str:
         """Return the address of the section on the page of the §."""
-        return access.paragraph_address(self.meeting.day, self.one.place, SECTION)
+        return paragraph_address(self.meeting.day, self.one.place, SECTION)
 
 
 def here(day: date, place: int) -> Here:
@@ -94,7 +100,7 @@ def here(day: date, place: int) -> Here:
 
     403 and 404 as the editor; refused with a sentence when the minutes are not written.
     """
-    meeting = access.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state not in {MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING}:
         raise DomainError("minutes.not_open")
     facts = queries.minutes_whole(db.session(), meeting.id)
@@ -118,7 +124,7 @@ def act_page(template: str, at: Here, part: ActKind, thing: Any, form: Form, **m
         facts=at.facts,
         paragraph=at.one,
         back=at.editor,
-        kept=access.origin(),
+        kept=origin(),
         part=PATHS[part],
         row_id=thing.id if thing else 0,
         word=ACT_WORDS[part],
@@ -132,8 +138,8 @@ def back_to(at: Here, part: ActKind, sentence: str) -> Answer:
     flash(sentence, "success")
     day, place = at.meeting.day, at.one.place
     if request.form.get("do") == "more":
-        return see_other(_ENDPOINTS[part], day=day, place=place, **access.origin())
-    return access.back_to_paragraph(day, place, SECTION)
+        return see_other(_ENDPOINTS[part], day=day, place=place, **origin())
+    return back_to_paragraph(day, place, SECTION)
 
 
 @_act_page(ActKind.MOTION)
@@ -205,7 +211,7 @@ def statement(day: date, place: int, row_id: int) -> Answer:
     return act_page("minutes/act_statement.html", at, ActKind.STATEMENT, stored, form)
 
 
-@access.pages.route(f"{ONE}/deltar-inte", methods=["GET", "POST"])
+@pages.route(f"{ONE}/deltar-inte", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def not_taking_part(day: date, place: int) -> Answer:
     """Mark who takes no part in the decision."""
@@ -222,13 +228,13 @@ def not_taking_part(day: date, place: int) -> Answer:
         attendance_ids=form.people.data or (),
     ):
         flash("Markeringen är sparad.", "success")
-        return access.back_to_paragraph(day, at.one.place, SECTION)
+        return back_to_paragraph(day, at.one.place, SECTION)
     return form.rendered(
         "minutes/act_not_taking_part.html", meeting=at.meeting, paragraph=at.one, back=at.editor
     )
 
 
-@access.pages.post(f"{_ACT}/ta-bort")
+@pages.post(f"{_ACT}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Remove something; what it said stays in the log, where it can be read."""
@@ -243,10 +249,10 @@ def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
             row_id=row_id,
         )
     flash(f"{ACT_WORDS[_PARTS[path]]} är borttaget ur paragrafen.", "success")
-    return access.back_to_paragraph(day, at.one.place, SECTION)
+    return back_to_paragraph(day, at.one.place, SECTION)
 
 
-@access.pages.post(f"{_ACT}/flytta")
+@pages.post(f"{_ACT}/flytta")
 @requires(WRITE_MINUTES)
 def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Move something one place up or down among its kind."""
@@ -367,7 +373,7 @@ def _saved(at: Here, row_id: int) -> Answer:
     )
     flash(f"Omröstningen är sparad. Röstetalet är lika. {asks}", "warning")
     day, place = at.meeting.day, at.one.place
-    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **access.origin()}
+    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **origin()}
     return see_other("minutes.ballot", _anchor="avgors", **where)
 
 
@@ -411,7 +417,7 @@ def _page(
 
 def _address(at: Here, stored: BallotFacts | None, way: str, question: str) -> str:
     """Return where the ballot is held another way, or about another question of the §."""
-    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **access.origin()}
+    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **origin()}
     where |= {"row_id": stored.id} if stored else {}
     where |= {"fraga": question} if len(at.facts.table.asked(at.one.place)) > 1 else {}
     return url_for("minutes.ballot", slag=way, **where)

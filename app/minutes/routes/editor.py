@@ -21,10 +21,10 @@ from app.minutes.domain.roster import recusal_sentences
 from app.minutes.domain.sentences import additions, agenda_clause, leaving_sentences
 from app.minutes.domain.terms import CAPACITY_WORDS, Place, Problem, Weight
 from app.minutes.domain.wall import first_unfinished, mark_of
-from app.minutes.forms.editor import NewParagraphForm, ParagraphForm
+from app.minutes.forms import NewParagraphForm, ParagraphForm
 from app.minutes.models import Paragraph
 from app.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
-from app.minutes.routes.access import meeting_with_minutes, pages
+from app.minutes.routes import meeting_with_minutes, pages
 from app.minutes.routes.deliberating import SECTION, deliberation_section
 from app.minutes.routes.immediate import immediate_panel
 from app.minutes.routes.outcomes import course_panel, recusal_panel

@@ -27,10 +27,10 @@ from app.minutes.domain.facts import WRITING_STATES, MinutesFacts, ParagraphFact
 from app.minutes.domain.freezing import stops
 from app.minutes.domain.immediate import immediate_problems, signers_at
 from app.minutes.domain.terms import SIGNER_WORDS, Place, Problem, label
-from app.minutes.forms.editor import FreezeForm, UnlockParagraphForm
+from app.minutes.forms import FreezeForm, UnlockParagraphForm
 from app.minutes.models import MinutesVersion
 from app.minutes.queries import WaitingRow
-from app.minutes.routes.access import pages
+from app.minutes.routes import pages
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion

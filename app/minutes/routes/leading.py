@@ -18,7 +18,7 @@ from app.minutes.domain.leading import Consequence, Side, may_undo, to_say, unwr
 from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import undecided, wall_of
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes.access import FROM_LEADING, meeting_with_minutes, pages
+from app.minutes.routes import FROM_LEADING, meeting_with_minutes, pages
 from app.minutes.routes.room import Room, target_of
 from app.minutes.routes.wall import news, seen, tag_of
 from app.minutes.services import leading

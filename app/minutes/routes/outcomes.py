@@ -26,7 +26,7 @@ from app.minutes.domain.terms import ChangeKind, Ruling
 from app.minutes.forms.attendance import RecusalForm
 from app.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import access
+from app.minutes.routes import back_to_paragraph, meeting_with_minutes, pages, paragraph_address
 from app.registry import services as registry
 from app.registry.domain import RecusalHint
 
@@ -52,7 +52,7 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
 
 
 def _writing(day: date) -> tuple[Meeting, MinutesFacts]:
-    meeting = access.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = meeting_with_minutes(day, WRITE_MINUTES)
     facts = queries.minutes_whole(db.session(), meeting.id)
     return meeting, facts
 
@@ -68,10 +68,10 @@ def _chosen(facts: MinutesFacts, place: int) -> ParagraphFacts:
 
 
 def _back(facts: MinutesFacts, paragraph: ParagraphFacts) -> Answer:
-    return access.back_to_paragraph(facts.held_on, paragraph.place)
+    return back_to_paragraph(facts.held_on, paragraph.place)
 
 
-@access.pages.route(f"{_ONE}/utfall", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/utfall", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def outcome(day: date, place: int) -> Answer:
     """Say what becomes of the matter; its att-sats is written into the decision."""
@@ -94,7 +94,7 @@ def outcome(day: date, place: int) -> Answer:
         "minutes/outcome.html",
         meeting=meeting,
         paragraph=one,
-        back=access.paragraph_address(day, one.place),
+        back=paragraph_address(day, one.place),
         quorum=quorum,
         body_name=facts.body_name,
         beside=registry.beside(db.session(), one.case_id, acting()),
@@ -110,7 +110,7 @@ def _coming(meeting: Meeting) -> Sequence[date]:
     ]
 
 
-@access.pages.route(f"{_ONE}/ajournering", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/ajournering", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def adjourn(day: date, place: int) -> Answer:
     """Tell when the meeting was adjourned at a §."""
@@ -129,11 +129,11 @@ def adjourn(day: date, place: int) -> Answer:
     ):
         flash("Ajourneringen är antecknad.", "success")
         return _back(facts, one)
-    back = access.paragraph_address(day, one.place)
+    back = paragraph_address(day, one.place)
     return form.rendered("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
 
 
-@access.pages.post(f"{_ONE}/ajournering/<int:adjournment_id>/ta-bort")
+@pages.post(f"{_ONE}/ajournering/<int:adjournment_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     """Take an adjournment out of the minutes."""
@@ -146,7 +146,7 @@ def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     return _back(facts, _chosen(facts, place))
 
 
-@access.pages.post(f"{_ONE}/dorrar")
+@pages.post(f"{_ONE}/dorrar")
 @requires(WRITE_MINUTES)
 def closed_doors(day: date, place: int) -> Answer:
     """Say whether the matter was dealt with behind closed doors."""
@@ -161,7 +161,7 @@ def closed_doors(day: date, place: int) -> Answer:
     return _back(facts, one)
 
 
-@access.pages.route(f"{_ONE}/omedelbart", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/omedelbart", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def at_once(day: date, place: int) -> Answer:
     """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
@@ -181,7 +181,7 @@ def at_once(day: date, place: int) -> Answer:
     return render_template("minutes/at_once.html", meeting=meeting, paragraph=one, span=span)
 
 
-@access.pages.route(f"{_ONE}/val", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/val", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def election(day: date, place: int) -> Answer:
     """Compose the att-sats of an election and add it to the decision."""
@@ -211,11 +211,11 @@ def election(day: date, place: int) -> Answer:
 _LONG_GROUND = 200  # characters; as long as the form takes
 
 
-@access.pages.route("/<day:day>/narvaro/jav", methods=["GET", "POST"])
+@pages.route("/<day:day>/narvaro/jav", methods=["GET", "POST"])
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> Answer:
     """Write down a matter of recusal with who serves instead; links fill in person and ground."""
-    meeting = access.meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = meeting_with_minutes(day, WRITE_MINUTES)
     facts = queries.minutes_whole(db.session(), meeting.id)
     if not facts.writable:
         return see_other("minutes.read", day=day)
@@ -281,7 +281,7 @@ def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
         flash(SILENT, "warning")
     if facts.secretary is not None and table.secretary(paragraph.place) is None:
         flash(f"Ingen för protokollet vid {paragraph.label}. Ange i närvaron vem.", "warning")
-    return access.back_to_paragraph(meeting.day, paragraph.place)
+    return back_to_paragraph(meeting.day, paragraph.place)
 
 
 def _page(
@@ -290,7 +290,7 @@ def _page(
     day = meeting.day
     back = url_for("minutes.attendance", day=day)
     if paragraph is not None:
-        back = access.paragraph_address(day, paragraph.place)
+        back = paragraph_address(day, paragraph.place)
     return form.rendered(
         "minutes/recusal.html",
         meeting=meeting,

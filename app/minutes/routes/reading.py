@@ -27,9 +27,9 @@ from app.minutes.documents import Context, dates_of, minutes_context, signed_con
 from app.minutes.domain import outcomes, terms
 from app.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.minutes.domain.terms import ParagraphNote, Weight, label
-from app.minutes.forms.editor import ExtractForm, FreezeForm
+from app.minutes.forms import ExtractForm, FreezeForm
 from app.minutes.queries import DecisionRow
-from app.minutes.routes.access import meeting_with_minutes, pages
+from app.minutes.routes import meeting_with_minutes, pages
 from app.minutes.routes.editor import listed
 
 if TYPE_CHECKING:

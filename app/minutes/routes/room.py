@@ -18,10 +18,10 @@ from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.roster import recusal_sentences
 from app.minutes.domain.sentences import leaving_sentences
 from app.minutes.domain.wall import mark_of, recused_at
-from app.minutes.forms.editor import ParagraphForm
+from app.minutes.forms import ParagraphForm
 from app.minutes.policies import WRITE_MINUTES
 from app.minutes.queries.writing import RoomRow, planned_minutes, room_of
-from app.minutes.routes.access import FROM_ROOM, meeting_with_minutes, pages
+from app.minutes.routes import FROM_ROOM, meeting_with_minutes, pages
 from app.minutes.routes.editor import gone, save_typed
 from app.minutes.routes.immediate import immediate_panel
 

@@ -19,7 +19,7 @@ from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries
 from app.minutes.domain.wall import Wall, wall_of
 from app.minutes.queries.writing import room_of, wall_stamp
-from app.minutes.routes.access import pages
+from app.minutes.routes import pages
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting

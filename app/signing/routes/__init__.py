@@ -1,4 +1,367 @@
-"""Pages of signing: the minutes as a whole, and a § attested at once."""
+"""The page of signing: who has signed and how; signing in the tool and on paper, unlocking."""
 
-from app.signing.routes import outside  # adds its pages
-from app.signing.routes.attesting import pages
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from flask import Blueprint, abort, flash, render_template, request
+
+from app.accounts import queries as accounts
+from app.documents import queries as files
+from app.kernel import clock, db
+from app.kernel.authz import acting, authorize, current_actor, requires
+from app.kernel.errors import DomainError, NotFound
+from app.kernel.forms import Form
+from app.kernel.web import Answer, View, download_stored, see_done, see_other
+from app.meetings import queries as meetings
+from app.meetings.policies import READ_MEETINGS
+from app.minutes import queries as minutes
+from app.minutes import services as minutes_services
+from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, signed_for
+from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES
+from app.sealing import queries as sealing
+from app.signing import domain, queries, services
+from app.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
+from app.signing.policies import HANDLE_SIGNING, READ_SIGNING, is_signer
+from app.signing.services import ways
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from app.meetings.models import Meeting
+    from app.minutes.models import MinutesVersion, Signer
+
+pages = Blueprint("signing", __name__, url_prefix="/sammantraden")
+
+WHOLE = "/<day:day>/justering"
+IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
+
+
+def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
+    """Give a view its address for the whole minutes and for a § attested at once (rule IMM)."""
+    whole, immediate = (pages.route(rule + below, methods=methods) for rule in (WHOLE, IMMEDIATE))
+    return lambda view: immediate(whole(view))
+
+
+def frozen_version(day: date, number: int | None) -> MinutesVersion:
+    """Return the frozen version of a day, whole or of one §; 404 while it is a draft.
+
+    403 for somebody outside the body, 404 for whoever may not read what is frozen (rule O5). Those
+    who are to sign it come in although their seat has ended since.
+    """
+    session, actor = db.session(), current_actor()
+    meeting = meetings.meeting_on(session, day)
+    if number is None:
+        found = minutes.current_version(session, meeting.id)
+        if found is None:
+            _lead_to_the_review(meeting)
+        # Asked of the version's own meeting, which is this one: it need not be loaded again.
+        allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
+        if not allowed and found is not None and is_signer(actor, found):
+            authorize(READ_SIGNING, found)
+            return found
+        authorize(READ_MEETINGS, meeting)
+    else:
+        found = queries.version_of_paragraph(session, meeting.id, number)
+        authorize(READ_SIGNING, found)
+        allowed = READ_SIGNING.allows(actor, found)
+    if found is None or not allowed:
+        raise NotFound
+    return found
+
+
+def _lead_to_the_review(meeting: Meeting) -> None:
+    """Send those who were to sign what is unlocked to the page that says why (rule UNL)."""
+    before = minutes.voided_versions(db.session(), meeting.id)
+    actor = current_actor()
+    if before and (HANDLE_SIGNING.allows(actor, before[0]) or is_signer(actor, before[0])):
+        authorize(READ_SIGNING, before[0])
+        if request.method == "POST":
+            flash("Inget är sparat, för protokollet har låsts upp.", "warning")
+        abort(see_other("review.newest", day=meeting.day))
+
+
+def where(day: date, number: int | None) -> dict[str, Any]:
+    """Return what an address of these pages is made of."""
+    return {"day": day} if number is None else {"day": day, "number": number}
+
+
+F = TypeVar("F", bound=Form)
+
+
+def _form(kind: type[F], refused: Form | None, prefix: str = "") -> F:
+    """Return the form that was refused, with what was written in it, or an empty one."""
+    return refused if isinstance(refused, kind) else kind(formdata=None, prefix=prefix)
+
+
+def page(version: MinutesVersion, number: int | None, refused: Form | None = None) -> Answer:
+    """Return the page, with 422 when a form was refused."""
+    session, actor = db.session(), acting()
+    meeting, waiting = version.meeting, services.waiting(version)
+    office, whole = actor.may(HANDLE_SIGNING, version), number is None
+    asks = bool(waiting) and office
+    document = queries.attested_document(session, version.id) if not waiting else None
+    wrong = refused if refused and refused.summary_errors else None
+    shown = render_template(
+        "signing/attestation.html",
+        meeting=meeting,
+        office=office,
+        inside=actor.may(READ_MEETINGS, meeting),
+        version=version,
+        number=number,
+        at=where(meeting.day, number),
+        span=(version.file_version.data or {}).get("paragrafspann", ""),
+        rows=(rows := _rows(version)),
+        own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
+        waiting=waiting,
+        dates=minutes.attestation(session, meeting.id),
+        today=clock.today(),
+        **_outside(version, office=office),
+        signed=any(one.person_id == actor.person_id for one in version.attestations),
+        paper=_paper(refused, version, waiting) if asks else None,
+        printed=sealing.export_of(session, version.file_version_id, sealed=False) if asks else None,
+        returned=_form(SignedForm, refused, "undertecknad-"),
+        again=_form(UnlockForm, refused, "las-upp-") if asks and whole else None,
+        document=document,
+        sealed=sealing.export_of(session, document.id, sealed=True) if document else None,
+        wrong=wrong,
+        unsaved=minutes.unsaved(session, meeting.id) if office and whole else [],
+        voided=minutes.voided_versions(session, meeting.id) if office and whole else [],
+        **_own(version, waiting, refused),
+    )
+    return shown, 422 if wrong else 200
+
+
+def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
+    """Return which ways are offered, and what services have been asked."""
+    offered = ways.configured().offered
+    found = queries.requests_of(db.session(), version.id) if offered.asks_outside else ()
+    open_ = [one for one in found if one.finished_at is None]
+    person = acting().person_id
+    remote, upload = offered.remote, offered.upload
+    return {
+        "explained": {method.value: words for method, words in domain.METHOD_EXPLAINED.items()},
+        "offered": offered,
+        "names": {
+            "remote": remote.name if remote else "underskriftstjänsten",
+            "uploaded": upload.name if upload else "signeringstjänsten",
+        },
+        "for_all": next((one for one in open_ if one.person_id is None), None),
+        "mine": next((one for one in open_ if one.person_id == person), None),
+        "requests": found if office else (),
+        "me": str(person),
+    }
+
+
+def _own(version: MinutesVersion, waiting: list[Signer], refused: Form | None) -> dict[str, Any]:
+    """Return what only somebody whose signature is waited for sees."""
+    session, actor = db.session(), acting()
+    if all(one.person_id != actor.person_id for one in waiting):
+        return {"sign": None}
+    form = _form(ApproveForm, refused)
+    form.sha256.data = version.sha256  # the bytes that this page shows
+    said = [row for rows in minutes_services.own_comments(session, version, actor) for row in rows]
+    return {
+        "sign": form,
+        "has": accounts.second_factors(session, actor.user_id),
+        "said": said,
+        "d": minutes_services.signed_context(version.file_version.data or {}, version),
+    }
+
+
+def _paper(refused: Form | None, version: MinutesVersion, waiting: list[Signer]) -> PaperForm:
+    form = _form(PaperForm, refused, "papper-")
+    form.choose_from(waiting)
+    if form is not refused:
+        form.attested_on.data = clock.today()
+    form.sha256.data = version.sha256
+    return form
+
+
+def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
+    given = {one.person_id: one for one in version.attestations}
+    spans = signed_for(version.file_version.data or {})
+    return [
+        {
+            "name": signer.name,
+            "role": SIGNER_WORDS[signer.role],
+            "spans": span,
+            "person_id": signer.person_id,
+            "given": (one := given.get(signer.person_id)),
+            "how": domain.how_signed(one) if one else "",
+            "on_paper": one is not None and one.method is AttestationMethod.ON_PAPER,
+            # What a service has shown itself says how; what a person has read does not.
+            "read": one is not None
+            and one.method is AttestationMethod.UPLOADED
+            and not one.assurance,
+        }
+        for signer, span in zip(version.signers, spans, strict=True)
+    ]
+
+
+@both()
+@requires(READ_SIGNING)
+def attestation(day: date, number: int | None = None) -> Answer:
+    """Show who has signed, and the form to the one who is to sign."""
+    return page(frozen_version(day, number), number)
+
+
+@both(methods=["POST"])
+@requires(ATTEST_MINUTES)
+def approve(day: date, number: int | None = None) -> Answer:
+    """Sign in the tool."""
+    version = frozen_version(day, number)
+    authorize(ATTEST_MINUTES, version)
+    form = ApproveForm()
+    if form.validate_on_submit() and form.does(
+        services.sign_in_tool,
+        actor=acting(),
+        version_id=version.id,
+        sha256=form.sha256.data or "",
+        **form.strong,
+    ):
+        what = "protokollet" if number is None else "paragrafen"
+        return see_done(f"Du har justerat {what}.", _signed_text(version), **where(day, number))
+    return page(frozen_version(day, number), number, form)
+
+
+def _signed_text(version: MinutesVersion) -> str:
+    """Return the page of what has been signed, or of the signing to whoever only came to sign."""
+    if not acting().may(READ_MINUTES, version.meeting):
+        return "signing.attestation"
+    return "minutes.read" if version.paragraph_id is None else "minutes.immediate"
+
+
+@both("/papper", methods=["POST"])
+@requires(HANDLE_SIGNING)
+def register_paper(day: date, number: int | None = None) -> Answer:
+    """Register what one or several have signed on paper."""
+    version = frozen_version(day, number)
+    authorize(HANDLE_SIGNING, version)
+    form = PaperForm(prefix="papper-")
+    form.choose_from(services.waiting(version))
+    if form.validate_on_submit():
+        with form.refusals(), db.transaction() as session:
+            _ask_before_the_last(form, version, number)
+            made = services.register_paper(
+                session,
+                actor=acting(),
+                version_id=version.id,
+                person_ids=form.person_ids.data or (),
+                attested_on=form.attested_on.data or clock.today(),
+                filename=form.file.data.filename or "",
+                content=form.file.data.read(),
+                sha256=form.sha256.data or "",
+            )
+        if not form.summary_errors:
+            return see_done(_registered(len(made)), "signing.attestation", **where(day, number))
+    return page(frozen_version(day, number), number, form)
+
+
+def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
+    """Refuse, once, what would make the minutes final without a look at the pages."""
+    left = {one.person_id for one in services.waiting(version)} - set(form.person_ids.data or ())
+    if not left and not form.checked.data:
+        what = "protokollet" if number is None else "beslutet"
+        raise DomainError("signing.last_on_paper", field="checked", what=what)
+
+
+def _registered(count: int) -> str:
+    many = f"{count} underskrifter är registrerade."
+    return "Underskriften är registrerad." if count == 1 else many
+
+
+@both("/pdf", methods=["POST"])
+@requires(HANDLE_SIGNING)
+def ask_for_pdf(day: date, number: int | None = None) -> Answer:
+    """Have a PDF made of the frozen document, to print and sign."""
+    version = frozen_version(day, number)
+    authorize(HANDLE_SIGNING, version)
+    with db.transaction() as session:
+        services.ask_for_print(session, version_id=version.id)
+    anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
+    return see_other("signing.attestation", **where(day, number), _anchor=anchor)
+
+
+@pages.post(f"{WHOLE}/las-upp")
+@requires(FREEZE_MINUTES)
+def unlock(day: date) -> Answer:
+    """Open the minutes again; the signatures given no longer hold (rule UNL)."""
+    version = frozen_version(day, None)
+    authorize(FREEZE_MINUTES, version.meeting)
+    form = UnlockForm(prefix="las-upp-")
+    if form.validate_on_submit() and form.does(
+        minutes_services.unlock,
+        actor=acting(),
+        meeting=version.meeting,
+        reason=form.reason.data or "",
+    ):
+        return see_done(
+            "Protokollet är upplåst. Lås det igen när det är ändrat.", "meetings.workspace", day=day
+        )
+    return page(version, None, form)
+
+
+@both("/underskrift/<int:person_id>")
+@requires(READ_SIGNING)
+def scan(day: date, person_id: int, number: int | None = None) -> Answer:
+    """Give the file that shows a signature: the scanned page, or what a service returned."""
+    version = frozen_version(day, number)
+    given = next((one for one in version.attestations if one.person_id == person_id), None)
+    if given is not None and given.scan_id:
+        kept = services.scans(db.session(), version, person_id)
+        wanted = request.args.get("fil", len(kept), type=int)
+        file = next((one for one in kept if one.number == wanted), kept[-1])
+    elif given is not None and given.evidence_id:
+        file = files.file_version(db.session(), given.evidence_id)
+    else:
+        raise NotFound
+    return download_stored(file)
+
+
+@both("/underskrift/<int:person_id>/byt", methods=["GET", "POST"])
+@requires(HANDLE_SIGNING)
+def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer:
+    """Ask for another scan of what was signed on paper, and keep it beside the first."""
+    version = frozen_version(day, number)
+    authorize(HANDLE_SIGNING, version)
+    kept, form = services.scans(db.session(), version, person_id), ReplaceForm()
+    if form.validate_on_submit() and form.does(
+        services.replace_scan,
+        actor=acting(),
+        version_id=version.id,
+        person_id=person_id,
+        filename=form.file.data.filename or "",
+        content=form.file.data.read(),
+        reason=form.reason.data or "",
+    ):
+        return see_done(
+            "Filen är bytt. Den förra finns kvar.", "signing.attestation", **where(day, number)
+        )
+    return form.rendered(
+        "signing/replace_scan.html",
+        kept=kept,
+        at=where(day, number),
+        person_id=person_id,
+        name=next(one.name for one in version.signers if one.person_id == person_id),
+    )
+
+
+@both("/last.docx")
+@requires(READ_SIGNING)
+def frozen_word(day: date, number: int | None = None) -> Answer:
+    """Give the very file that everybody signs."""
+    file = frozen_version(day, number).file_version
+    return download_stored(file)
+
+
+@both("/justerat.docx")
+@requires(READ_SIGNING)
+def word(day: date, number: int | None = None) -> Answer:
+    """Give the Word document with the signatures filled in."""
+    version = frozen_version(day, number)
+    file = queries.attested_document(db.session(), version.id)
+    if file is None:
+        raise NotFound
+    return download_stored(file)

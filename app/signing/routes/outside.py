@@ -18,7 +18,8 @@ from app.signing import queries, services
 from app.signing.domain import SigningState
 from app.signing.forms import AcceptForm, SignedForm
 from app.signing.policies import HANDLE_SIGNING, READ_SIGNING
-from app.signing.routes.attesting import both, frozen_version, page, pages, where
+from app.signing.routes import both, frozen_version, page, pages, where
+from app.signing.services import outside, returned, ways
 
 if TYPE_CHECKING:
     from app.minutes.models import MinutesVersion
@@ -50,11 +51,11 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answe
     back = settings().base_url.rstrip("/")
     path = url_for("signing.remote_answered", reference=asked.reference)
     try:
-        begun = services.remote_form(session, asked, return_to=back + path)
+        begun = outside.remote_form(session, asked, return_to=back + path)
     except DomainError as error:
         flash(sentence(error), "warning")
         return see_other("signing.attestation", **where(day, number))
-    offered = services.configured().offered
+    offered = ways.configured().offered
     shown = render_template(
         "signing/go_to_remote.html",
         begun=begun,
@@ -77,7 +78,7 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answe
 def remote_answered(reference: str) -> Answer:
     """Take the service's answer; it proves itself, since no cookie follows from another site."""
     with db.transaction() as session:
-        asked = services.answer_remote(session, reference=reference, answer=request.form)
+        asked = outside.answer_remote(session, reference=reference, answer=request.form)
         day, number = queries.address_of(session, asked.minutes_version_id)
         state, because = asked.state, asked.failed_because
     if state is SigningState.DONE:
@@ -115,7 +116,7 @@ def receive_signed(day: date, number: int | None = None) -> Answer:
     form = SignedForm(prefix="undertecknad-")
     if form.validate_on_submit() and (
         kept := form.makes(
-            services.receive_signed,
+            returned.receive_signed,
             actor=acting(),
             version_id=version.id,
             filename=form.file.data.filename or "",
@@ -137,7 +138,7 @@ def signed_file(day: date, file_id: int, number: int | None = None) -> Answer:
 @requires(READ_SIGNING)
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> Answer:
     """Give the signed PDF as it came."""
-    file, _ = services.received(db.session(), frozen_version(day, number).id, file_id)
+    file, _ = returned.received(db.session(), frozen_version(day, number).id, file_id)
     return download_stored(file)
 
 
@@ -150,7 +151,7 @@ def accept_signed(day: date, file_id: int, number: int | None = None) -> Answer:
     form = AcceptForm()
     form.choose_from(services.waiting(version))
     if form.validate_on_submit() and form.does(
-        services.accept_signed,
+        returned.accept_signed,
         actor=acting(),
         version_id=version.id,
         file_id=file_id,
@@ -167,7 +168,7 @@ def accept_signed(day: date, file_id: int, number: int | None = None) -> Answer:
 def _shown(
     version: MinutesVersion, number: int | None, file_id: int, form: AcceptForm | None = None
 ) -> Answer:
-    file, found = services.received(db.session(), version.id, file_id)
+    file, found = returned.received(db.session(), version.id, file_id)
     waiting = services.waiting(version)
     if form is None and waiting and acting().may(HANDLE_SIGNING, version):
         form = AcceptForm(formdata=None)

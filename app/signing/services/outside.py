@@ -29,7 +29,7 @@ from app.sealing import services as sealing
 from app.signing import domain, queries
 from app.signing.domain import Begun, Order, Proven, RemoteSettings, SigningState, ToSign
 from app.signing.models import SigningRequest
-from app.signing.services.recording import end, open_version, record, waiting
+from app.signing.services import end, open_version, record, waiting
 from app.signing.services.ways import Remote, ServiceDown, Upload, configured
 
 if TYPE_CHECKING:

@@ -20,9 +20,8 @@ from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError, NotFound
 from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing
-from app.signing import queries
+from app.signing import queries, services
 from app.signing.domain import Checked, Proven, Returned, Unreadable, as_returned, in_words
-from app.signing.services import recording
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -41,28 +40,28 @@ def receive_signed(
         DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
             such PDF; ``signing.no_pdf``, ``signing.sent_to_service``, ``attest.…``.
     """
-    version = recording.open_version(session, version_id)
-    recording.refuse_while_sent(session, version.id)
+    version = services.open_version(session, version_id)
+    services.refuse_while_sent(session, version.id)
     made = sealing.export_of(session, version.file_version_id, sealed=False)
     if made is None or made.file_version is None:
         raise DomainError("signing.no_pdf")
     if documents.check_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
     compared = _compared(documents.content(made.file_version), content)
-    people = {one.person_id: one.name for one in recording.waiting(version)}
+    people = {one.person_id: one.name for one in services.waiting(version)}
     found = as_returned(compared.pages, compared.added, _seals(content), people)
     kept = documents.store(
         session,
         actor=actor,
         kind="underskrift",
-        title=recording.TITLES[AttestationMethod.UPLOADED],
+        title=services.TITLES[AttestationMethod.UPLOADED],
         filename=filename,
         media_type=PDF,
         content=content,
         data={"minutes_version": version.id, **asdict(found)},
     )
     sentence = "lade in en PDF från en signeringstjänst"
-    recording.note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
+    services.note(session, actor, version.meeting, "received", sentence, sha256=kept.sha256)
     return kept
 
 
@@ -112,11 +111,11 @@ def accept_signed(
         DomainError: ``signing.nobody_chosen``, ``signing.sent_to_service``, ``attest.…``.
         NotFound: when the file is not a signed PDF of this version.
     """
-    recording.refuse_while_sent(session, version_id)
+    services.refuse_while_sent(session, version_id)
     file, _ = received(session, version_id, file_id)
     if not person_ids:
         raise DomainError("signing.nobody_chosen", field="person_ids")
-    return recording.record(
+    return services.record(
         session,
         actor=actor,
         version_id=version_id,

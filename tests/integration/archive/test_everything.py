@@ -17,10 +17,11 @@ from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
 from app.minutes import services as minutes
 from app.minutes.domain.terms import AttestationMethod
+from app.per_capsulam import services as per_capsulam
 from app.per_capsulam.domain import FormAnswer, MatterAnswer
-from app.per_capsulam.services import asking
-from app.per_capsulam.services.asking import QuestionFacts
+from app.per_capsulam.services import QuestionFacts
 from app.signing import services as signing
+from app.signing.queries import attested_document
 from tests.factories import at_once, cycle
 from tests.factories.people import PASSWORD, actor_for
 from tests.integration.archive.conftest import make_pdfs
@@ -75,14 +76,14 @@ def decide_per_capsulam(session, world):
         considered=True,
     )
     actor = cycle.office(world)
-    asked = asking.prepare(session, actor=actor, facts=facts)
-    asking.send(session, actor=actor, decision_id=asked.id, nobody_recused=True)
+    asked = per_capsulam.prepare(session, actor=actor, facts=facts)
+    per_capsulam.send(session, actor=actor, decision_id=asked.id, nobody_recused=True)
     users = {user.person_id: user for user in world.board_users} | {
         world.chair.person_id: world.chair
     }
     for voter in asked.voters:
         user = users[voter.person_id]
-        asking.answer(
+        per_capsulam.answer(
             session,
             actor=actor_for(user),
             decision_id=asked.id,
@@ -184,7 +185,7 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
     monkeypatch.setenv("PATH", "")  # no LibreOffice
     db_session.commit()
 
-    services.prepare(2016)
+    per_capsulam.prepare(2016)
 
     db_session.expire_all()
-    assert signing.attested_document(db_session, version.id) is not None
+    assert attested_document(db_session, version.id) is not None

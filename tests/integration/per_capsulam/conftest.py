@@ -8,10 +8,10 @@ import pytest
 
 from app.association.models import Setting
 from app.kernel import clock as kernel_clock
+from app.per_capsulam import services
 from app.per_capsulam.domain import FormAnswer, MatterAnswer
 from app.per_capsulam.models import PerCapsulamDecision
-from app.per_capsulam.services import asking
-from app.per_capsulam.services.asking import QuestionFacts
+from app.per_capsulam.services import QuestionFacts
 from tests.factories import meetings as make
 from tests.factories.people import PASSWORD, actor_for, create_world
 from tests.support.second_factor import code_for
@@ -46,7 +46,7 @@ def draft(db_session, director):
 
     def do(**values):
         facts = QuestionFacts(**(FACTS | values))
-        return asking.prepare(db_session, actor=director, facts=facts)
+        return services.prepare(db_session, actor=director, facts=facts)
 
     return do
 
@@ -55,7 +55,7 @@ def draft(db_session, director):
 def asked(db_session, director, draft):
     """A question that the five regulars have been sent."""
     found = draft()
-    asking.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+    services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
     return found
 
 
@@ -65,7 +65,7 @@ def say(db_session):
 
     def do(user, found, form=FormAnswer.YES, matter=MatterAnswer.YES, **values):
         given = {"password": PASSWORD, "code": code_for(db_session, user)} | values
-        asking.answer(
+        services.answer(
             db_session,
             actor=actor_for(user),
             decision_id=found.id,

@@ -18,10 +18,9 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
-from app.per_capsulam import queries
+from app.per_capsulam import queries, services
 from app.per_capsulam.domain import FormAnswer, MatterAnswer, PcState, hash_of
-from app.per_capsulam.services import asking, ending
-from app.per_capsulam.services.asking import QuestionFacts
+from app.per_capsulam.services import QuestionFacts
 from app.registry import queries as register
 from app.sealing import queries as sealing
 from tests.factories import board
@@ -61,7 +60,7 @@ def test_rule_pc_what_is_sent_is_frozen(db_session, director, asked):
     facts = QuestionFacts(**FACTS)
     refused(
         "per_capsulam.frozen",
-        lambda: asking.edit(db_session, actor=director, decision_id=asked.id, facts=facts),
+        lambda: services.edit(db_session, actor=director, decision_id=asked.id, facts=facts),
     )
     for statement in (
         f"UPDATE per_capsulam_decision SET heading = 'Annat' WHERE id = {asked.id}",
@@ -76,36 +75,38 @@ def test_rule_pc_what_is_sent_is_frozen(db_session, director, asked):
 
 def test_rule_pc_nothing_is_sent_while_something_is_lacking(db_session, director, draft):
     found = draft(clauses=[], deadline=date(2017, 2, 15))
-    assert asking.lacking(db_session, found) == [
+    assert services.lacking(db_session, found) == [
         "per_capsulam.no_clauses",
         "per_capsulam.deadline_near",
     ]
     error = refused(
         "transition.blocked",
-        lambda: asking.send(db_session, actor=director, decision_id=found.id, nobody_recused=False),
+        lambda: services.send(
+            db_session, actor=director, decision_id=found.id, nobody_recused=False
+        ),
     )
     assert "per_capsulam.recusal" in error.details["reasons"]
-    asking.edit(db_session, actor=director, decision_id=found.id, facts=QuestionFacts(**FACTS))
-    assert asking.lacking(db_session, found) == []
+    services.edit(db_session, actor=director, decision_id=found.id, facts=QuestionFacts(**FACTS))
+    assert services.lacking(db_session, found) == []
 
 
 def test_a_paper_is_part_of_what_is_frozen(db_session, director, draft):
     found = draft()
     values = {"actor": director, "decision_id": found.id}
-    kept = asking.add_paper(db_session, **values, filename="Ansökan.pdf", content=PDF)
-    other = asking.add_paper(
+    kept = services.add_paper(db_session, **values, filename="Ansökan.pdf", content=PDF)
+    other = services.add_paper(
         db_session, **values, filename="Annat.pdf", content=PDF + b"\n", title="Yttrande"
     )
-    asking.remove_paper(db_session, **values, paper_id=other.id)
+    services.remove_paper(db_session, **values, paper_id=other.id)
     with pytest.raises(NotFound):
         queries.paper(found, other.id)
     db_session.expire_all()
-    asking.send(db_session, **values, nobody_recused=True)
+    services.send(db_session, **values, nobody_recused=True)
     assert kept.title == "Ansökan"
     assert kept.file_version.sha256 in found.frozen
     refused(
         "per_capsulam.frozen",
-        lambda: asking.remove_paper(db_session, **values, paper_id=kept.id),
+        lambda: services.remove_paper(db_session, **values, paper_id=kept.id),
     )
 
 
@@ -205,7 +206,7 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
         credential=key.create(passkeys.begin_registration(db_session, actor=actor)),
     )
     other = draft(heading="En annan fråga")
-    asking.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
+    services.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
     options = passkeys.begin_assertion(
         db_session, actor=actor, purpose=Purpose.SIGN, bound_to=asked.frozen_sha256
     )
@@ -220,19 +221,19 @@ def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
 ):
     for user in world.board_users[0:3]:
         say(user, asked)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     clock.stop("2017-02-20T06:00")
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert len(outbox()) == 5
     clock.stop("2017-02-20T08:00")
-    asking.watch_deadlines(db_session)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert [mail.heading for mail in outbox()[5:]] == [f"Påminnelse: {asked.heading}"] * 2
     clock.stop("2017-02-22T23:00")
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert asked.state is PcState.ASKED
     clock.stop("2017-02-23T00:30")
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert asked.state is PcState.LAPSED
     silent = " och ".join(user.person.name for user in world.board_users[3:5])
     assert asked.ended_because == f"Svar saknades från {silent} när svarstiden gick ut."
@@ -240,13 +241,13 @@ def test_who_has_not_answered_is_reminded_once_and_then_it_lapses(
 
 def test_a_question_in_a_case_that_there_is_opens_no_new_one(db_session, director, draft, asked):
     other = draft(heading="En fråga till", case_id=asked.case_id)
-    asking.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
+    services.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
     assert other.case_id == asked.case_id
 
 
 def test_what_has_ended_while_the_worker_looked_does_not_lapse(db_session, director, asked):
-    asking.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel.")
-    asking._watch(db_session, asked.id)
+    services.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel.")
+    services._watch(db_session, asked.id)
     assert asked.state is PcState.WITHDRAWN
 
 
@@ -255,20 +256,20 @@ def test_one_silent_member_is_named(db_session, world, asked, say, outbox, clock
         say(user, asked)
     world.board_users[4].person.email = ""
     clock.stop("2017-02-21T08:00")
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert len(outbox()) == 5  # nowhere to send it
 
 
 def test_a_question_is_taken_back_with_a_reason(db_session, director, draft, asked, outbox):
     refused(
         "per_capsulam.no_withdrawal_reason",
-        lambda: asking.withdraw(db_session, actor=director, decision_id=asked.id, reason=" "),
+        lambda: services.withdraw(db_session, actor=director, decision_id=asked.id, reason=" "),
     )
-    asking.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp ")
+    services.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp ")
     assert asked.state is PcState.WITHDRAWN
     assert "Fel belopp. Inget beslut har fattats." in outbox()[-1].body
     before = len(outbox())
-    asking.withdraw(db_session, actor=director, decision_id=draft().id, reason="Onödig.")
+    services.withdraw(db_session, actor=director, decision_id=draft().id, reason="Onödig.")
     assert len(outbox()) == before
 
 
@@ -329,7 +330,7 @@ class TestVerifying:
     def findings(self, db_session):
         return [
             finding.sentence
-            for verified in ending.verify_answers(db_session)
+            for verified in services.verify_answers(db_session)
             for finding in verified.findings
         ]
 
@@ -339,22 +340,22 @@ class TestVerifying:
         assert self.findings(db_session) == []
         other = draft(heading="Med en handling")
         values = {"actor": director, "decision_id": other.id}
-        asking.add_paper(db_session, **values, filename="A.pdf", content=PDF)
-        asking.send(db_session, **values, nobody_recused=True)
+        services.add_paper(db_session, **values, filename="A.pdf", content=PDF)
+        services.send(db_session, **values, nobody_recused=True)
         decided(world, other, say)
         decided(world, asked, say)
         assert self.findings(db_session) == []
-        assert ending.verify_answers in list(audit.verifications)
+        assert services.verify_answers in list(audit.verifications)
 
     def test_a_changed_question_and_a_lost_document_are_named(
         self, db_session, world, director, draft, say, monkeypatch
     ):
         found = draft()
-        asking.add_paper(
+        services.add_paper(
             db_session, actor=director, decision_id=found.id, filename="A.pdf", content=PDF
         )
         db_session.expire_all()
-        asking.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
+        services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
         decided(world, found, say)
 
         def lost(_file):
@@ -363,7 +364,7 @@ class TestVerifying:
         monkeypatch.setattr(documents, "content", lost)
         with db_session.no_autoflush:
             found.frozen, found.answers[0].frozen_sha256 = "{}", "0" * 64
-            said = [finding.sentence for finding in ending._faults(found)]
+            said = [finding.sentence for finding in services._faults(found)]
         db_session.rollback()
         assert said == [
             "Den låsta frågan har ändrats sedan den skickades.",

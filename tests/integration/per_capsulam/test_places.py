@@ -11,9 +11,8 @@ from app.accounts.models import User
 from app.association.models import Seat
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.per_capsulam import queries
+from app.per_capsulam import queries, services
 from app.per_capsulam.domain import FormAnswer, MatterAnswer, PcState
-from app.per_capsulam.services import asking, ending
 from tests.factories.people import create_login, create_person, create_seat
 
 YESTERDAY, TODAY = date(2017, 2, 14), date(2017, 2, 15)
@@ -63,8 +62,8 @@ def test_rule_pc_a_successor_is_asked_and_answers_instead(
     end_seat(leaving)
     new = appoint("Per Ny", 4)
     before = len(outbox())
-    asking.watch_deadlines(db_session)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
 
     (mail,) = outbox()[before:]
     assert (mail.recipient, mail.heading) == (new.person.email, ASKED)
@@ -105,7 +104,7 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
         say(user, asked)
     clock.stop("2017-02-21T08:00")
     before = len(outbox())
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert outbox()[before:] == []  # nobody is reminded who may not answer
     place = queries.places(db_session, asked).vacant[0]
     values = {"actor": director, "decision_id": asked.id}
@@ -115,8 +114,8 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
         (asked.voters[0].id, substitute.person_id, "place_held"),
     ):
         with pytest.raises(DomainError, match=code):
-            ending.call_in(db_session, **values, voter_id=voter, person_id=person)
-    ending.call_in(db_session, **values, voter_id=place.id, person_id=substitute.person_id)
+            services.call_in(db_session, **values, voter_id=voter, person_id=person)
+    services.call_in(db_session, **values, voter_id=place.id, person_id=substitute.person_id)
 
     assert recipients(outbox()[before:]) == [substitute.person.email]
     found = say(substitute, asked)
@@ -128,7 +127,7 @@ def test_rule_pc_an_empty_place_stops_the_decision_until_a_substitute_is_called_
     )
     assert said["utfall"].startswith("Alla 5 tillfrågade har svarat")
     with pytest.raises(DomainError, match="not_asked"):
-        ending.call_in(db_session, **values, voter_id=place.id, person_id=1)
+        services.call_in(db_session, **values, voter_id=place.id, person_id=1)
 
 
 def test_a_substitute_without_a_login_is_named_and_not_called_in(
@@ -139,7 +138,7 @@ def test_a_substitute_without_a_login_is_named_and_not_called_in(
     substitute.password_hash = None
     db_session.flush()
     with pytest.raises(DomainError, match="substitute_lacks") as refused:
-        ending.call_in(
+        services.call_in(
             db_session,
             actor=director,
             decision_id=asked.id,
@@ -154,7 +153,7 @@ def test_the_successor_comes_before_the_substitute_who_was_called_in(
 ):
     leaving, substitute = world.board_users[4], world.board_users[5]  # of another member
     end_seat(leaving)
-    ending.call_in(
+    services.call_in(
         db_session,
         actor=director,
         decision_id=asked.id,
@@ -163,7 +162,7 @@ def test_the_successor_comes_before_the_substitute_who_was_called_in(
     )
     say(substitute, asked)
     new = appoint("Per Ny", 4)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
 
     assert [voter.name for voter in asked.holders][-1] == "Per Ny"
     assert asked.holders[-1].successor_of.name == leaving.person.name
@@ -182,7 +181,7 @@ def test_a_whole_new_board_is_asked_each_for_the_place_of_the_same_member(
     names = ("Ada Ek", "Bea Ek", "Cia Ek", "Dan Ek", "Eva Ek")
     for member, (name, role) in enumerate(zip(names, roles, strict=True)):
         appoint(name, member or 4, role)  # one member has got another's place
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
 
     before = {voter.name: voter.successor_of.name for voter in asked.holders}
     assert before["Bea Ek"] == "Ann Edvall"
@@ -193,7 +192,7 @@ def test_a_whole_new_board_is_asked_each_for_the_place_of_the_same_member(
 
 def test_who_gets_a_place_that_stood_empty_is_asked_too(db_session, world, asked, appoint, outbox):
     new = appoint("Per Ny", 4)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert [voter.name for voter in asked.holders][5:] == ["Per Ny"]
     assert outbox()[-1].recipient == new.person.email
     assert "i stället för" not in outbox()[-1].body
@@ -205,13 +204,13 @@ def test_who_is_new_is_asked_once_there_is_a_login(
     end_seat(world.board_users[4])
     new = appoint("Per Ny", 4, login=False)
     before = len(outbox())
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert len(outbox()) == before
     for user in world.board_users[:4]:
         assert say(user, asked).state is PcState.ASKED
     new.password_hash = world.chair.password_hash
     db_session.flush()
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert recipients(outbox()[before:]) == [new.person.email]
 
 
@@ -223,10 +222,10 @@ def test_a_seat_that_was_ended_by_mistake_is_given_back_with_its_answer(
     end_seat(mistaken)
     for user in others:
         say(user, asked)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert asked.state is PcState.ASKED
     end_seat(mistaken, None)
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert asked.state is PcState.DECIDED
 
 
@@ -253,7 +252,7 @@ def test_it_is_told_what_was_missing_when_the_time_ran_out(
         end_seat(user)
     appoint("Per Ny", 3, login=False)
     clock.stop("2017-02-23T00:30")
-    asking.watch_deadlines(db_session)
+    services.watch_deadlines(db_session)
     assert asked.state is PcState.LAPSED
     assert asked.ended_because == (
         "Svar saknades från Kent Arvidsson och Per Ny när svarstiden gick ut. "
@@ -295,9 +294,9 @@ class TestThePages:
         assert "räknas inte, eftersom ditt uppdrag upphörde" in browsers[answered].get(own).words
 
         appoint("Per Ny", 3)
-        asking.watch_deadlines(db_session)
+        services.watch_deadlines(db_session)
         assert "Per Ny svarar i stället för dig." in browsers[silent].get(own).words
-        asking.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp.")
+        services.withdraw(db_session, actor=director, decision_id=asked.id, reason="Fel belopp.")
         assert "Fel belopp. Inget beslut har fattats." in browsers[silent].get(own).words
 
     def test_who_leaves_after_the_decision_sees_that_the_answer_counted(

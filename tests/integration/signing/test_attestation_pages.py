@@ -13,7 +13,7 @@ from app.documents import services as documents
 from app.kernel.hooks import tasks
 from app.meetings.domain import MeetingState
 from app.minutes import queries, services
-from app.signing import services as signing
+from app.signing.queries import attested_document
 from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import enrol, strong
@@ -320,7 +320,7 @@ def test_the_word_document_is_given_byte_by_byte_as_it_was_frozen(db_session, wo
 
 def test_the_word_document_of_attested_minutes_has_the_signatures(db_session, world, as_user):
     _, version = cycle.attested(db_session, world)
-    signed = signing.attested_document(db_session, version.id)
+    signed = attested_document(db_session, version.id)
 
     answer = as_user(world.chair).get(f"{DAY}/protokoll.docx")
 

@@ -12,9 +12,9 @@ from app.kernel import clock as kernel_clock
 from app.minutes import services as minutes_services
 from app.minutes.domain.terms import AttestationMethod, RecusalGround, SignerRole
 from app.minutes.models import Attestation, Signer
-from app.signing import services
 from app.signing.domain import SigningState
 from app.signing.models import AttestedDocument, SigningRequest
+from app.signing.queries import attested_document
 from tests.factories import at_once, cycle
 
 
@@ -166,7 +166,7 @@ def test_a_request_that_contradicts_itself_is_refused(db_session, world):
 def test_the_document_with_signatures_is_made_once_and_stays(db_session, world):
     _, version = cycle.attested(db_session, world)
     db_session.flush()
-    made = services.attested_document(db_session, version.id)
+    made = attested_document(db_session, version.id)
     row = {"minutes_version_id": version.id, "file_version_id": made.id}
 
     assert refused(db_session, delete(AttestedDocument))

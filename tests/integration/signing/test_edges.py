@@ -15,10 +15,9 @@ from app.kernel.actor import Actor
 from app.minutes import services as minutes_services
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import Attestation
-from app.signing import services
 from app.signing.domain import Order, SigningState, ToSign, Unreadable
 from app.signing.policies import all_have_signed, is_signer
-from app.signing.services import cms
+from app.signing.services import cms, outside
 from app.signing.services.ways import ServiceDown, Upload, configured
 from tests.factories import asked, cycle
 from tests.integration.signing.test_upload import NAMES, ask, look
@@ -47,7 +46,7 @@ def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(
 ):
     _, version = cycle.frozen(db_session, world)
     made = asked.of_person(db_session, version, world.chair)
-    form = services.remote_form(db_session, made, return_to="https://klubba.example/x").form
+    form = outside.remote_form(db_session, made, return_to="https://klubba.example/x").form
     proof = minutes_services.Proof(AttestationMethod.IN_TOOL, kernel_clock.today(), "password_totp")
     minutes_services.sign(
         db_session,
@@ -59,7 +58,7 @@ def test_an_answer_about_somebody_who_has_signed_otherwise_signs_nothing_more(
     )
 
     answer = remote.answer(form, kernel_clock.now())
-    late = services.answer_remote(db_session, reference=made.reference, answer=answer)
+    late = outside.answer_remote(db_session, reference=made.reference, answer=answer)
 
     assert late.state is SigningState.FAILED
     assert db_session.scalar(select(func.count(Attestation.id))) == 1

@@ -12,6 +12,7 @@ from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing
 from app.signing import services
+from app.signing.queries import attested_document
 from tests.factories import cycle
 
 PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
@@ -40,7 +41,7 @@ def test_rule_att_one_scan_holds_the_signatures_of_several(db_session, world):
 
     assert {one.method for one in made} == {AttestationMethod.ON_PAPER}
     assert len({one.scan_id for one in made}) == 1
-    assert services.attested_document(db_session, version.id) is not None
+    assert attested_document(db_session, version.id) is not None
     assert meeting.state.value == "posted"
 
 

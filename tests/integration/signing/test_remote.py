@@ -17,10 +17,9 @@ from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import Attestation
-from app.signing import services
 from app.signing.domain import SigningState
 from app.signing.models import SigningRequest
-from app.signing.services import cms
+from app.signing.services import cms, outside
 from tests.factories import asked as begun
 from tests.factories import cycle
 from tests.support.signing_services import Authority
@@ -34,7 +33,7 @@ def asked(db_session, world, remote):
     """The chair's request and the form that the browser takes to the service."""
     meeting, version = cycle.frozen(db_session, world)
     made = begun.of_person(db_session, version, world.chair)
-    form = services.remote_form(db_session, made, return_to=BACK).form
+    form = outside.remote_form(db_session, made, return_to=BACK).form
     return meeting, version, made, dict(form)
 
 
@@ -66,8 +65,8 @@ def test_rule_att_a_signature_over_the_digest_is_kept_with_its_file(db_session, 
     meeting, version, made, form = asked
 
     answer = remote.answer(form, kernel_clock.now())
-    done = services.answer_remote(db_session, reference=made.reference, answer=answer)
-    again = services.answer_remote(db_session, reference=made.reference, answer=answer)
+    done = outside.answer_remote(db_session, reference=made.reference, answer=answer)
+    again = outside.answer_remote(db_session, reference=made.reference, answer=answer)
 
     assert (done.state, again.state) == (SigningState.DONE, SigningState.DONE)
     [given] = minutes.current_version(db_session, meeting.id).attestations
@@ -81,14 +80,14 @@ def test_several_given_names_in_the_certificate_are_the_same_person(db_session, 
     _, _, made, form = asked
     answer = remote.answer(form, kernel_clock.now(), name="Bo Erik Almqvist")
 
-    assert services.answer_remote(db_session, reference=made.reference, answer=answer).state is (
+    assert outside.answer_remote(db_session, reference=made.reference, answer=answer).state is (
         SigningState.DONE
     )
 
 
 def refused(session, asked, answer):
     _, _, made, _ = asked
-    found = services.answer_remote(session, reference=made.reference, answer=answer)
+    found = outside.answer_remote(session, reference=made.reference, answer=answer)
     assert found.state is SigningState.FAILED
     assert count(session) == 0
     return found.failed_because
@@ -167,7 +166,7 @@ def test_a_signature_that_is_no_signature_is_refused(db_session, remote, asked):
 
 def test_nobody_answers_what_was_never_asked(db_session, world, remote):
     with pytest.raises(NotFound):
-        services.answer_remote(db_session, reference="påhittat", answer={})
+        outside.answer_remote(db_session, reference="påhittat", answer={})
 
 
 def test_rule_unl_unlocking_cancels_what_was_asked_and_a_late_answer_signs_nothing(
@@ -176,7 +175,7 @@ def test_rule_unl_unlocking_cancels_what_was_asked_and_a_late_answer_signs_nothi
     meeting, _, made, form = asked
     minutes_services.unlock(db_session, actor=None, meeting=meeting, reason="Skrivfel")
 
-    late = services.answer_remote(
+    late = outside.answer_remote(
         db_session, reference=made.reference, answer=remote.answer(form, kernel_clock.now())
     )
 
@@ -191,7 +190,7 @@ def test_signing_otherwise_closes_it(db_session, world, asked):
 
     assert made.state is SigningState.CANCELLED
     with pytest.raises(DomainError) as refused_form:
-        services.remote_form(db_session, made, return_to=BACK)
+        outside.remote_form(db_session, made, return_to=BACK)
     assert refused_form.value.code == "signing.not_open"
 
 
@@ -199,7 +198,7 @@ def test_it_does_not_go_on_when_the_service_is_no_longer_described(db_session, o
     *_, made, _ = asked
     offering("")
     with pytest.raises(DomainError) as off:
-        services.remote_form(db_session, made, return_to=BACK)
+        outside.remote_form(db_session, made, return_to=BACK)
 
     assert off.value.code == "signing.not_offered"
 

@@ -24,6 +24,7 @@ from app.sealing import queries as sealing
 from app.signing import services
 from app.signing.domain import SigningState
 from app.signing.models import SigningRequest
+from app.signing.services import outside
 from tests.factories import asked, cycle
 from tests.support.signing_services import Authority, small_pdf
 
@@ -37,7 +38,7 @@ def sent(db_session, world, upload, printed):
     meeting, version = cycle.frozen(db_session, world)
     made = ask(db_session, version)
     printed(version)
-    assert services.work_on_next()
+    assert outside.work_on_next()
     db_session.expire_all()
     assert made.state is SigningState.WAITING
     return meeting, version, made
@@ -51,14 +52,14 @@ def look(session, clock, request, *, minutes_later=2):
     """Let the worker do the next thing, later."""
     session.commit()
     clock.move(minutes=minutes_later)
-    assert services.work_on_next()
+    assert outside.work_on_next()
     session.expire_all()
     return request
 
 
 def idle(session):
     session.commit()
-    return not services.work_on_next()
+    return not outside.work_on_next()
 
 
 def count(session):
@@ -312,7 +313,7 @@ def test_only_those_who_have_not_signed_are_asked(db_session, world, upload, pri
 
     made = ask(db_session, version)
     printed(version)
-    services.work_on_next()
+    outside.work_on_next()
 
     kept = upload.documents[made.reference]["signers"]
     assert [one["name"] for one in kept] == list(NAMES[1:])
@@ -333,7 +334,7 @@ def test_a_signer_finds_the_link_and_the_office_can_take_it_back(
     ask(db_session, version)
     early = as_user(world.chair).get(f"{DAY}/justering")
     printed(version)
-    services.work_on_next()
+    outside.work_on_next()
     signer = as_user(world.chair).get(f"{DAY}/justering")
     listed = office.get(f"{DAY}/justering")
     [act] = [f.get("action") for f in listed.tree.iter("form") if "ta-tillbaka" in f.get("action")]

@@ -11,12 +11,14 @@ from app.kernel.storage import storage
 from app.sealing import queries as sealing
 from app.signing import queries, services
 from app.signing.domain import SigningState
+from app.signing.queries import attested_document
+from app.signing.services import outside, returned
 from tests.factories import asked, cycle
 from tests.integration.signing.test_upload import NAMES, ask, look
 
 
 def findings(session):
-    return [(f.place, f.sentence) for one in services.verify(session) for f in one.findings]
+    return [(f.place, f.sentence) for one in returned.verify(session) for f in one.findings]
 
 
 def tamper(sha256):
@@ -30,7 +32,7 @@ def tamper(sha256):
 def test_when_nothing_is_changed_nothing_is_found(db_session, world):
     cycle.attested(db_session, world)
 
-    looked = [one.what for one in services.verify(db_session)]
+    looked = [one.what for one in returned.verify(db_session)]
 
     assert looked == [
         "1 låsta filer som har justerats",
@@ -42,7 +44,7 @@ def test_when_nothing_is_changed_nothing_is_found(db_session, world):
 
 def test_a_changed_byte_in_what_was_signed_and_in_what_was_filled_in_is_named(db_session, world):
     _, version = cycle.attested(db_session, world)
-    made = services.attested_document(db_session, version.id)
+    made = attested_document(db_session, version.id)
 
     tamper(version.sha256)
     tamper(made.sha256)
@@ -58,7 +60,7 @@ def test_a_changed_byte_in_what_was_signed_and_in_what_was_filled_in_is_named(db
 
 def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
     _, version = cycle.attested(db_session, world)
-    made = services.attested_document(db_session, version.id)
+    made = attested_document(db_session, version.id)
     [row] = queries.signed_versions(db_session)
     db_session.expunge(row)
     row.file_version = made
@@ -75,9 +77,9 @@ def signed_there(db_session, world, remote):
     """The chair's signature over the digest, made by a service."""
     _, version = cycle.frozen(db_session, world)
     made = asked.of_person(db_session, version, world.chair)
-    form = services.remote_form(db_session, made, return_to="https://klubba.example/x").form
+    form = outside.remote_form(db_session, made, return_to="https://klubba.example/x").form
     answer = remote.answer(form, kernel_clock.now())
-    services.answer_remote(db_session, reference=made.reference, answer=answer)
+    outside.answer_remote(db_session, reference=made.reference, answer=answer)
     return version, made
 
 
@@ -121,7 +123,7 @@ def test_a_signed_pdf_that_does_not_begin_with_what_was_sent_is_named(
 
 def test_who_may_see_the_signing_may_read_its_pdfs(db_session, world):
     meeting, version = cycle.attested(db_session, world)
-    made = services.attested_document(db_session, version.id)
+    made = attested_document(db_session, version.id)
     export = sealing.export_of(db_session, made.id, sealed=True)
     assert files.file_version(db_session, export.source_id).id == made.id
     assert documents.content(made)[:2] == b"PK"

@@ -1,1 +1,0 @@
-"""Everything that can be done with decisions per capsulam (rule PC)."""
