@@ -116,7 +116,7 @@ def as_dicts(value: Any) -> Any:
 def for_docxtpl(kind: DocumentKind, template: bytes) -> bytes:
     """The same template in the language of docxtpl."""
     parts = package.open_parts(template)
-    xml = fill.marked(template, kind.vocabulary.shape)
+    _, xml = fill.marked(parts, kind.vocabulary.shape)
     lists = kind.vocabulary.shape.lists
     changed = {name: _in_jinja(text, lists).encode() for name, text in xml.items()}
     return package.written(package.Parts({**parts.blobs, **changed}, parts.types), _ABOUT)

@@ -22,7 +22,7 @@ from pyhanko_certvalidator import ValidationContext
 
 from app.devtools import bench_documents
 from app.devtools.bench_data import DOCUMENT_BUDGET, Row, median_ms
-from app.documents.pdf import office, to_archival_pdf, to_pdf
+from app.documents.pdf import archival, to_archival_pdf, to_pdf
 from app.sealing.services import keys, pades
 from app.sealing.services.keys import SealKey
 
@@ -42,8 +42,8 @@ def measure() -> list[Row]:
 
 
 def _making(word: bytes, made: bytes) -> Row:
-    plain = to_pdf(word, suffix=".docx", options=office.OPTIONS)
-    fixing = _median(lambda: office.finish(plain, word))
+    plain = to_pdf(word, suffix=".docx", options=archival.OPTIONS)
+    fixing = _median(lambda: archival.finish(plain, word))
     return Row(
         "protokoll, 20 §§ → PDF/A-2b and PDF/UA-1",
         _median(lambda: to_pdf(word, suffix=".docx")),

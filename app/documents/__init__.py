@@ -12,7 +12,7 @@ from app.kernel import audit, errors, health, storage, worker
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
-    cli.init_app(app)
+    app.cli.add_command(cli.commands)
     app.jinja_env.filters.update(blocks=prose, laid_out=laid_out)
     audit.verifications.subscribe(services.verify_files)
     worker.long_work.subscribe(storage.clean)

@@ -5,7 +5,6 @@ import re
 from pathlib import Path
 
 import click
-from flask import Flask
 from flask.cli import AppGroup
 
 from app.documents import services
@@ -87,8 +86,3 @@ def render(kind: str, day: dt.date, paragraph: int | None, out: Path) -> None:
     click.echo(str(path))
     for gap in made.rendered.gaps:
         click.echo(f"Saknas: {gap}", err=True)
-
-
-def init_app(app: Flask) -> None:
-    """Register the commands."""
-    app.cli.add_command(commands)

@@ -11,6 +11,7 @@ from io import BytesIO
 
 from lxml import etree
 
+from app.kernel import tables
 from app.kernel.errors import DomainError
 from app.kernel.words import capfirst
 
@@ -74,8 +75,6 @@ _RECEIVED = {
 _MACRO_EXTENSIONS = {"docm": "docx", "dotm": "docx", "xlsm": "xlsx", "xltm": "xlsx",
                      "pptm": "pptx", "potm": "pptx"}  # fmt: skip
 _OLD_EXTENSIONS = {"doc": "docx", "dot": "docx", "xls": "xlsx", "ppt": "pptx", "rtf": "docx"}
-_OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"  # Office before 2007, and encrypted files of today
-_ZIP = b"PK\x03\x04"
 _MAGIC = ((b"%PDF-", PDF), (b"\x89PNG\r\n\x1a\n", PNG), (b"\xff\xd8\xff", JPEG))
 _MAIN_PARTS = {
     f"{_OPEN}wordprocessingml.document.main+xml": DOCX,
@@ -166,6 +165,7 @@ _UNREADABLE_ZIP = (
     RuntimeError,
     OSError,
     ValueError,
+    etree.XMLSyntaxError,
 )
 
 
@@ -176,10 +176,6 @@ _OWN_NUMBER = re.compile(
     r"(?:[\s.,:_–—-]++|$)(?!\d{1,2}\s|(?:till|av|i)\b)",  # another's annex keeps its name
     re.IGNORECASE,
 )
-
-
-class _BrokenArchive(Exception):  # noqa: N818 -- never leaves this module
-    """The zip cannot be read, or unpacks to more than a document does."""
 
 
 def clean_filename(name: str) -> str:
@@ -225,7 +221,7 @@ def media_type_of(filename: str, content: bytes) -> str:
     kind = _kind_by_name(name)
     try:
         found = _sniff(content)
-    except _BrokenArchive:
+    except _UNREADABLE_ZIP:
         raise _refusal("unreadable", name, said=kind.words) from None
     if found == "macros":
         raise _refusal("macros", name, instead=kind.extension)
@@ -291,47 +287,43 @@ def _sniff(content: bytes) -> str:
     for magic, media_type in _MAGIC:
         if content.startswith(magic):
             return media_type
-    if content.startswith(_OLE):
+    if content.startswith(tables.OLE):
         return "ole"
-    if content.startswith(_ZIP):
+    if content.startswith(tables.PACKED):
         return _sniff_zip(content)
     return TXT if _is_text(content) else ""
 
 
 def _sniff_zip(content: bytes) -> str:
     """Look into the archive: type sniffers that stop at the first bytes take xlsx for docx."""
-    try:
-        with zipfile.ZipFile(BytesIO(content)) as archive:
-            if sum(entry.file_size for entry in archive.infolist()) > MAX_UNPACKED:
-                raise _BrokenArchive
-            names = archive.namelist()
-            if any(_MACRO_PARTS.search(name) for name in names):
-                return "macros"
-            if "[Content_Types].xml" in names:
-                return _open_xml(_read(archive, "[Content_Types].xml"))
-            if "mimetype" in names:
-                return _read(archive, "mimetype").decode("ascii", "replace").strip()
-    except _UNREADABLE_ZIP as error:
-        raise _BrokenArchive from error
+    with zipfile.ZipFile(BytesIO(content)) as archive:
+        if sum(entry.file_size for entry in archive.infolist()) > MAX_UNPACKED:
+            raise zipfile.BadZipFile("it unpacks to more than a document does")
+        names = archive.namelist()
+        if any(_MACRO_PARTS.search(name) for name in names):
+            return "macros"
+        if "[Content_Types].xml" in names:
+            with archive.open("[Content_Types].xml") as part:
+                return _open_xml(part.read(_MAX_PARTS_LIST))
+        if "mimetype" in names:
+            with archive.open("mimetype") as part:
+                return part.read(_MAX_PARTS_LIST).decode("ascii", "replace").strip()
     return ""
-
-
-def _read(archive: zipfile.ZipFile, name: str) -> bytes:
-    with archive.open(name) as part:
-        return part.read(_MAX_PARTS_LIST)
 
 
 def _open_xml(parts_list: bytes) -> str:
     """Return the media type by the main part that [Content_Types].xml names."""
-    parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
-    try:
-        root = etree.fromstring(parts_list, parser)
-    except etree.XMLSyntaxError as error:
-        raise _BrokenArchive from error
+    root = strangers_xml(parts_list)
     types = {element.get("ContentType", "") for element in root.iter("{*}Override", "{*}Default")}
     if any("macroenabled" in kind.lower() or "vbaproject" in kind.lower() for kind in types):
         return "macros"
     return next((media for part, media in _MAIN_PARTS.items() if part in types), "")
+
+
+def strangers_xml(xml: bytes) -> etree._Element:
+    """Return the root of XML from outside, which may fetch nothing; raises XMLSyntaxError."""
+    parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
+    return etree.fromstring(xml, parser)
 
 
 def _is_text(content: bytes) -> bool:

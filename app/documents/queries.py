@@ -7,16 +7,15 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.documents.models import Document, FileVersion, Stationery
-from app.kernel.errors import NotFound
+from app.kernel import db
 from app.kernel.history import AuditEntry
 
 
 def file_version(session: Session, file_version_id: int) -> FileVersion:
     """Return one version with its document; raises NotFound."""
-    found = session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)])
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(
+        session.get(FileVersion, file_version_id, options=[joinedload(FileVersion.document)])
+    )
 
 
 def versions(session: Session, document_id: int) -> Sequence[FileVersion]:
@@ -30,10 +29,7 @@ def versions(session: Session, document_id: int) -> Sequence[FileVersion]:
 
 def document_for_update(session: Session, document_id: int) -> Document:
     """Return a document, locked until the commit; raises NotFound."""
-    found = session.get(Document, document_id, with_for_update=True)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(Document, document_id, with_for_update=True))
 
 
 def last_number(session: Session, document_id: int) -> int:

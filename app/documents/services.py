@@ -18,6 +18,7 @@ from app.documents import domain, queries, stationery
 from app.documents.engine import Properties, Rendered, Value, check, left_out, render, texts_in
 from app.documents.kinds import ANSOKAN, KINDS, PROTOKOLL, DocumentKind
 from app.documents.models import Document, FileVersion, Stationery
+from app.documents.stationery import letterhead, pictures, received
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
@@ -25,7 +26,7 @@ from app.kernel.errors import DomainError
 from app.kernel.storage import storage
 
 TEMPLATES = ROOT / "docs_templates"
-"""The delivered Word templates; :func:`own_templates` goes before them, file by file."""
+"""The delivered Word templates; the office's own go before them, file by file."""
 
 Kept = Mapping[str, Stationery]
 """What ``queries.stationery`` answers."""
@@ -80,15 +81,8 @@ def store(
     )
     version.document = document
     session.add(version)
-    history.note(
-        session,
-        actor=actor,
-        action="documents.stored",
-        subject=version,
-        sentence=f"sparade filen {version.filename}",
-        kind=kind,
-        sha256=version.sha256,
-    )
+    did = f"sparade filen {version.filename}"
+    _note(session, actor, version, "stored", did, kind=kind, sha256=version.sha256)
     return version
 
 
@@ -110,20 +104,19 @@ def open_content(file_version: Stored) -> BinaryIO:
     return storage().open(file_version.sha256)
 
 
-def own_templates() -> Path:
-    """Return the folder of the templates that the office has restyled; it need not exist."""
-    return data_home() / "docs_templates"
+def _own_path(kind: DocumentKind) -> Path:
+    return data_home() / "docs_templates" / kind.template
 
 
 def restyled(kind: DocumentKind) -> Path | None:
     """Return the office's own template of this kind in the folder, if there is one."""
-    own = own_templates() / kind.template
+    own = _own_path(kind)
     return own if own.is_file() else None
 
 
 def restyle(kind: DocumentKind) -> Path:
     """Return the office's own template of this kind, which begins as a copy of the delivered."""
-    own = own_templates() / kind.template
+    own = _own_path(kind)
     if not restyled(kind):
         own.parent.mkdir(parents=True, exist_ok=True)
         shutil.copyfile(TEMPLATES / kind.template, own)
@@ -210,9 +203,9 @@ def take_stationery(session: Session, *, actor: Actor, files: Mapping[str, Uploa
     for what, (filename, given) in files.items():
         with _refusing(what, filename, given):
             if what == domain.LOGOTYPE:
-                kept, media_type, facts = stationery.logotype(given), domain.PNG, None
+                kept, media_type, facts = pictures.logotype(given), domain.PNG, None
             else:
-                kept, found = stationery.cleaned_letterhead(given)
+                kept, found = letterhead.cleaned_letterhead(given)
                 media_type, facts = domain.DOCX, asdict(found)
                 # Two with nothing in common but the head: only its fields suit every document.
                 for kind in (PROTOKOLL, ANSOKAN):
@@ -228,7 +221,7 @@ def take_template(session: Session, *, actor: Actor, kind: DocumentKind, file: U
     """
     filename, given = file
     with _refusing("template", filename, given):
-        kept = stationery.cleaned_template(given)
+        kept = received.cleaned_template(given)
         _try_on(kind, kept, stationery.Dress(""))
         stationery.dress(kept, _delivered(kind), _worn(queries.stationery(session), ""))
     _keep(session, actor, kind.name, _template_words(kind), (filename, kept), domain.DOCX)
@@ -253,7 +246,7 @@ def _template_words(kind: DocumentKind) -> str:
 
 def _try_on(kind: DocumentKind, tried: bytes, worn: stationery.Dress) -> None:
     if faults := template_faults(kind, stationery.dress(tried, _delivered(kind), worn)):
-        raise stationery.Unusable(*faults)
+        raise received.Unusable(*faults)
 
 
 @contextmanager
@@ -262,12 +255,12 @@ def _refusing(field: str, filename: str, given: bytes) -> Iterator[None]:
     name = domain.clean_filename(filename)
     try:
         domain.check_size(name, given)
-        with stationery.or_damaged():
+        with received.or_damaged():
             yield
     except DomainError as error:
         error.field = field
         raise
-    except stationery.Unusable as error:
+    except received.Unusable as error:
         reasons = domain.fault_sentences(name, error.args)
         raise DomainError("documents.unusable", field=field, reasons=reasons) from error
 
@@ -378,11 +371,6 @@ def register_renderer(kind_name: str, function: Renderer) -> None:
     _renderers[kind_name] = function
 
 
-def known_renderers() -> list[str]:
-    """Return the names of the kinds that can be rendered."""
-    return sorted(_renderers)
-
-
 def render_for(
     session: Session, kind_name: str, *, day: date, paragraph: int | None = None
 ) -> RenderedFile:
@@ -394,7 +382,7 @@ def render_for(
     """
     function = _renderers.get(kind_name)
     if function is None:
-        known = ", ".join(known_renderers())
+        known = ", ".join(sorted(_renderers))
         raise DomainError("documents.no_renderer", kind=kind_name, known=known)
     return function(session, day, paragraph)
 

@@ -9,7 +9,7 @@ from app.budget import documents, notifications, queries, services
 from app.budget.domain import sharing
 from app.budget.domain.sharing import Basis, EntryKind, Request
 from app.budget.models import Contribution, ContributionEntry, ContributionYear
-from app.documents.kinds.budget import MEDLEMSBIDRAG
+from app.documents.kinds.year import MEDLEMSBIDRAG
 from app.economy.domain import account_number, refuse_personal_numbers
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor

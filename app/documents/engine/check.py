@@ -6,11 +6,10 @@ import zipfile
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC, datetime
 from io import BytesIO
+from itertools import compress
 
 from docx import Document
 from docx.document import Document as WordDocument
-from docx.oxml import parse_xml
-from docx.section import Section
 
 from app.documents.engine import package
 from app.documents.engine.fill import render
@@ -18,10 +17,10 @@ from app.documents.engine.markup import prefixes
 from app.documents.engine.package import Element, NotWordError, Parts, Properties, Token, name
 from app.documents.engine.vocabulary import Flag, Rows, Text, Value, Vocabulary
 
-LANGUAGE = "sv-SE"
 SIGNING_MARKS = ("Justering (sign)", "Utdragsbestyrkande")
 _SINGLE = re.compile(r"\{\s*([#?^/]?\w[\w.]*)\s*\}")
 _STORY_NAMES = {"main+xml": "brödtexten", "header+xml": "sidhuvud", "footer+xml": "sidfot"}
+_PAGES = {"vanliga sidor": "", "första sidan": "first_page_", "jämna sidor": "even_page_"}
 _TRIAL = Properties("Prov", "", "", "", datetime(2000, 1, 1, tzinfo=UTC))
 
 
@@ -45,7 +44,12 @@ def check(
     except NotWordError as error:
         return [str(error)]
     document = Document(BytesIO(template))
-    faults = [*_edit_faults(parts), *_text_faults(parts, vocabulary, required)]
+    faults = [
+        f"{place}, stycke {number}: {fault}"
+        for place, part in _places(parts)
+        for number, fault in package.edit_faults(package.parsed(parts.blobs[part]))
+    ]
+    faults += _text_faults(parts, vocabulary, required)
     faults += _look_faults(document, parts, styles)
     faults += _page_faults(document, signed_footer=signed_footer)
     if faults or sample is None:
@@ -55,8 +59,8 @@ def check(
 
 def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) -> Iterator[str]:
     seen: set[str] = set()
-    for place, root in _stories(parts):
-        number = 0
+    for place, part in _places(parts):
+        root = package.parse_story(parts.blobs[part])
         for number, paragraph in enumerate(root.iter(package.PARAGRAPH), start=1):
             package.join_split_tokens(paragraph)
             where = f"{place}, stycke {number}"
@@ -68,17 +72,6 @@ def _text_faults(parts: Parts, vocabulary: Vocabulary, required: Iterable[str]) 
         for path in required
         if path not in seen
     )
-
-
-def _edit_faults(parts: Parts) -> Iterator[str]:
-    for place, part in _places(parts):
-        for number, fault in package.edit_faults(parse_xml(parts.blobs[part])):
-            yield f"{place}, stycke {number}: {fault}"
-
-
-def _stories(parts: Parts) -> Iterator[tuple[str, Element]]:
-    for place, part in _places(parts):
-        yield place, package.parse_story(parts.blobs[part])
 
 
 def _places(parts: Parts) -> Iterator[tuple[str, str]]:
@@ -95,7 +88,7 @@ def _places(parts: Parts) -> Iterator[tuple[str, str]]:
 
 def _paragraph_faults(paragraph: Element, vocabulary: Vocabulary) -> Iterator[str]:
     text = package.text_of(paragraph)
-    left = package.without_tokens(text)
+    left = package.TOKEN.sub("", text)  # braces that are left are broken tokens
     if "{{" in left or "}}" in left:
         yield f"ofullständig klammer i ”{text.strip()[:60]}” – skriv {{{{fältnamn}}}}"
     elif match := _SINGLE.search(left):
@@ -142,15 +135,9 @@ def _mixed_lists(found: Iterable[Token], vocabulary: Vocabulary) -> Iterator[str
 
 def _block_faults(root: Element) -> Iterator[str]:
     """Blocks without an end or a start, each container by itself."""
-    containers = dict.fromkeys(p.getparent() for p in root.iter(package.PARAGRAPH))
-    for container in containers:
-        marks = (
-            []
-            if container is None
-            else map(package.block_mark, container.iterchildren(package.PARAGRAPH))
-        )
+    for container in package.find(root, ".//w:p/.."):
         opened: list[str] = []
-        for mark in filter(None, marks):
+        for mark in filter(None, map(package.block_mark, container)):
             if mark.mark != "/":
                 opened.append(mark.path)
             elif opened and opened[-1] == mark.path:
@@ -167,40 +154,25 @@ def _look_faults(document: WordDocument, parts: Parts, styles: Iterable[str]) ->
             close = difflib.get_close_matches(style, present, 1)
             hint = f" – närmast finns ”{close[0]}”" if close else ""
             yield f"formatmallen ”{style}” saknas{hint}"
-    if parts.first("styles+xml") is None or _language(parts) != LANGUAGE:
+    language = "w:docDefaults/w:rPrDefault/w:rPr/w:lang/@w:val"
+    if package.value(package.parsed(parts.first("styles+xml")), language) != package.LANGUAGE:
         yield "språket i dokumentets standardformat ska vara svenska (sv-SE)"
-
-
-def _language(parts: Parts) -> str | None:
-    root = package.parse_story(parts.first("styles+xml") or b"<none/>")
-    found = package.find(root, "./w:docDefaults/w:rPrDefault/w:rPr/w:lang")
-    return found[0].get(name("w:val")) if found else None
 
 
 def _page_faults(document: WordDocument, *, signed_footer: bool) -> Iterator[str]:
     even = document.settings.odd_and_even_pages_header_footer
     for number, section in enumerate(document.sections, start=1):
-        for kind in _page_kinds(section, even=even):
+        first = section.different_first_page_header_footer
+        for kind, prefix in compress(_PAGES.items(), (True, first, even)):
             where = f"avsnitt {number}, {kind}"
-            footer = _margin_text(document, number - 1, f"{_ATTRIBUTES[kind]}footer")
-            header = _margin_text(document, number - 1, f"{_ATTRIBUTES[kind]}header")
+            footer = _margin_text(document, number - 1, f"{prefix}footer")
+            header = _margin_text(document, number - 1, f"{prefix}header")
             for mark in SIGNING_MARKS if signed_footer else ():
                 if mark not in footer:
                     yield f"sidfoten ({where}) saknar ”{mark}”"
             for field, meaning in {"PAGE": "sidnummer", "NUMPAGES": "antal sidor"}.items():
                 if not re.search(rf"\b{field}\b", header + footer):
                     yield f"sidhuvud och sidfot ({where}) saknar fältet {field} ({meaning})"
-
-
-_ATTRIBUTES = {"vanliga sidor": "", "första sidan": "first_page_", "jämna sidor": "even_page_"}
-
-
-def _page_kinds(section: Section, *, even: bool) -> Iterator[str]:
-    yield "vanliga sidor"
-    if section.different_first_page_header_footer:
-        yield "första sidan"
-    if even:
-        yield "jämna sidor"
 
 
 def _margin_text(document: WordDocument, number: int, attribute: str) -> str:

@@ -5,15 +5,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 
-from docx.oxml import parse_xml
 from lxml import etree
 
 from app.documents.engine import charts, package, program
 from app.documents.engine.markup import Layout
 from app.documents.engine.package import Parts, Properties
-from app.documents.engine.package import name as full_name
 from app.documents.engine.program import Numbering, Step
-from app.documents.engine.vocabulary import Look, Run, Shape, Value, Vocabulary, shape_of
+from app.documents.engine.vocabulary import Look, Run, Shape, Value, Vocabulary
 
 _HEAD = "<?xml version='1.0' encoding='UTF-8' standalone='yes'?>\n"
 
@@ -31,7 +29,6 @@ class Rendered:
 class _Prepared:
     parts: Parts
     numbering: Numbering
-    styles: frozenset[str]
     look: Look
     programs: Mapping[str, list[Step]]
 
@@ -41,24 +38,22 @@ def render(
     context: Mapping[str, Value],
     *,
     properties: Properties,
-    vocabulary: Vocabulary | None = None,
+    vocabulary: Vocabulary,
 ) -> Rendered:
     """Fill a template; the same template, data and properties give the same bytes.
 
-    ``vocabulary`` says which fields may be empty without that being a gap; without it every empty
-    field is one, and only what the data shows to be a list repeats.
+    ``vocabulary`` says which fields may be empty without that being a gap, and which are lists.
 
     Raises:
         NotWordError: when the template is no Word document.
         TemplateError: when a block in it has no end or no start.
     """
-    shape = vocabulary.shape if vocabulary else shape_of(context)
+    shape = vocabulary.shape
     prepared = _prepare(template, shape)
     run = Run(
         context,
         shape,
         prepared.numbering.first_free,
-        styles=prepared.styles,
         look=prepared.look,
         has_lists=bool(prepared.parts.named("numbering+xml")),
     )
@@ -80,37 +75,19 @@ def render(
     return Rendered(content, hashlib.sha256(content).hexdigest(), tuple(run.gaps))
 
 
-def marked(template: bytes, shape: Shape) -> dict[str, str]:
-    """The text of every story with the layout as processing instructions, by the part's name."""
-    parts = package.open_parts(template)
-    return _marked(parts, _numbering(parts), shape)
-
-
 @lru_cache(maxsize=64)
 def _prepare(template: bytes, shape: Shape) -> _Prepared:
     parts = program.keep_within(package.open_parts(template))
-    numbering = _numbering(parts)
-    stories = _marked(parts, numbering, shape)
+    numbering, stories = marked(parts, shape)
     programs = {name: program.read(_HEAD + xml, shape) for name, xml in stories.items()}
-    return _Prepared(parts, numbering, _styles(parts), program.look_of(parts), programs)
+    return _Prepared(parts, numbering, program.look_of(parts), programs)
 
 
-def _styles(parts: Parts) -> frozenset[str]:
-    """The identities of the styles that a template has."""
-    root = parse_xml(parts.first("styles+xml") or b"<none/>")
-    return frozenset(
-        one.get(full_name("w:styleId")) or "" for one in package.find(root, "./w:style")
-    )
-
-
-def _numbering(parts: Parts) -> Numbering:
-    return Numbering(parts.first("styles+xml"), parts.first("numbering+xml"))
-
-
-def _marked(parts: Parts, numbering: Numbering, shape: Shape) -> dict[str, str]:
-    stories = {}
+def marked(parts: Parts, shape: Shape) -> tuple[Numbering, dict[str, str]]:
+    """The lists, and by each story's name its text with the layout as processing instructions."""
+    numbering, stories = Numbering(parts.first("styles+xml"), parts.first("numbering+xml")), {}
     for name in parts.stories:
         root = package.parse_story(parts.blobs[name])
         Layout(shape, numbering.of).part(root)
         stories[name] = etree.tostring(root, encoding="unicode")
-    return stories
+    return numbering, stories

@@ -8,10 +8,8 @@ instructions (see ``program``). What repeats is decided here, from the shape of 
 - a row or paragraph whose fields are all optional goes away when they are all empty.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 
 from app.documents.engine import package
 from app.documents.engine.package import Element, Token
@@ -34,7 +32,7 @@ class Layout:
     ``numbered`` gives (list instance, level) of a paragraph whose list starts anew per repetition.
     """
 
-    def __init__(self, shape: Shape, numbered: Numbered = lambda _: None) -> None:
+    def __init__(self, shape: Shape, numbered: Numbered) -> None:
         self._shape = shape
         self._numbered = numbered
         self._bound: list[str] = []
@@ -58,9 +56,7 @@ class Layout:
     def _sequence(self, children: Sequence[Element]) -> None:
         at = 0
         while at < len(children):
-            mark = (
-                package.block_mark(children[at]) if children[at].tag == package.PARAGRAPH else None
-            )
+            mark = package.block_mark(children[at])
             if mark is None:
                 self._element(children[at])
                 at += 1
@@ -91,12 +87,10 @@ class Layout:
                 self._container(content)
 
     def _paragraph(self, paragraph: Element) -> None:
-        for box in package.boxes(paragraph):
-            self._container(box)
-        paths = [
-            token.path for token in package.tokens(package.text_of(paragraph)) if not token.mark
-        ]
-        if paths:
+        for box in package.find(paragraph, ".//w:txbxContent"):
+            if package.around(box) is paragraph:
+                self._container(box)
+        if paths := package.fields(paragraph):
             self._repeating(paragraph, paths)
 
     def _fields(self, paragraph: Element, paths: Sequence[str]) -> None:
@@ -123,20 +117,14 @@ class Layout:
 
     def _row(self, row: Element) -> None:
         paths, blocks = _row_paths(row)
-
-        def content() -> None:
+        lists = self._lists_named(paths)
+        if repeats := len(lists) == 1:
+            package.wrap(f"rows {lists[0]}", row)
+        with self._repetition(lists[0], [row]) if repeats else nullcontext():
             if not blocks:
                 self._may_vanish(row, paths)
             for cell in package.cells(row):
                 self._container(cell)
-
-        lists = self._lists_named(paths)
-        if len(lists) == 1:
-            package.wrap(f"rows {lists[0]}", row)
-            with self._repetition(lists[0], [row]):
-                content()
-        else:
-            content()
 
     def _may_vanish(self, element: Element, paths: Sequence[str]) -> None:
         optional = bool(paths) and all(path in self._shape.optional for path in paths)
@@ -182,17 +170,13 @@ def _row_paths(row: Element) -> tuple[list[str], bool]:
     blocks = False
     for cell in package.cells(row):
         depth = 0
-        for paragraph in package.lone_paragraphs(cell):
+        for paragraph in package.find(cell, "./w:p | ./w:sdt/w:sdtContent/w:p"):
             mark = package.block_mark(paragraph)
             if mark:
                 depth += -1 if mark.mark == "/" else 1
                 blocks = True
             elif depth == 0:
-                paths += [
-                    token.path
-                    for token in package.tokens(package.text_of(paragraph))
-                    if not token.mark
-                ]
+                paths += package.fields(paragraph)
     return paths, blocks
 
 
@@ -201,7 +185,7 @@ def _end_of(children: Sequence[Element], start: int, mark: Token) -> int:
         raise TemplateError(f"slutmärket {{{{/{mark.path}}}}} saknar start")
     open_paths: list[str] = []
     for at in range(start, len(children)):
-        here = package.block_mark(children[at]) if children[at].tag == package.PARAGRAPH else None
+        here = package.block_mark(children[at])
         if here and here.mark != "/":
             open_paths.append(here.path)
         elif here and open_paths.pop() != here.path:
@@ -218,9 +202,9 @@ def _replace(element: Element, new: Element) -> None:
 
 def _put_places(text: Element) -> None:
     """Put an instruction where each field stood in a text element."""
-    first, *rest = package.split_fields(text.text or "")
+    first, *rest = package.TOKEN.split(text.text or "")
     text.text = first
-    for path, after in zip(rest[::2], rest[1::2], strict=True):
+    for path, after in zip(rest[1::3], rest[2::3], strict=True):
         place = package.instruction(f"field {path}")
         place.tail = after
         text.append(place)

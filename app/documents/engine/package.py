@@ -5,7 +5,7 @@ import zipfile
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from functools import cache
+from functools import lru_cache
 from io import BytesIO
 from typing import TypeAlias, cast
 from xml.sax.saxutils import escape, quoteattr
@@ -28,8 +28,13 @@ TABLE: str = qn("w:tbl")
 ROW: str = qn("w:tr")
 CONTROL: str = qn("w:sdt")
 CONTROL_CONTENT: str = qn("w:sdtContent")
-_BOX: str = qn("w:txbxContent")
-_NAMES: dict[str, str] = {key: nsmap[key] for key in ("w", "wp")}
+NAMES = {
+    **{key: nsmap[key] for key in ("w", "wp", "a", "r", "pic")},
+    "mc": "http://schemas.openxmlformats.org/markup-compatibility/2006",
+    "wps": "http://schemas.microsoft.com/office/word/2010/wordprocessingShape",
+    "v": "urn:schemas-microsoft-com:vml",
+    "o": "urn:schemas-microsoft-com:office:office",
+}
 
 
 def name(prefixed: str) -> str:
@@ -38,13 +43,23 @@ def name(prefixed: str) -> str:
 
 
 def find(element: Element, path: str) -> list[Element]:
-    """Evaluate an XPath that uses the prefixes ``w`` and ``wp`` and finds elements."""
+    """Return the elements that an XPath finds."""
     return cast("list[Element]", _compiled(path)(element))
 
 
-@cache
+def value(element: Element, path: str) -> str:
+    """Return the first attribute or text that an XPath finds, or nothing."""
+    return str(_compiled(f"string({path})")(element))
+
+
+def parsed(xml: bytes | None) -> Element:
+    """Return the root of a part; one that is lacking holds nothing."""
+    return cast("Element", parse_xml(xml or b"<none/>"))
+
+
+@lru_cache(maxsize=512)
 def _compiled(path: str) -> etree.XPath:
-    return etree.XPath(path, namespaces=_NAMES)
+    return etree.XPath(path, namespaces=NAMES)
 
 
 def around(element: Element) -> Element | None:
@@ -57,19 +72,9 @@ def texts(paragraph: Element) -> list[Element]:
     return [text for text in paragraph.iter(TEXT) if around(text) is paragraph]
 
 
-def boxes(paragraph: Element) -> list[Element]:
-    """The contents of the text boxes anchored in a paragraph."""
-    return [box for box in paragraph.iter(_BOX) if around(box) is paragraph]
-
-
 def cells(row: Element) -> list[Element]:
     """The cells of a table row, also those inside content controls."""
     return find(row, "./w:tc | ./w:sdt/w:sdtContent/w:tc")
-
-
-def lone_paragraphs(cell: Element) -> list[Element]:
-    """The paragraphs of a cell itself, leaving out those of tables inside it."""
-    return find(cell, "./w:p | ./w:sdt/w:sdtContent/w:p")
 
 
 def instruction(order: str) -> Element:
@@ -86,6 +91,13 @@ def wrap(order: str, first: Element, last: Element | None = None) -> None:
 def remove(element: Element) -> None:
     """Take an element out of its tree."""
     cast("Element", element.getparent()).remove(element)
+
+
+def unwrap(element: Element, inside: Element | None = None) -> None:
+    """Put what an element holds in its place."""
+    for child in list(element if inside is None else inside):
+        element.addprevious(child)
+    remove(element)
 
 
 _EDITS_COMMENTS = ".//w:commentRangeStart | .//w:commentRangeEnd"
@@ -109,9 +121,7 @@ def settle(root: Element) -> None:
         run = reference.getparent()
         remove(reference if run is None or run.tag != name("w:r") else run)
     for added in find(root, _ADDED):
-        for child in list(added):
-            added.addprevious(child)
-        remove(added)
+        unwrap(added)
     for mark in find(root, _MARKS):
         remove(mark)
 
@@ -152,6 +162,7 @@ _UNREADABLE = (
     ValueError,
     SyntaxError,  # broken XML
 )
+LANGUAGE = "sv-SE"
 LARGEST = 60_000_000  # bytes unpacked; more is no template
 
 
@@ -165,7 +176,6 @@ class Properties:
     author: str
     created: datetime  # aware, UTC; also the timestamp of every entry in the zip
     identifier: str = ""  # the case number
-    language: str = "sv-SE"
 
 
 class NotWordError(Exception):
@@ -228,7 +238,7 @@ def _opened(template: bytes) -> Package:
 
 def parse_story(blob: bytes) -> Element:
     """Parse a part and drop what Word leaves behind while somebody edits."""
-    root: Element = parse_xml(blob)
+    root = parsed(blob)
     settle(root)
     for passing in find(root, _PASSING):
         remove(passing)
@@ -251,8 +261,7 @@ def with_links(relations: bytes, links: Mapping[str, str]) -> bytes:
         'TargetMode="External"/>'
         for address, name in links.items()
     )
-    head, end, tail = relations.rpartition(b"</Relationships>")
-    return head + added.encode() + end + tail
+    return relations.replace(b"</Relationships>", f"{added}</Relationships>".encode())
 
 
 def written(parts: Parts, properties: Properties) -> bytes:
@@ -280,7 +289,7 @@ def _core(properties: Properties) -> bytes:
         "dc:creator": properties.author,
         "cp:keywords": properties.keywords,
         "dc:identifier": properties.identifier,
-        "dc:language": properties.language,
+        "dc:language": LANGUAGE,
         "cp:lastModifiedBy": properties.author,
     }
     xml = "".join(f"<{tag}>{escape(clean(text))}</{tag}>" for tag, text in fields.items() if text)
@@ -288,19 +297,17 @@ def _core(properties: Properties) -> bytes:
         f'<dcterms:{tag} xsi:type="dcterms:W3CDTF">{when}</dcterms:{tag}>'
         for tag in ("created", "modified")
     )
-    return (
-        _HEAD
-        + (
-            '<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/'
-            'core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/" '
-            'xmlns:dcterms="http://purl.org/dc/terms/" '
-            'xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance">'
-            f"{xml}{dates}<cp:revision>1</cp:revision></cp:coreProperties>"
-        ).encode()
+    core = (
+        '<cp:coreProperties xmlns:cp="http://schemas.openxmlformats.org/package/2006/metadata/'
+        'core-properties" xmlns:dc="http://purl.org/dc/elements/1.1/" '
+        'xmlns:dcterms="http://purl.org/dc/terms/" '
+        'xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance">'
+        f"{xml}{dates}<cp:revision>1</cp:revision></cp:coreProperties>"
     )
+    return _HEAD + core.encode()
 
 
-_TOKEN = re.compile(r"\{\{\s*([#?^/]?)\s*([\w.]+)\s*\}\}")
+TOKEN = re.compile(r"\{\{\s*([#?^/]?)\s*([\w.]+)\s*\}\}")
 
 
 _SPACE = "{http://www.w3.org/XML/1998/namespace}space"
@@ -321,34 +328,24 @@ def text_of(paragraph: Element) -> str:
 
 def tokens(string: str) -> list[Token]:
     """All tokens of a string, in order."""
-    return [Token(*match.groups()) for match in _TOKEN.finditer(string)]
+    return [Token(*match.groups()) for match in TOKEN.finditer(string)]
 
 
-def without_tokens(string: str) -> str:
-    """What is left when the whole tokens are taken out; braces in it are broken tokens."""
-    return _TOKEN.sub("", string)
+def fields(paragraph: Element) -> list[str]:
+    """The paths of a paragraph's fields, in order."""
+    return [token.path for token in tokens(text_of(paragraph)) if not token.mark]
 
 
-def block_mark(paragraph: Element) -> Token | None:
+def block_mark(element: Element) -> Token | None:
     """The mark of a paragraph that holds nothing but the start or end of a block."""
-    match = _TOKEN.fullmatch(text_of(paragraph).strip())
+    match = TOKEN.fullmatch(text_of(element).strip()) if element.tag == PARAGRAPH else None
     return Token(*match.groups()) if match and match[1] else None
 
 
 def lone_field(paragraph: Element) -> str | None:
     """The path of a paragraph that holds nothing but one field."""
-    match = _TOKEN.fullmatch(text_of(paragraph).strip())
+    match = TOKEN.fullmatch(text_of(paragraph).strip())
     return match[2] if match and not match[1] else None
-
-
-def split_fields(string: str) -> list[str]:
-    """Cut a string at its fields: text, path, text, path, …, text."""
-    pieces: list[str] = []
-    end = 0
-    for match in _TOKEN.finditer(string):
-        pieces += [string[end : match.start()], match[2]]
-        end = match.end()
-    return [*pieces, string[end:]]
 
 
 def join_split_tokens(paragraph: Element) -> None:
@@ -358,7 +355,7 @@ def join_split_tokens(paragraph: Element) -> None:
     if "{{" not in whole:
         return
     owner = [n for n, element in enumerate(elements) for _ in element.text or ""]
-    for match in _TOKEN.finditer(whole):
+    for match in TOKEN.finditer(whole):
         first, span = owner[match.start()], match.end() - match.start()
         owner[match.start() : match.end()] = [first] * span
     for n, element in enumerate(elements):

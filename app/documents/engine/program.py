@@ -9,11 +9,10 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 
-from docx.oxml import parse_xml
 from lxml import etree
 
 from app.documents.engine import exhibits, vocabulary
-from app.documents.engine.package import Element, Parts, find, name
+from app.documents.engine.package import Element, Parts, find, name, parsed, value
 from app.documents.engine.prose import inside_run, pieces, table_xml
 from app.documents.engine.vocabulary import Look, NewList, Place, Run, Shape, Value
 
@@ -195,8 +194,8 @@ def read(xml: str, shape: Shape) -> list[Step]:
     program: list[Step] = [partial(_literal, literal)]
     stack = [program]
     look = _look(literal, "")
-    for order, value, after in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
-        _obey(order or value, stack, shape, look)
+    for order, word, after in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
+        _obey(order or word, stack, shape, look)
         if after:
             stack[-1].append(partial(_literal, after))
             look = _look(after, look)
@@ -250,7 +249,7 @@ def keep_within(parts: Parts) -> Parts:
     names = parts.named("styles+xml")
     if width is None or not names:
         return parts
-    styles = parse_xml(parts.blobs[names[0]])
+    styles = parsed(parts.blobs[names[0]])
     beyond = [tab for tab in find(styles, _TABS) if int(tab.get(_POSITION, 0)) > width]
     if not beyond:
         return parts
@@ -261,9 +260,9 @@ def keep_within(parts: Parts) -> Parts:
 
 def look_of(parts: Parts) -> Look:
     """Return the styles of a template by name, its font, and how wide its text is."""
-    root = parse_xml(parts.first("styles+xml") or b"<none/>")
-    styles = {(_value(one, "./w:name") or "").lower(): one for one in find(root, "./w:style")}
-    colours = {key: _value(one, "./w:rPr/w:color") or "" for key, one in styles.items()}
+    root = parsed(parts.first("styles+xml"))
+    styles = {value(one, "w:name/@w:val").lower(): one for one in find(root, "./w:style")}
+    colours = {key: value(one, "w:rPr/w:color/@w:val") for key, one in styles.items()}
     fonts = [
         *find(root, "./w:style[w:name/@w:val = 'Diagram']/w:rPr/w:rFonts[@w:ascii]"),
         *find(root, "./w:style[@w:default]/w:rPr/w:rFonts[@w:ascii]"),
@@ -280,19 +279,15 @@ def look_of(parts: Parts) -> Look:
 
 def _widths(parts: Parts) -> Iterator[int]:
     """Yield how wide the text of each section is, in twentieths of a point."""
-    for section in find(parse_xml(parts.first("document.main+xml") or b"<none/>"), ".//w:sectPr"):
-        sizes, margins = find(section, "./w:pgSz"), find(section, "./w:pgMar")
-        if sizes and margins:
-            yield _number(sizes[0], "w") - sum(
-                _number(margins[0], side) for side in ("left", "right", "gutter")
-            )
+    for section in find(parsed(parts.first("document.main+xml")), ".//w:sectPr[w:pgSz][w:pgMar]"):
+        margins = (_number(section, f"w:pgMar/@w:{side}") for side in ("left", "right", "gutter"))
+        yield _number(section, "w:pgSz/@w:w") - sum(margins)
 
 
-def _number(element: Element, attribute: str) -> int:
-    return int(element.get(name(f"w:{attribute}"), 0))
+def _number(element: Element, path: str) -> int:
+    return int(value(element, path) or 0)
 
 
-_VAL = name("w:val")
 _NUM_END = "</w:num>"
 _LABELS = {
     vocabulary.POINTS: ("bullet", "•", "–", "•"),
@@ -305,11 +300,19 @@ class Numbering:
     """What the styles and the numbering part of a template say about its lists."""
 
     def __init__(self, styles: bytes | None, numbering: bytes | None) -> None:
-        self._styles = _lists_of_styles(parse_xml(styles)) if styles else {}
-        root = parse_xml(numbering) if numbering else None
-        self._abstract = _abstract_of_instances(root)
-        self._formats = _formats_of_abstract(root)
-        self._xml = "" if root is None else etree.tostring(root, encoding="unicode")
+        root = parsed(numbering)
+        self._styles = _lists_of_styles(parsed(styles))
+        self._abstract = {
+            _number(one, "@w:numId"): value(one, "w:abstractNumId/@w:val")
+            for one in find(root, "./w:num")
+        }
+        self._formats = {
+            (value(one, "../@w:abstractNumId"), _number(one, "@w:ilvl")): value(
+                one, "w:numFmt/@w:val"
+            )
+            for one in find(root, "./w:abstractNum/w:lvl")
+        }
+        self._xml = etree.tostring(root, encoding="unicode") if numbering else ""
 
     @property
     def first_free(self) -> int:
@@ -319,8 +322,8 @@ class Numbering:
     def of(self, paragraph: Element) -> tuple[int, int] | None:
         """List instance and level of a paragraph in a list that counts, None for others."""
         own = find(paragraph, "./w:pPr/w:numPr")
-        style = _value(paragraph, "./w:pPr/w:pStyle")
-        found = _instance(own[0]) if own else self._styles.get(style or "")
+        style = value(paragraph, "w:pPr/w:pStyle/@w:val")
+        found = _instance(own[0]) if own else self._styles.get(style)
         return found if found and self._counts(*found) else None
 
     def part(self, new: Sequence[NewList]) -> bytes:
@@ -347,7 +350,7 @@ class Numbering:
         return max((int(key or 0) for key, _ in self._formats), default=0) - kind
 
     def _counts(self, instance: int, level: int) -> bool:
-        return self._formats.get((self._abstract.get(instance), level), "bullet") != "bullet"
+        return self._formats.get((self._abstract.get(instance, ""), level), "bullet") != "bullet"
 
 
 def _own_list(identity: int, kind: str, *labels: str) -> str:
@@ -363,30 +366,8 @@ def _own_list(identity: int, kind: str, *labels: str) -> str:
     )
 
 
-def _value(element: Element, path: str) -> str | None:
-    found = find(element, path)
-    return found[0].get(_VAL) if found else None
-
-
 def _instance(properties: Element) -> tuple[int, int]:
-    number, level = _value(properties, "./w:numId"), _value(properties, "./w:ilvl")
-    return int(number or 0), int(level or 0)
-
-
-def _abstract_of_instances(root: Element | None) -> dict[int, str]:
-    nums = [] if root is None else find(root, "./w:num")
-    return {int(n.get(name("w:numId")) or 0): _value(n, "./w:abstractNumId") or "" for n in nums}
-
-
-def _formats_of_abstract(root: Element | None) -> dict[tuple[str | None, int], str]:
-    levels = [] if root is None else find(root, "./w:abstractNum/w:lvl")
-    return {_level_key(level): _value(level, "./w:numFmt") or "" for level in levels}
-
-
-def _level_key(level: Element) -> tuple[str | None, int]:
-    abstract = level.getparent()
-    number = None if abstract is None else abstract.get(name("w:abstractNumId"))
-    return number, int(level.get(name("w:ilvl")) or 0)
+    return _number(properties, "w:numId/@w:val"), _number(properties, "w:ilvl/@w:val")
 
 
 def _lists_of_styles(root: Element) -> dict[str, tuple[int, int]]:
@@ -401,5 +382,5 @@ def _lists_of_styles(root: Element) -> dict[str, tuple[int, int]]:
             if own:
                 found[identity] = _instance(own[0])
                 break
-            style = _value(styles[style], "./w:basedOn") or ""
+            style = value(styles[style], "w:basedOn/@w:val")
     return found

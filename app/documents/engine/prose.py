@@ -504,7 +504,7 @@ def table_xml(block: Mapping[str, Any], run: Run) -> str:
     headed = bool(table.heads)
     widths = _widths(table)
     grid = "".join(f'<w:gridCol w:w="{width}"/>' for width in widths)
-    style = '<w:tblStyle w:val="Tabell"/>' if "Tabell" in run.styles else ""
+    style = '<w:tblStyle w:val="Tabell"/>' if "Tabell" in run.look.identities.values() else ""
     rows = [(row, False) for row in table.rows]
     if headed:
         rows.insert(0, (table.heads, True))
@@ -523,7 +523,7 @@ def _row(
     row: Sequence[Cell], widths: Sequence[int], amounts: Container[int], run: Run, *, head: bool
 ) -> str:
     own = "Tabellrubrik" if head else "Tabelltext"
-    style = f'<w:pStyle w:val="{own}"/>' if own in run.styles else ""
+    style = f'<w:pStyle w:val="{own}"/>' if own in run.look.identities.values() else ""
     look = "<w:rPr><w:b/><w:bCs/></w:rPr>" if head and not style else ""
     keep = "<w:keepNext/>" if head else ""
     near = "" if style else '<w:spacing w:before="40" w:after="40"/>'

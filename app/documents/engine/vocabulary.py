@@ -126,23 +126,6 @@ def _walk(prefix: str, entries: Mapping[str, Entry]) -> Iterator[tuple[str, Entr
             yield from _walk(f"{path}.", entry.entries)
 
 
-def shape_of(context: Mapping[str, Value]) -> Shape:
-    """Guess the shape from data: every list is a list, nothing is optional."""
-    return Shape(frozenset(_lists("", context)))
-
-
-def _lists(prefix: str, value: Mapping[str, Value]) -> Iterator[str]:
-    for name, inner in value.items():
-        path = f"{prefix}{name}"
-        if isinstance(inner, Mapping):
-            yield from _lists(f"{path}.", inner)
-        elif isinstance(inner, Sequence) and not isinstance(inner, str):
-            yield path
-            for item in inner:
-                if isinstance(item, Mapping):
-                    yield from _lists(f"{path}.", item)
-
-
 GAP = "—"
 _NEW_LINE = re.compile("\r\n|[\r\x0b\x85\u2028\u2029]")
 _ILLEGAL = re.compile("[^\t\n\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
@@ -253,7 +236,6 @@ class Run:
     lists: dict[str, dict[int, int]] = field(default_factory=dict)
     new_lists: list[NewList] = field(default_factory=list)
     counted: dict[int, tuple[int, int]] = field(default_factory=dict)  # number, instance by level
-    styles: frozenset[str] = frozenset()  # those of the template, by identity
     has_lists: bool = True  # whether the template has a part for lists
     links: dict[str, str] | None = None  # of the present part, if it can have any
     look: Look = field(default_factory=Look)

@@ -5,7 +5,7 @@ Whoever builds a context follows the vocabulary below;
 a list, a mapping, a bool (flags only) or None. Field names are Swedish, since the people who
 restyle the templates are. A list of plain strings is read as ``[{"text": "…"}, …]``.
 
-Three degrees of need, see :class:`~app.documents.engine.check.Empty`: ``need`` (empty is a
+Three degrees of need, see :class:`~app.documents.engine.vocabulary.Empty`: ``need`` (empty is a
 visible gap and a warning), ``may`` (empty is normal and the line disappears) and ``pen`` (empty
 leaves a place to write in). The engine has to be told::
 
@@ -14,16 +14,7 @@ leaves a place to write in). The engine has to be told::
 
 from collections.abc import Mapping
 
-from app.documents.kinds import (
-    applications,
-    budget,
-    decisions,
-    economy,
-    meetings,
-    reports,
-    surveys,
-    year,
-)
+from app.documents.kinds import applications, decisions, meetings, reports, year
 from app.documents.kinds.applications import (
     ANSOKAN,
     ANSOKNINGSBLANKETT,
@@ -50,14 +41,6 @@ from app.documents.kinds.year import RAPPORT
 
 KINDS: Mapping[str, DocumentKind] = {
     kind.name: kind
-    for kind in (
-        *meetings.KINDS,
-        *applications.KINDS,
-        *decisions.KINDS,
-        *reports.KINDS,
-        *economy.KINDS,
-        *budget.KINDS,
-        *year.KINDS,
-        *surveys.KINDS,
-    )
+    for module in (meetings, applications, decisions, reports, year)
+    for kind in module.KINDS
 }

@@ -1,7 +1,6 @@
 """The documents of an application: as it was sent, completion, preparation, board, agreement."""
 
 from collections.abc import Mapping
-from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
 from app.documents.kinds.parts import (
@@ -56,14 +55,13 @@ FACTS = Rows(
 )
 
 ANSOKAN = DocumentKind(
-    name="ansokan",
+    path="applications/ansokan.docx",
     title="Ansökan",
     about=About(
         keywords=("ansökan", "medfinansiering", "{dnr}"),
         title="Ansökan om medfinansiering, {rubrik}",
         author="{organ}",
     ),
-    template=PurePosixPath("applications/ansokan.docx"),
     fields={
         **HEAD,
         "utkast": may("”Utkast. Ansökan är inte inskickad.”, tomt när den är inskickad."),
@@ -144,12 +142,11 @@ def _blank_table(number: int) -> Rows:
 
 
 ANSOKNINGSBLANKETT = DocumentKind(
-    name="ansokningsblankett",
+    path="applications/ansokningsblankett.docx",
     title="Ansökningsblankett",
     about=About(
         keywords=("ansökan", "blankett"), title="Ansökningsblankett, {rubrik}", identifier=""
     ),
-    template=PurePosixPath("applications/ansokningsblankett.docx"),
     fields={
         **HEAD,
         "sista_dag": may("”Sista dag att söka är den 31 mars 2017.”"),
@@ -192,13 +189,12 @@ ANSOKNINGSBLANKETT = DocumentKind(
 
 
 KOMPLETTERING = DocumentKind(
-    name="komplettering",
+    path="applications/komplettering.docx",
     title="Begäran om komplettering",
     about=About(
         keywords=("begäran om komplettering", "ansökan"),
         subject="Begäran om komplettering, svar senast {svar_senast}",
     ),
-    template=PurePosixPath("applications/komplettering.docx"),
     fields={
         **HEAD,
         "mottagare": need("Den sökande organisationen."),
@@ -227,10 +223,9 @@ KOMPLETTERING = DocumentKind(
 
 
 GRUPPRAPPORT = DocumentKind(
-    name="grupprapport",
+    path="applications/grupprapport.docx",
     title="Rapport från beredande grupp",
     about=About(keywords=("grupprapport", "{organ}"), subject="{organ}"),
-    template=PurePosixPath("applications/grupprapport.docx"),
     fields={
         **HEAD,
         "motesdag": need("Dagen i ord: ”fredag den 10 februari 2017”."),
@@ -269,10 +264,9 @@ GRUPPRAPPORT = DocumentKind(
 )
 
 BEREDNINGSUNDERLAG = DocumentKind(
-    name="beredningsunderlag",
+    path="applications/beredningsunderlag.docx",
     title="Beredningsunderlag",
     about=About(keywords=("beredningsunderlag",), title="Beredningsunderlag, {rubrik}"),
-    template=PurePosixPath("applications/beredningsunderlag.docx"),
     fields={
         **HEAD,
         "uppgifter": Rows(
@@ -335,10 +329,9 @@ SIGNED_BY = Group(
 BY_YEAR = {"ar": need("Kalenderår: ”2017”."), "belopp": need("”150 000 kr”.")}
 
 TJANSTESKRIVELSE = DocumentKind(
-    name="tjansteskrivelse",
+    path="applications/tjansteskrivelse.docx",
     title="Tjänsteskrivelse",
     about=About(keywords=("tjänsteskrivelse",), title="{dokumenttyp}, {insats}"),
-    template=PurePosixPath("applications/tjansteskrivelse.docx"),
     fields={
         **HEAD,
         "till": need("Det organ som beslutar: ”Styrelsen”."),
@@ -372,10 +365,9 @@ TJANSTESKRIVELSE = DocumentKind(
 )
 
 BESLUTSMEDDELANDE = DocumentKind(
-    name="beslutsmeddelande",
+    path="applications/beslutsmeddelande.docx",
     title="Beslutsmeddelande",
     about=About(keywords=("beslutsmeddelande",), title="{dokumenttyp}, {insats}"),
-    template=PurePosixPath("applications/beslutsmeddelande.docx"),
     fields={
         **HEAD,
         "mottagare": Group(
@@ -403,10 +395,9 @@ BESLUTSMEDDELANDE = DocumentKind(
 )
 
 OVERENSKOMMELSE = DocumentKind(
-    name="overenskommelse",
+    path="applications/overenskommelse.docx",
     title="Överenskommelse",
     about=About(keywords=("överenskommelse",), title="{dokumenttyp}, {insats}"),
-    template=PurePosixPath("applications/overenskommelse.docx"),
     fields={
         **HEAD,
         "huvudman": Group(

@@ -1,19 +1,17 @@
 """The documents around meetings: one §, decisions outside them, notices, the year's plan."""
 
 from collections.abc import Mapping
-from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
 from app.documents.kinds import meetings, parts
 from app.documents.kinds.parts import About, DocumentKind
 
 OMEDELBAR_JUSTERING = DocumentKind(
-    name="omedelbar_justering",
+    path="minutes/omedelbar_justering.docx",
     title="Omedelbart justerad paragraf",
     about=About(
         keywords=("omedelbar justering",), title="Omedelbart justerad {paragrafspann}, {datum}"
     ),
-    template=PurePosixPath("minutes/omedelbar_justering.docx"),
     fields={
         **meetings.MEETING_HEAD,
         "inledning": parts.need("”§ 62 justeras omedelbart och för sig …”"),
@@ -29,14 +27,13 @@ OMEDELBAR_JUSTERING = DocumentKind(
         "underskrifter.namn",
         "anslag.forvaras",
     ),
-    styles=(*parts.STYLES, "Paragrafnummer", "Underskrift"),
+    styles=meetings.PROTOKOLL.styles,
     signed_footer=True,
 )
 
 RATTELSE = DocumentKind(
-    name="rattelse",
+    path="correction/rattelse.docx",
     title="Rättelse av paragraf",
-    template=PurePosixPath("correction/rattelse.docx"),
     fields={
         **parts.HEAD,
         "nummer": parts.need("Rättelsens nummer: ”Rättelse 1”."),
@@ -94,10 +91,9 @@ _REPORTED: Mapping[str, Entry] = {
 }
 
 UPPDRAGSLISTA = DocumentKind(
-    name="uppdragslista",
+    path="commissions/uppdragslista.docx",
     title="Uppdragslista",
     about=About(keywords=("uppdragslista",), title="Uppdragslista {datum}", identifier="{datum}"),
-    template=PurePosixPath("commissions/uppdragslista.docx"),
     fields={
         **parts.HEAD,
         "inledning": parts.need("Hur många uppdrag som är öppna och försenade, en mening."),
@@ -110,14 +106,13 @@ UPPDRAGSLISTA = DocumentKind(
 
 
 DELEGATIONSBESLUT = DocumentKind(
-    name="delegationsbeslut",
+    path="delegation/delegationsbeslut.docx",
     title="Delegationsbeslut",
     about=About(
         keywords=("delegationsbeslut", "{dnr}"),
         title="{beteckning} {rubrik}",
         subject="{dokumenttyp}",
     ),
-    template=PurePosixPath("delegation/delegationsbeslut.docx"),
     fields={
         **parts.HEAD,
         "beteckning": parts.need("Beslutets nummer: ”Delegationsbeslut 3/2017”."),
@@ -131,17 +126,15 @@ DELEGATIONSBESLUT = DocumentKind(
         "anmals": parts.may("”Beslutet anmäls vid nästa sammanträde i styrelsen.”"),
     },
     required=("rubrik", "dnr", "beteckning", "beslutsdag", "beslutsfattare", "stod", "att.text"),
-    styles=parts.STYLES,
 )
 
 
 PER_CAPSULAM = DocumentKind(
-    name="per_capsulam",
+    path="per_capsulam/per_capsulam.docx",
     title="Beslut per capsulam",
     about=About(
         keywords=("per capsulam", "{dnr}"), title="{beteckning} {rubrik}", subject="{dokumenttyp}"
     ),
-    template=PurePosixPath("per_capsulam/per_capsulam.docx"),
     fields={
         **parts.HEAD,
         "beteckning": parts.need("Beslutets nummer: ”Per capsulam 2/2017”."),
@@ -189,19 +182,13 @@ PER_CAPSULAM = DocumentKind(
         "att.text",
         "fingeravtryck",
     ),
-    styles=parts.STYLES,
 )
 
 
 ANSLAGSTID = DocumentKind(
-    name="anslagstid",
+    path="publication/anslagstid.docx",
     title="Bevis om anslagstid",
-    about=About(
-        keywords=("bevis om anslag",),
-        title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}",
-        subject="{organ}, {tavla[namn]}",
-    ),
-    template=PurePosixPath("publication/anslagstid.docx"),
+    about=meetings.ANSLAGSBEVIS.about,
     fields={
         **parts.HEAD,
         "slutsats": parts.need("Från och med när till och med när anslaget satt uppe."),
@@ -240,16 +227,15 @@ ANSLAGSTID = DocumentKind(
         "forvaras",
         "visning.text",
     ),
-    styles=("Heading 1", "Body Text", "Etikett", "Underskrift"),
+    styles=meetings.ANSLAGSBEVIS.styles,
 )
 
 
 _SIGNED = {"underskrifter", "signatarer"}
 
 PUBLICERAT_PROTOKOLL = DocumentKind(
-    name="publicerat_protokoll",
+    path="disclosure/publicerat_protokoll.docx",
     title="Publicerat protokoll",
-    template=PurePosixPath("disclosure/publicerat_protokoll.docx"),
     fields={
         **{name: entry for name, entry in meetings.MEETING_HEAD.items() if name not in _SIGNED},
         "paragrafer": Rows(
@@ -278,9 +264,8 @@ PUBLICERAT_PROTOKOLL = DocumentKind(
 
 
 SAMMANTRADESPLAN = DocumentKind(
-    name="sammantradesplan",
+    path="planning/sammantradesplan.docx",
     title="Sammanträdesplan",
-    template=PurePosixPath("planning/sammantradesplan.docx"),
     fields={
         **parts.HEAD,
         "inledning": parts.need("Vad planen gäller, en mening."),

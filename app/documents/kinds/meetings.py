@@ -1,7 +1,6 @@
 """The documents of a meeting: summons, minutes, extract, proof of posting."""
 
 from collections.abc import Mapping
-from pathlib import PurePosixPath
 
 from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
 from app.documents.kinds.parts import (
@@ -136,10 +135,9 @@ PARAGRAPHS_NEED = (
 )
 
 KALLELSE = DocumentKind(
-    name="kallelse",
+    path="meetings/kallelse.docx",
     title="Kallelse",
     about=About(keywords=("kallelse", "{organ}", "{dnr}"), title="{rubrik} {tid[dag]}"),
-    template=PurePosixPath("meetings/kallelse.docx"),
     fields={
         **HEAD,
         "reviderad": may("”Reviderad 2017-02-20”, tomt i den första kallelsen."),
@@ -194,12 +192,11 @@ KALLELSE = DocumentKind(
 )
 
 PROTOKOLL = DocumentKind(
-    name="protokoll",
+    path="minutes/protokoll.docx",
     title="Protokoll",
     about=About(
         keywords=("protokoll",), title="Protokoll {datum}", subject="{rubrik}, {paragrafspann}"
     ),
-    template=PurePosixPath("minutes/protokoll.docx"),
     fields={
         **MEETING_HEAD,
         "franvarande": people("Ledamöter som inte är med."),
@@ -219,13 +216,12 @@ PROTOKOLL = DocumentKind(
 )
 
 PROTOKOLLSUTDRAG = DocumentKind(
-    name="protokollsutdrag",
+    path="minutes/protokollsutdrag.docx",
     title="Protokollsutdrag",
     about=About(
         keywords=("protokollsutdrag",),
         title="Protokollsutdrag {sammantradesdatum}, {paragrafspann}",
     ),
-    template=PurePosixPath("minutes/protokollsutdrag.docx"),
     fields={
         **MEETING_HEAD,
         "justerat": pen("”Protokollet är justerat 2016-11-28.”"),
@@ -247,14 +243,13 @@ PROTOKOLLSUTDRAG = DocumentKind(
 )
 
 ANSLAGSBEVIS = DocumentKind(
-    name="anslagsbevis",
+    path="publication/anslagsbevis.docx",
     title="Bevis om anslag",
     about=About(
         keywords=("bevis om anslag",),
         title="{dokumenttyp} {sammantradesdatum}, {paragrafspann}",
         subject="{organ}, {tavla[namn]}",
     ),
-    template=PurePosixPath("publication/anslagsbevis.docx"),
     fields={
         **HEAD,
         "inledning": need("”Protokollet är justerat. Justeringen har tillkännagetts …”"),

@@ -37,14 +37,23 @@ class About:
 class DocumentKind:
     """One kind of document and what its template must and may hold."""
 
-    name: str
+    path: str  # of its template in docs_templates
     title: str
-    template: PurePosixPath  # relative to docs_templates
     fields: Mapping[str, Entry]
     required: tuple[str, ...]  # paths that the template has to use
     styles: tuple[str, ...] = STYLES  # paragraph styles that the template has to have
     signed_footer: bool = False  # "Justering (sign)" and "Utdragsbestyrkande" in every footer
     about: About = About()
+
+    @cached_property
+    def template(self) -> PurePosixPath:
+        """The Word template, relative to docs_templates."""
+        return PurePosixPath(self.path)
+
+    @cached_property
+    def name(self) -> str:
+        """What it is called in addresses, commands and stored rows: as its template."""
+        return self.template.stem
 
     @cached_property
     def vocabulary(self) -> Vocabulary:

@@ -1,8 +1,6 @@
-"""The documents of follow-up: an owner's report, and Läget i insatserna."""
+"""The documents of follow-up: an owner's report and request for money, and Läget i insatserna."""
 
-from pathlib import PurePosixPath
-
-from app.documents.engine.vocabulary import Group, Rows
+from app.documents.engine.vocabulary import Empty, Group, Rows
 from app.documents.kinds.parts import HEAD, About, DocumentKind, lines, may, need, prose
 
 _ROW = {"rad": need("Vad raden gäller.")}
@@ -25,10 +23,9 @@ _PARTICIPANTS = {
 }
 
 INSATSRAPPORT = DocumentKind(
-    name="insatsrapport",
+    path="reports/insatsrapport.docx",
     title="Lägesrapport och slutrapport",
     about=About(keywords=("uppföljning",), subject="{dokumenttyp}"),
-    template=PurePosixPath("reports/insatsrapport.docx"),
     fields={
         **HEAD,
         "huvudman": need("Den som driver insatsen."),
@@ -67,10 +64,9 @@ INSATSRAPPORT = DocumentKind(
 )
 
 LAGET = DocumentKind(
-    name="laget",
+    path="reports/laget.docx",
     title="Läget i insatserna",
     about=About(keywords=("uppföljning",), subject="{dokumenttyp}", identifier="{datum}"),
-    template=PurePosixPath("reports/laget.docx"),
     fields={
         **HEAD,
         "inledning": need("Tabellerna i några meningar."),
@@ -107,4 +103,41 @@ LAGET = DocumentKind(
     required=("rubrik", "insatser.rad", "insatser.rapporterat", "noter.text"),
 )
 
-KINDS = (INSATSRAPPORT, LAGET)
+
+_AMOUNTS = {
+    "beviljat": need("Beviljat, efter det som har omfördelats och återförts."),
+    "tidigare": need("Rekvirerat tidigare."),
+    "nu": need("Det som rekvireras nu."),
+    "kvar": need("Kvar efter den här rekvisitionen."),
+}
+
+REKVISITION = DocumentKind(
+    path="economy/rekvisition.docx",
+    title="Rekvisition",
+    about=About(keywords=("rekvisition",), subject="{dokumenttyp}", author="{mottagare}"),
+    fields={
+        **HEAD,
+        "belopp_rubrik": need("”Rekvirerat”, ”Att betala”, ”Utbetalt” eller ”Betalas inte ut”."),
+        "mottagare": need("Huvudmannen, som får pengarna."),
+        "orgnr": may("Huvudmannens organisationsnummer."),
+        "konto": need("”Bankgiro 670-6600”."),
+        "referens": may("Huvudmannens egen referens."),
+        "beslutet": need("Besluten som pengarna kommer från: ”§ 62, 2017-02-24”."),
+        "rader": Rows(
+            "En kostnad ett år per rad.",
+            {"kostnad": need("”Personal 2017”."), **_AMOUNTS},
+            Empty.GAP,
+        ),
+        "summa": Group("Radernas summor.", _AMOUNTS),
+        "avser": prose("Vad beloppet avser."),
+        "underlag": lines("De bifogade filernas namn."),
+        "intyg": need("Det som huvudmannen intygar."),
+        "foretradare": need("Huvudmannens behöriga företrädare."),
+        "inskickad": may("När och av vem den skickades in."),
+        "granskad": may("När och av vem den granskades."),
+        "attesterad": may("När och av vem den attesterades."),
+    },
+    required=("rubrik", "mottagare", "konto", "beslutet", "summa.nu", "granskad", "attesterad"),
+)
+
+KINDS = (INSATSRAPPORT, LAGET, REKVISITION)

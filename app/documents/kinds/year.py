@@ -1,9 +1,7 @@
-"""The documents of the year, which all are chapters of text, tables and charts."""
+"""The documents of the year: its reports, a member's contribution, a survey on paper."""
 
-from pathlib import PurePosixPath
-
-from app.documents.engine.vocabulary import Flag, Rows
-from app.documents.kinds.parts import HEAD, About, DocumentKind, may, need, pen
+from app.documents.engine.vocabulary import Empty, Flag, Rows
+from app.documents.kinds.parts import HEAD, About, DocumentKind, lines, may, need, pen, prose
 
 _PARTS = {
     "rubrik1": may("Rubriken till ett kapitel eller en bilaga."),
@@ -18,10 +16,9 @@ _PARTS = {
 }
 
 RAPPORT = DocumentKind(
-    name="rapport",
+    path="year/rapport.docx",
     title="Årsredovisning och andra rapporter",
     about=About(keywords=("{dokumenttyp}",), subject="{dokumenttyp}"),
-    template=PurePosixPath("year/rapport.docx"),
     fields={
         **HEAD,
         "underrubrik": may("Raden under rubriken."),
@@ -53,4 +50,58 @@ RAPPORT = DocumentKind(
     ),
 )
 
-KINDS = (RAPPORT,)
+
+MEDLEMSBIDRAG = DocumentKind(
+    path="budget/medlemsbidrag.docx",
+    title="Begäran om medlemsbidrag",
+    about=About(keywords=("medlemsbidrag",), subject="{dokumenttyp}"),
+    fields={
+        **HEAD,
+        "mottagare": need("Medlemmen, som ska betala."),
+        "belopp": need("Det som begärs nu."),
+        "senast": need("Sista dag att betala."),
+        "konto": need("Förbundets konto: ”Bankgiro 670-6600”."),
+        "referens": need("Det som betalningen ska märkas med."),
+        "fragor": need("Vem som svarar på frågor, med förbundets telefon och e-post."),
+        "beslutet": may("Beslutet om årets budget, när den är fastställd."),
+        "meddelande": prose("Kansliets egna ord till medlemmarna."),
+        "bidrag": need("Medlemmens bidrag för hela året."),
+        "tidigare": need("Det som har begärts eller betalats tidigare."),
+        "kvar": need("Det som återstår att begära efter det här brevet."),
+        "medlemmar": Rows(
+            "En medlem per rad.",
+            {
+                "namn": need("Medlemmens namn."),
+                "andel": need("”Statens hälft”, ”52 % av kommunernas fjärdedel”."),
+                "belopp": need("Bidraget för hela året."),
+            },
+            Empty.GAP,
+        ),
+        "summa": need("Alla medlemmars bidrag."),
+    },
+    required=("rubrik", "mottagare", "belopp", "senast", "konto"),
+)
+
+
+ENKAT = DocumentKind(
+    path="surveys/enkat.docx",
+    title="Enkät på papper",
+    about=About(keywords=("enkät",), subject="{galler}", identifier="{datum}"),
+    fields={
+        **HEAD,
+        "galler": need("Enkäten, gruppen och insatsen."),
+        "fran_hoger": Flag("Språket skrivs från höger till vänster."),
+        "inledning": lines("Varför förbundet frågar, och hur man svarar."),
+        "fragor": Rows(
+            "Frågorna.",
+            {
+                "fraga": need("Frågan med sitt nummer."),
+                "forklaring": may("En förklaring under frågan."),
+                "svar": lines("Svarsalternativen med rutor att kryssa i."),
+            },
+        ),
+    },
+    required=("rubrik", "galler", "fragor.fraga", "fragor.svar.text"),
+)
+
+KINDS = (MEDLEMSBIDRAG, RAPPORT, ENKAT)

@@ -56,19 +56,13 @@ def compare(first: bytes, second: bytes) -> Compared:
 
     try:
         with ONE_AT_A_TIME:
-            return _compared(first, second)
+            one, other = opened(first), opened(second)
+            if len(other) < len(one):
+                raise UnreadablePdf(f"{len(other)} pages instead of {len(one)}")
+            added = (" ".join(_words(other[at])) for at in range(len(one), len(other)))
+            return Compared(tuple(_pages(one, other)), tuple(added))
     except PdfiumError as error:
         raise UnreadablePdf(str(error)) from error
-
-
-def _compared(first: bytes, second: bytes) -> Compared:
-    one, other = opened(first), opened(second)
-    if len(other) < len(one):
-        raise UnreadablePdf(f"{len(other)} pages instead of {len(one)}")
-    return Compared(
-        tuple(_pages(one, other)),
-        tuple(" ".join(_words(other[at])) for at in range(len(one), len(other))),
-    )
 
 
 def _pages(one: PdfDocument, other: PdfDocument) -> Iterator[PageCompared]:

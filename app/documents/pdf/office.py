@@ -1,42 +1,22 @@
-"""Office files to PDF by LibreOffice: for reading, and for the archive as PDF/A-2b and PDF/UA-1.
+"""Office files to PDF by LibreOffice, and whether the server has what that takes."""
 
-The same file, LibreOffice and fonts give the same bytes: what the program takes from its clock
-and from chance (dates, identifiers, the date of the colour profile) is taken from the file.
-Another release of LibreOffice, or other fonts, gives other bytes.
-"""
-
-from __future__ import annotations
-
-import base64
-import hashlib
-import json
 import os
 import re
 import shutil
 import signal
 import subprocess
-import unicodedata
 import zipfile
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
 from functools import lru_cache
-from io import BytesIO
 from pathlib import Path
 from threading import Lock
-from typing import TYPE_CHECKING, Any
-
-from lxml import etree
 
 from app.config import ROOT
-from app.documents.pdf import tagging
 from app.kernel import health, storage
 from app.kernel.errors import DomainError
 from app.kernel.health import Condition, State
 from app.kernel.machine import Passing, Uncertain
-
-if TYPE_CHECKING:
-    import pikepdf
 
 # A stranger's file may ask the program to fetch things or to run them; the profile says no.
 _SETTINGS = (
@@ -251,253 +231,7 @@ def _convert(program: str, folder: Path, source: Path, timeout: float, options: 
                 os.killpg(process.pid, signal.SIGKILL)
 
 
-OPTIONS = json.dumps(
-    {
-        "SelectPdfVersion": {"type": "long", "value": "2"},
-        "UseTaggedPDF": {"type": "boolean", "value": "true"},
-        "PDFUACompliance": {"type": "boolean", "value": "true"},
-        "ExportBookmarks": {"type": "boolean", "value": "true"},
-        # The pages as they are read: what is filled in is text, and no comment goes along.
-        "ExportFormFields": {"type": "boolean", "value": "false"},
-        "ExportNotes": {"type": "boolean", "value": "false"},
-    }
-)
-_W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
-_CREATED = "{http://purl.org/dc/terms/}created"
-_TITLE = "{http://purl.org/dc/elements/1.1/}title"
-_CORE = "docProps/core.xml"
-_HEADER = re.compile(r"word/header\w*\.xml")
-_UA = "http://www.aiim.org/pdfua/ns/id/"
-_EXTENSIONS = "http://www.aiim.org/pdfa/ns/extension/"
-_MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ")
-_ICC_DATE = slice(24, 36)  # ICC.1, 7.2.8: six numbers of 16 bits
-_LONG_ENOUGH = 40  # letters of the beginning that must be found again
-
-# LibreOffice 7.4 names the PDF/UA schema without describing it, which PDF/A-2 demands
-# (ISO 19005-2, 6.6.2.3); later releases describe it themselves.
-_DESCRIBED = """<rdf:Description rdf:about=""
-   xmlns:pdfaExtension="http://www.aiim.org/pdfa/ns/extension/"
-   xmlns:pdfaSchema="http://www.aiim.org/pdfa/ns/schema#"
-   xmlns:pdfaProperty="http://www.aiim.org/pdfa/ns/property#">
-   <pdfaExtension:schemas><rdf:Bag><rdf:li rdf:parseType="Resource">
-    <pdfaSchema:schema>PDF/UA identification</pdfaSchema:schema>
-    <pdfaSchema:namespaceURI>http://www.aiim.org/pdfua/ns/id/</pdfaSchema:namespaceURI>
-    <pdfaSchema:prefix>pdfuaid</pdfaSchema:prefix>
-    <pdfaSchema:property><rdf:Seq><rdf:li rdf:parseType="Resource">
-     <pdfaProperty:name>part</pdfaProperty:name>
-     <pdfaProperty:valueType>Integer</pdfaProperty:valueType>
-     <pdfaProperty:category>internal</pdfaProperty:category>
-     <pdfaProperty:description>The part of ISO 14289 that is followed</pdfaProperty:description>
-    </rdf:li></rdf:Seq></pdfaSchema:property>
-   </rdf:li></rdf:Bag></pdfaExtension:schemas>
-  </rdf:Description>
- </rdf:RDF>"""
-
-
-@dataclass(frozen=True, slots=True)
-class _Source:
-    """What a Word file says about itself; empty where it says nothing."""
-
-    title: str
-    created: str  # "2016-11-18T09:00:00Z"
-    beginning: str  # the first words, without spaces
-    headers: tuple[etree._Element, ...]
-    charts: tuple[str, ...]  # the words of each
-
-
-def to_archival_pdf(
-    content: bytes, *, suffix: str = ".docx", title: str = "", timeout: float = 120
-) -> bytes:
-    """Return a Word file as PDF/A-2b and PDF/UA-1, with title, language and bookmarks.
-
-    ``title`` is for a file that has none of its own; ``timeout`` is in seconds. The program's word
-    is not taken for it: the PDF must hold the file's title and its first words.
-
-    Raises:
-        PdfUnavailable: as :func:`to_pdf`, and ``documents.pdf_not_whole`` when the PDF does not
-            hold what the file does.
-    """
-    source, given = _read(content), content
-    if title and not source.title:
-        given = _titled(content, title)
-        source = _read(given)
-    made = finish(to_pdf(given, suffix=suffix, timeout=timeout, options=OPTIONS), content)
-    if not _is_whole(made, source):
-        raise PdfUnavailable("documents.pdf_not_whole")
-    return made
-
-
-def _titled(content: bytes, title: str) -> bytes:
-    """Return the file with a title in its properties; PDF/UA wants every document to have one."""
-    stream = BytesIO()
-    with zipfile.ZipFile(BytesIO(content)) as before, zipfile.ZipFile(stream, "w") as after:
-        for entry in before.infolist():
-            part = before.read(entry)
-            after.writestr(entry, _with_title(part, title) if entry.filename == _CORE else part)
-    return stream.getvalue()
-
-
-def _with_title(core: bytes, title: str) -> bytes:
-    properties = _parsed(core)
-    found = properties.find(_TITLE)
-    if found is None:
-        found = etree.SubElement(properties, _TITLE)
-    found.text = title
-    return etree.tostring(properties, xml_declaration=True, encoding="UTF-8", standalone=True)
-
-
-def _read(content: bytes) -> _Source:
-    """Read the title, the date and the beginning; a file that is no Word file is refused."""
-    try:
-        with zipfile.ZipFile(BytesIO(content)) as archive:
-            names = archive.namelist()
-            core = archive.read(_CORE) if _CORE in names else b"<no/>"
-            body = archive.read(_main_part(archive))
-            headers = [archive.read(name) for name in names if _HEADER.fullmatch(name)]
-    except (zipfile.BadZipFile, KeyError, RuntimeError, OSError, EOFError) as error:
-        raise PdfUnavailable("documents.pdf_failed") from error
-    properties, document = _parsed(core), _parsed(body)
-    created = properties.findtext(_CREATED) or ""
-    return _Source(
-        title=" ".join((properties.findtext(_TITLE) or "").split()),
-        created=created if _MOMENT.fullmatch(created) else "",
-        beginning=_beginning(document),
-        headers=tuple(map(_parsed, headers)),
-        charts=tagging.charts_in(document),
-    )
-
-
-def _main_part(archive: zipfile.ZipFile) -> str:
-    """Return the name of the part with the text; Word on the web calls it document2.xml."""
-    relations = _parsed(archive.read("_rels/.rels"))
-    found = (one for one in relations if (one.get("Type") or "").endswith("/officeDocument"))
-    target = next(found, relations).get("Target") or "word/document.xml"
-    return target.removeprefix("/")
-
-
-def _parsed(xml: bytes) -> etree._Element:
-    parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
-    try:
-        return etree.fromstring(xml, parser)
-    except etree.XMLSyntaxError as error:
-        raise PdfUnavailable("documents.pdf_failed") from error
-
-
-def _beginning(document: etree._Element) -> str:
-    """Return the first paragraph with text, as far as it is to be found again."""
-    for paragraph in document.iter(f"{_W}p"):
-        text = _plain("".join(part.text or "" for part in paragraph.iter(f"{_W}t")))
-        if text:
-            return text[:_LONG_ENOUGH]
-    return ""
-
-
-def _plain(text: str) -> str:
-    """Return letters and digits only: hyphens, spaces and ligatures are the program's own."""
-    return "".join(c for c in unicodedata.normalize("NFKC", text).casefold() if c.isalnum())
-
-
-def finish(made: bytes, content: bytes) -> bytes:
-    """Return LibreOffice's PDF with dates and identifiers taken from the Word file.
-
-    The first half of the identifier is the beginning of the Word file's SHA-256. The schema of
-    PDF/UA is described in the metadata when LibreOffice has not done it.
-    """
-    import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
-
-    source, identity = _read(content), hashlib.sha256(content).digest()[:16]
-    with pikepdf.open(BytesIO(made)) as pdf:
-        _set_metadata(pdf, source)
-        tagging.name_logotype(pdf, source.headers)
-        tagging.name_charts(pdf, source.charts)
-        tagging.order_links(pdf)
-        if source.created:
-            _set_dates(pdf, source.created)
-        if "/DocChecksum" in pdf.trailer:  # the program's own, of the bytes before these changes
-            del pdf.trailer["/DocChecksum"]
-        pdf.trailer.ID = pikepdf.Array([pikepdf.String(identity)] * 2)
-        stream = BytesIO()
-        pdf.save(
-            stream,
-            deterministic_id=True,
-            fix_metadata_version=False,
-            object_stream_mode=pikepdf.ObjectStreamMode.preserve,
-        )
-    return _with_plain_ends(stream.getvalue())
-
-
-def _with_plain_ends(content: bytes) -> bytes:
-    """Write data anew that ends with half a line break, so that its length is read in one way only.
-
-    The line break that follows would be taken for the other half by whoever checks the length.
-    """
-    import pikepdf  # noqa: PLC0415 -- only the worker makes PDFs
-
-    with pikepdf.open(BytesIO(content)) as pdf:
-        found = [one for one in pdf.objects if isinstance(one, pikepdf.Stream)]
-        unclear = [one for one in found if one.read_raw_bytes().endswith(b"\r")]
-        for one in unclear:
-            letters = base64.a85encode(one.read_raw_bytes()) + b"~>"
-            before: Any = one.get("/Filter", [])
-            given = [before] if isinstance(before, pikepdf.Name) else list(before)
-            ways: Any = one.get("/DecodeParms", [])
-            how = [ways] if isinstance(ways, pikepdf.Dictionary) else list(ways)
-            one.write(
-                letters,
-                filter=pikepdf.Array([pikepdf.Name.ASCII85Decode, *given]),
-                decode_parms=pikepdf.Array([None, *how]) if how else None,
-            )
-        if not unclear:
-            return content
-        stream = BytesIO()
-        pdf.save(
-            stream,
-            deterministic_id=True,
-            fix_metadata_version=False,
-            compress_streams=False,
-            stream_decode_level=pikepdf.StreamDecodeLevel.none,
-            object_stream_mode=pikepdf.ObjectStreamMode.preserve,
-        )
-    return stream.getvalue()
-
-
-def _set_metadata(pdf: pikepdf.Pdf, source: _Source) -> None:
-    found = pdf.Root.Metadata.read_bytes().decode()
-    changed = found
-    if _UA in found and _EXTENSIONS not in found:
-        changed = changed.replace("</rdf:RDF>", _DESCRIBED, 1)
-    if source.created:
-        changed = _MOMENT.sub(source.created, changed)
-    if changed != found:
-        pdf.Root.Metadata.write(changed.encode())
-
-
-def _set_dates(pdf: pikepdf.Pdf, created: str) -> None:
-    """Set the date of the file and of its colour profile."""
-    digits = re.sub(r"\D", "", created)
-    for name in ("/CreationDate", "/ModDate"):
-        if name in pdf.docinfo:
-            pdf.docinfo[name] = f"D:{digits}Z"
-    numbers = (digits[:4], *(digits[at : at + 2] for at in range(4, 14, 2)))
-    stamp = b"".join(int(number).to_bytes(2, "big") for number in numbers)
-    for intent in pdf.Root.get("/OutputIntents", ()):
-        profile = bytearray(intent.DestOutputProfile.read_bytes())
-        profile[_ICC_DATE] = stamp
-        intent.DestOutputProfile.write(bytes(profile))
-
-
-def _is_whole(made: bytes, source: _Source) -> bool:
-    """Say whether the PDF holds the title and the first words of the file."""
-    import pypdf  # noqa: PLC0415 -- only the worker reads PDFs
-
-    reader = pypdf.PdfReader(BytesIO(made))
-    titled = _plain(reader.metadata.title or "") if reader.metadata else ""
-    first = _plain(reader.pages[0].extract_text()) if reader.pages else ""
-    return titled == _plain(source.title) and source.beginning in first
-
-
 PROGRAM, FONTS = "LibreOffice", "Teckensnitt"
-# Each part is a package of its own in Debian and Ubuntu.
 _MODULES = {"writer": "Word", "calc": "Excel", "impress": "PowerPoint"}
 _NAMED = re.compile(r'w:(?:ascii|hAnsi)="([^"]+)"')
 # What annexes are mostly written with, and letters of the same widths, so that lines and pages
@@ -513,7 +247,7 @@ _SAME_WIDTHS = {
 @health.part(PROGRAM)
 def libreoffice() -> Iterator[Condition]:
     """Say which kinds of files can become PDFs."""
-    program = shutil.which("soffice") or shutil.which("libreoffice")
+    program = found_program()
     missing = missing_parts(program) if program else list(_MODULES)
     packages = " ".join(f"libreoffice-{name}-nogui" for name in missing)
     advice = f"Installera {packages}. Det som väntar görs sedan av sig själv."

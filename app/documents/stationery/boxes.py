@@ -9,8 +9,8 @@ from typing import Any
 
 from docx.shared import RGBColor
 
-from app.documents.engine.package import Element, remove
-from app.documents.stationery.wordxml import every, made, measure, value
+from app.documents.engine.package import Element, find, remove, value
+from app.documents.stationery.wordxml import made, measure
 
 _POINT = 12700  # EMU
 _INSETS = {"lIns": 91440, "tIns": 45720, "rIns": 91440, "bIns": 45720}  # Word's own
@@ -24,8 +24,8 @@ _ON_TOP = 251_700_000  # above the order that Word gives its shapes
 
 def steady_boxes(root: Element) -> None:
     """Move the text of every floating box into one of the older kind, at the same place."""
-    for anchor in every(root, ".//wp:anchor[a:graphic/*/wps:wsp/wps:txbx/w:txbxContent]"):
-        shape = every(anchor, "./a:graphic/*/wps:wsp")[0]
+    for anchor in find(root, ".//wp:anchor[a:graphic/*/wps:wsp/wps:txbx/w:txbxContent]"):
+        shape = find(anchor, "./a:graphic/*/wps:wsp")[0]
         insets = (measure(value(shape, f"wps:bodyPr/@{at}"), own) for at, own in _INSETS.items())
         box = made(
             f'<w:r><w:pict><v:rect filled="f" stroked="f" style="{_style(anchor, shape)}">'
@@ -33,13 +33,13 @@ def steady_boxes(root: Element) -> None:
             f'style="{_TURNED.get(value(shape, "wps:bodyPr/@vert"), "")}"/></v:rect></w:pict></w:r>'
         )
         if value(shape, "wps:style/a:fontRef/a:schemeClr/@val") == "lt1":  # on a filled shape
-            runs: list[Any] = every(shape, ".//w:r[not(w:rPr/w:color)]")
+            runs: list[Any] = find(shape, ".//w:r[not(w:rPr/w:color)]")
             for run in runs:
                 run.get_or_add_rPr().get_or_add_color().val = RGBColor(255, 255, 255)
-        holder = every(shape, "./wps:txbx")[0]
-        every(box, ".//v:textbox")[0].extend(holder)
+        holder = find(shape, "./wps:txbx")[0]
+        find(box, ".//v:textbox")[0].extend(holder)
         remove(holder)
-        every(anchor, "ancestor::w:r[1]")[0].addnext(box)
+        find(anchor, "ancestor::w:r[1]")[0].addnext(box)
 
 
 def _points(emu: int) -> str:

@@ -15,21 +15,22 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.part import XmlPart
 
-from app.documents.engine.package import Element, around, name, remove, settle
+from app.documents.engine.package import (
+    NAMES,
+    Element,
+    around,
+    find,
+    name,
+    remove,
+    settle,
+    unwrap,
+    value,
+)
 from app.documents.stationery import pictures
 from app.documents.stationery.looks import Styles
 from app.documents.stationery.placing import Page, shows_logotype
 from app.documents.stationery.received import Unusable, field_word, opened, saved
-from app.documents.stationery.wordxml import (
-    NAMES,
-    every,
-    is_on,
-    made,
-    sections,
-    unwrap,
-    value,
-    words,
-)
+from app.documents.stationery.wordxml import is_on, made, sections, words
 
 _NARROWEST = 5670  # twips of text: 10 cm
 _PICTURES = {CT.PNG, CT.JPEG, CT.GIF, CT.BMP, CT.TIFF, CT.X_EMF, CT.X_WMF}
@@ -117,7 +118,7 @@ def cleaned_letterhead(content: bytes) -> tuple[bytes, Found]:
 
 def shows_anything(root: Element) -> bool:
     """Say whether a header or footer is more than empty lines."""
-    drawn = every(root, ".//w:drawing | .//w:pict | .//w:pBdr | .//w:shd[@w:fill != 'auto']")
+    drawn = find(root, ".//w:drawing | .//w:pict | .//w:pBdr | .//w:shd[@w:fill != 'auto']")
     return bool(drawn or words(root).strip())
 
 
@@ -125,11 +126,11 @@ def _lift_logotype(document: WordDocument, section: Element, header: XmlPart | N
     """Move a picture that stands above all text on the page into the header of the first page."""
     paragraphs = document.element.body.iter(name("w:p"))
     empty = list(takewhile(lambda one: not words(one).strip(), paragraphs))
-    top = every(document.element.body, ".//w:p")[: len(empty) + 1]
+    top = find(document.element.body, ".//w:p")[: len(empty) + 1]
     found = next((one for one in top if shows_logotype(one)), None)
     if found is None:
         return
-    for text in every(found, ".//w:t"):
+    for text in find(found, ".//w:t"):
         remove(text)
     if header is None:
         kind = "first" if is_on(section, "./w:titlePg") else "default"
@@ -145,7 +146,7 @@ def references(root: Element) -> list[tuple[Element, str, str]]:
     """Return each element that names something outside its part, by which attribute, and what."""
     return [
         (element, str(attribute), str(key))
-        for element in every(root, ".//*")
+        for element in find(root, ".//*")
         for attribute, key in element.attrib.items()
         if str(attribute).startswith((f"{{{NAMES['r']}}}", f"{{{NAMES['o']}}}relid"))
     ]
@@ -155,34 +156,34 @@ def _clean(part: XmlPart) -> Iterator[str]:
     """Clean a header or footer, and yield what people will miss in it."""
     root = part.element
     settle(root)
-    for element in every(root, _DROPPED):
+    for element in find(root, _DROPPED):
         remove(element)
-    for control in reversed(every(root, ".//w:sdt")):
-        for text in every(control, "self::*[w:sdtPr/w:showingPlcHdr or w:sdtPr/w:date]//w:t"):
+    for control in reversed(find(root, ".//w:sdt")):
+        for text in find(control, "self::*[w:sdtPr/w:showingPlcHdr or w:sdtPr/w:date]//w:t"):
             remove(text)
-        unwrap(control, next(iter(every(control, "./w:sdtContent")), made("<w:p/>")))
-    for element in every(root, ".//w:hyperlink | .//w:customXml | .//w:smartTag"):
+        unwrap(control, next(iter(find(control, "./w:sdtContent")), made("<w:p/>")))
+    for element in find(root, ".//w:hyperlink | .//w:customXml | .//w:smartTag"):
         unwrap(element)
-    for run in every(root, ".//w:r"):
+    for run in find(root, ".//w:r"):
         if is_on(run, "./w:rPr/w:vanish"):
             remove(run)
     _without_fields(root)
     yield from _only_pictures(part)
-    for paragraph in every(root, ".//w:p"):
+    for paragraph in find(root, ".//w:p"):
         yield from _without_one_documents(paragraph)
     if not SAYS_AN_ADDRESS.search(words(root)):
-        for paragraph in every(root, ".//w:p"):
+        for paragraph in find(root, ".//w:p"):
             _fill_address(paragraph)
 
 
 def _without_fields(root: Element) -> None:
     """Leave of each field the text that it shows, if that is the same in every document."""
-    for simple in reversed(every(root, ".//w:fldSimple")):
-        _settle_field(simple.get(name("w:instr"), ""), every(simple, ".//w:t"))
+    for simple in reversed(find(root, ".//w:fldSimple")):
+        _settle_field(simple.get(name("w:instr"), ""), find(simple, ".//w:t"))
         simple.append(made(f"<w:r>{_count_mark(simple.get(name('w:instr'), ''))}</w:r>"))
         unwrap(simple)
     begun: list[tuple[list[str], list[Element]]] = []
-    for element in every(root, ".//w:fldChar | .//w:instrText | .//w:t"):
+    for element in find(root, ".//w:fldChar | .//w:instrText | .//w:t"):
         kind = element.get(name("w:fldCharType"))
         if element.tag == name("w:t"):
             for _, shown in begun:
@@ -211,10 +212,10 @@ def _count_mark(code: str) -> str:
 def _only_pictures(part: XmlPart) -> Iterator[str]:
     """Take out all that names something else than a picture inside the file."""
     root = part.element
-    for embedded in every(root, ".//w:object"):  # its picture stays
+    for embedded in find(root, ".//w:object"):  # its picture stays
         embedded.tag = name("w:pict")
         embedded.attrib.clear()
-    for shape in every(root, ".//v:*"):
+    for shape in find(root, ".//v:*"):
         for attribute in ("src", "href", f"{{{NAMES['o']}}}href", f"{{{NAMES['o']}}}althref"):
             shape.attrib.pop(attribute, "")
     for element, attribute, key in references(root):
@@ -225,7 +226,7 @@ def _only_pictures(part: XmlPart) -> Iterator[str]:
             continue
         del element.attrib[attribute]
         if not value(element, "@r:embed | @r:id"):
-            for drawing in every(element, "ancestor::w:r[1][..]"):
+            for drawing in find(element, "ancestor::w:r[1][..]"):
                 remove(drawing)
             yield "en länkad bild eller ett objekt"
 
@@ -233,7 +234,7 @@ def _only_pictures(part: XmlPart) -> Iterator[str]:
 def _pieces(paragraph: Element) -> list[tuple[Element, str]]:
     """Return the texts, tabs and breaks of a paragraph itself, each as it reads."""
     signs = {name("w:tab"): "\t", name("w:ptab"): "\t", name("w:br"): "\n"}
-    found = every(paragraph, ".//w:r/*[self::w:t or self::w:tab or self::w:ptab or self::w:br]")
+    found = find(paragraph, ".//w:r/*[self::w:t or self::w:tab or self::w:ptab or self::w:br]")
     return [(one, signs.get(one.tag, one.text or "")) for one in found if around(one) is paragraph]
 
 
@@ -265,7 +266,7 @@ def _fill_address(paragraph: Element) -> None:
         row.append(cell := made("<w:tc/>"))
         for text in (label, f"{{{{forbund.{_ADDRESSES[label.lower()]}}}}}"):
             cell.append(line := made(f"<w:p><w:r>{_SMALL}<w:t>{text}</w:t></w:r></w:p>"))
-            for look in every(paragraph, "./w:pPr"):
+            for look in find(paragraph, "./w:pPr"):
                 line.insert(0, deepcopy(look))
     columns = f'<w:gridCol w:w="{Page().text // len(labels)}"/>' * len(labels)
     table = made(

@@ -1,7 +1,5 @@
 """Fonts, sizes and colours: read from a letterhead's styles and theme, and given to a template."""
 
-from __future__ import annotations
-
 import colorsys
 import math
 import re
@@ -15,8 +13,8 @@ from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.part import Part
 from docx.parts.numbering import NumberingPart
 
-from app.documents.engine.package import Element, name, remove
-from app.documents.stationery.wordxml import every, is_on, made, measure, parsed, value
+from app.documents.engine.package import Element, find, name, parsed, remove, value
+from app.documents.stationery.wordxml import is_on, made, measure
 
 Look: TypeAlias = dict[tuple[str, str], str]
 """``look["heading 1", "colour"]``: "font", "size" in half points and "colour" of some styles."""
@@ -57,8 +55,8 @@ class Styles:
         ]
         self.lists: Element = lists[0].element if lists else made("<w:numbering/>")
         theme = theme_of(document)
-        self.theme = parsed(theme.blob if theme else b"<none/>")
-        self.by_id = {value(one, "@w:styleId"): one for one in every(self.root, "./w:style")}
+        self.theme = parsed(theme.blob if theme else None)
+        self.by_id = {value(one, "@w:styleId"): one for one in find(self.root, "./w:style")}
         self.ids = {value(one, "w:name/@w:val").lower(): key for key, one in self.by_id.items()}
         plain = value(self.root, "w:style[@w:type = 'paragraph'][@w:default]/@w:styleId")
         self.ids["normal"] = plain or self.ids.get("normal", "")
@@ -96,7 +94,7 @@ class Styles:
             look["normal", "font"], look["normal", "size"] = counted.most_common(1)[0][0]
         for style in _HEADINGS[1:]:
             used = self.ids.get(style) in {
-                value(p, "@w:val") for p in every(self.body, ".//w:pStyle")
+                value(p, "@w:val") for p in find(self.body, ".//w:pStyle")
             }
             if not used and self._untouched(style, look):
                 look[style, "font"] = look.get(("heading 1", "font"), "")
@@ -113,19 +111,19 @@ class Styles:
         return stated in _WORDS_OWN and look[style, "colour"] in {stated, *_WORDS_OWN}
 
     def _sample(self) -> Iterator[tuple[Element, dict[str, str]]]:
-        for run in every(self.body, "./w:p/w:r[w:t]")[:200]:
+        for run in find(self.body, "./w:p/w:r[w:t]")[:200]:
             chain = self.chain(value(run, "../w:pPr/w:pStyle/@w:val") or self.ids["normal"])
             heading = any(
-                every(one, "./w:pPr/w:outlineLvl | ./w:name[@w:val = 'Title']") for one in chain
+                find(one, "./w:pPr/w:outlineLvl | ./w:name[@w:val = 'Title']") for one in chain
             )
             if not (heading or is_on(run, "./w:rPr/w:b")):
                 yield run, self._look([run, *chain])
 
     def _look(self, chain: Sequence[Element]) -> dict[str, str]:
-        layers = [*chain, *every(self.root, "./w:docDefaults/w:rPrDefault")]
+        layers = [*chain, *find(self.root, "./w:docDefaults/w:rPrDefault")]
 
         def nearest(path: str) -> Element:
-            found = (one for layer in layers for one in every(layer, f"./w:rPr/{path}"))
+            found = (one for layer in layers for one in find(layer, f"./w:rPr/{path}"))
             return next(found, made("<w:rPr/>"))
 
         fonts = nearest("w:rFonts[@w:ascii or @w:asciiTheme]")
@@ -140,7 +138,7 @@ class Styles:
     def _colour(self, colour: Element) -> str:
         """Return a colour as six digits; Word follows the theme where one is named."""
         named = value(colour, "@w:themeColor")
-        slots = every(self.theme, ".//a:clrScheme/*")
+        slots = find(self.theme, ".//a:clrScheme/*")
         slot = next(
             (s for s in slots if str(s.tag).endswith("}" + _OF_THEME.get(named, named))), None
         )
@@ -184,16 +182,16 @@ def take_look(styles: Styles, wanted: Look, delivered: Look) -> None:
     before = measure(own["normal", "size"], 1)
     grown = measure(taken.get(("normal", "size")), before) / before
     for key, style in styles.by_id.items():
-        for size in () if styles.in_columns(key) else every(style, "./w:rPr/w:sz"):
+        for size in () if styles.in_columns(key) else find(style, "./w:rPr/w:sz"):
             size.set(name("w:val"), str(round(measure(value(size, "@w:val")) * grown)))
         accent = taken.get(("heading 1", "colour"))
         if accent and value(style, "w:rPr/w:color/@w:val") == own["heading 1", "colour"]:
             _set(style, "colour", accent)
     for (style_name, what), said in taken.items():
         _set(styles.by_id[styles.ids[style_name]], what, said)
-        for default in every(styles.root, ".//w:rPrDefault") if style_name == "normal" else ():
+        for default in find(styles.root, ".//w:rPrDefault") if style_name == "normal" else ():
             _set(default, what, said)
-    for fonts in every(styles.lists, ".//w:rFonts") if ("normal", "font") in taken else ():
+    for fonts in find(styles.lists, ".//w:rFonts") if ("normal", "font") in taken else ():
         if value(fonts, "@w:ascii") == own["normal", "font"]:  # "att", and the points of lists
             remove(fonts)
     _below_the_first(styles)
@@ -202,7 +200,7 @@ def take_look(styles: Styles, wanted: Look, delivered: Look) -> None:
 def narrow_columns(styles: Styles, share: float) -> None:
     """Make the letters in tables smaller where the text has only a share of its width left."""
     for key, style in styles.by_id.items():
-        for size in every(style, "./w:rPr/w:sz") if styles.in_columns(key) else ():
+        for size in find(style, "./w:rPr/w:sz") if styles.in_columns(key) else ():
             now = measure(value(size, "@w:val"))
             size.set(name("w:val"), str(min(now, max(_SMALLEST, math.ceil(now * share)))))
 
@@ -223,7 +221,7 @@ def _below_the_first(styles: Styles) -> None:
 
 def _set(style: Element, what: str, said: str) -> None:
     holder: Any = style
-    properties = next(iter(every(style, "./w:rPr")), None)
+    properties = next(iter(find(style, "./w:rPr")), None)
     properties = holder.get_or_add_rPr() if properties is None else properties
     tag = {"font": "rFonts", "size": "sz", "colour": "color"}[what]
     element = getattr(properties, f"get_or_add_{tag}")()
@@ -238,13 +236,13 @@ def bring_styles(root: Element, source: Styles, target: Styles) -> list[Element]
     Returns:
         The styles that the template has got now.
     """
-    paragraphs: list[Any] = every(root, ".//w:p")
+    paragraphs: list[Any] = find(root, ".//w:p")
     for paragraph in paragraphs:
         if paragraph.style not in source.by_id:
             paragraph.style = source.ids["normal"]
         _spaced_as_in_its_table(paragraph, source)
     wanted = {_PREFIX: _defaults(source)}
-    for reference in every(root, ".//w:pStyle | .//w:rStyle | .//w:tblStyle"):
+    for reference in find(root, ".//w:pStyle | .//w:rStyle | .//w:tblStyle"):
         chain = source.chain(value(reference, "@w:val"))
         wanted |= {_PREFIX + value(style, "@w:styleId"): _renamed(style, source) for style in chain}
         reference.set(name("w:val"), _PREFIX + (value(reference, "@w:val") if chain else ""))
@@ -260,10 +258,10 @@ def _spaced_as_in_its_table(paragraph: Any, source: Styles) -> None:
     """A table's style goes before the document's defaults, which here become a style above it."""
     table = source.chain(value(paragraph, "ancestor::w:tbl[1]/w:tblPr/w:tblStyle/@w:val"))
     layers = [paragraph, *source.chain(paragraph.style), *table]
-    nearest = next((one for one in layers if every(one, "./w:pPr/w:spacing")), None)
+    nearest = next((one for one in layers if find(one, "./w:pPr/w:spacing")), None)
     if nearest in table:
         spacing = paragraph.get_or_add_pPr().get_or_add_spacing()
-        spacing.attrib.update(every(nearest, "./w:pPr/w:spacing")[0].attrib)
+        spacing.attrib.update(find(nearest, "./w:pPr/w:spacing")[0].attrib)
 
 
 def _defaults(source: Styles) -> Element:
@@ -271,10 +269,10 @@ def _defaults(source: Styles) -> Element:
         f'<w:style w:type="paragraph" w:customStyle="1" w:styleId="{_PREFIX}">'
         f'<w:name w:val="{_PREFIX}"/>{_PLAIN}</w:style>'
     )
-    for properties in every(style, "./w:pPr | ./w:rPr"):
-        for said in every(source.root, "./w:docDefaults/*/*/*"):
+    for properties in find(style, "./w:pPr | ./w:rPr"):
+        for said in find(source.root, "./w:docDefaults/*/*/*"):
             adding = getattr(properties, f"get_or_add_{str(said.tag).partition('}')[2]}", None)
-            if adding and every(said, "..")[0].tag == properties.tag:
+            if adding and find(said, "..")[0].tag == properties.tag:
                 adding().attrib.update(said.attrib)
     return style
 
@@ -282,7 +280,7 @@ def _defaults(source: Styles) -> Element:
 def _renamed(original: Element, source: Styles) -> Element:
     style = deepcopy(original)
     key, based_on = value(style, "@w:styleId"), value(style, "w:basedOn/@w:val")
-    for element in every(style, "./*[not(contains(local-name(), 'Pr'))] | .//w:numPr | .//w:lang"):
+    for element in find(style, "./*[not(contains(local-name(), 'Pr'))] | .//w:numPr | .//w:lang"):
         remove(element)
     style.attrib.pop(name("w:default"), "")
     style.set(name("w:customStyle"), "1")

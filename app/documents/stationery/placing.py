@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from app.documents.engine.package import Element, name, remove
-from app.documents.stationery.wordxml import EMU, every, made, measure, value
+from app.documents.engine.package import Element, find, name, remove, value
+from app.documents.stationery.wordxml import EMU, made, measure
 
 _MARGINS = ("top", "right", "bottom", "left", "header", "footer")
 _LINE = 230  # twips that a line takes at the least
@@ -54,7 +54,7 @@ class Page:
 
     def write(self, section: Element) -> None:
         """Give a section these margins."""
-        for margins in every(section, "./w:pgMar"):
+        for margins in find(section, "./w:pgMar"):
             for side in _MARGINS:
                 margins.set(name(f"w:{side}"), str(getattr(self, side)))
 
@@ -63,7 +63,7 @@ def stretch(root: Element, before: Page, after: Page) -> None:
     """Let tables and tab stops take the same share of a text that has another width."""
     widths = ".//w:gridCol | .//w:tcW[@w:type = 'dxa'] | .//w:tblW[@w:type = 'dxa']"
     for path, attribute in ((widths, name("w:w")), (".//w:tabs/w:tab", name("w:pos"))):
-        for element in every(root, path):
+        for element in find(root, path):
             element.set(attribute, str(measure(element.get(attribute)) * after.text // before.text))
 
 
@@ -74,8 +74,8 @@ def _size(drawing: Element) -> tuple[int, int]:
 
 def shows_logotype(root: Element) -> bool:
     """Say whether there is a picture that is more than a line."""
-    sizes = [_size(one) for one in every(root, ".//w:drawing/*[.//a:blip]")]
-    old = every(root, ".//v:imagedata")
+    sizes = [_size(one) for one in find(root, ".//w:drawing/*[.//a:blip]")]
+    old = find(root, ".//v:imagedata")
     return bool(old) or any(wide < _STRIPE * high for wide, high in sizes)
 
 
@@ -103,11 +103,11 @@ def move_floats(root: Element, before: Page, after: Page) -> None:
 
     The place is counted from the paper, since the margins move when a header grows.
     """
-    for anchor in every(root, ".//wp:anchor[not(ancestor::w:tc)]"):
+    for anchor in find(root, ".//wp:anchor[not(ancestor::w:tc)]"):
         wide, high = _size(anchor)
         ways = (("H", wide, before.width, after.width), ("V", high, before.height, after.height))
         for way, size, was, becomes in ways:
-            for position in every(anchor, f"./wp:position{way}"):
+            for position in find(anchor, f"./wp:position{way}"):
                 if position.get("relativeFrom") in {"paragraph", "line", "character"}:
                     continue
                 place = _place(anchor, way, before)
@@ -122,29 +122,29 @@ def move_floats(root: Element, before: Page, after: Page) -> None:
 def _height(block: Element) -> int:
     """Return how high a header, a cell or a part of one is at the least."""
     if block.tag == name("w:p"):
-        pictures = [_size(one)[1] for one in every(block, "./w:r/w:drawing/wp:inline")]
-        return max([_LINE * (1 + len(every(block, "./w:r/w:br"))), *pictures])
+        pictures = [_size(one)[1] for one in find(block, "./w:r/w:drawing/wp:inline")]
+        return max([_LINE * (1 + len(find(block, "./w:r/w:br"))), *pictures])
     if block.tag == name("w:tr"):
-        return max(map(_height, every(block, "./w:tc")), default=0)
+        return max(map(_height, find(block, "./w:tc")), default=0)
     flowing = "./w:p[not(w:pPr/w:framePr)] | ./w:tbl[not(w:tblPr/w:tblpPr)]/w:tr"
-    return sum(map(_height, every(block, flowing)))
+    return sum(map(_height, find(block, flowing)))
 
 
 def _floats(root: Element, page: Page, line: int) -> Iterator[tuple[int, int]]:
     """Yield the upper and lower edge of all that floats where text may come."""
-    for anchor in every(root, ".//wp:anchor[not(wp:wrapTopAndBottom)]"):
+    for anchor in find(root, ".//wp:anchor[not(wp:wrapTopAndBottom)]"):
         (wide, high), left = _size(anchor), _place(anchor, "H", page)
-        before = every(anchor, "ancestor::*[last() - 1]/preceding-sibling::w:p")
+        before = find(anchor, "ancestor::*[last() - 1]/preceding-sibling::w:p")
         top = _place(anchor, "V", page, line=line + sum(map(_height, before)))
         if page.left - wide < left < page.width - page.right:
             yield top, top + high
-    for shape in every(root, _VML):
+    for shape in find(root, _VML):
         style = dict(one.strip().partition(":")[::2] for one in shape.get("style", "").split(";"))
         origin = {"page": 0, "margin": page.top}
         top = origin.get(style.get("mso-position-vertical-relative", ""), line)
         top += measure(style.get("margin-top"))
         yield top, top + measure(style.get("height"))
-    if every(root, ".//w:framePr | .//w:tblpPr"):  # as high as what stands in them
+    if find(root, ".//w:framePr | .//w:tblpPr"):  # as high as what stands in them
         yield (0, page.top) if line == page.header else (page.height - page.bottom, page.height)
 
 

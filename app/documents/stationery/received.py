@@ -15,12 +15,18 @@ from docx.opc.exceptions import PackageNotFoundError
 from docx.opc.part import Part
 from docx.oxml.exceptions import XmlchemyError
 
-from app.documents.engine.package import LARGEST, Element, name, remove
-from app.documents.stationery.wordxml import every, parsed
+from app.documents.engine.package import (
+    LARGEST,
+    Element,
+    find,
+    name,
+    parsed,
+    remove,
+)
+from app.kernel.tables import OLE
 
 _TYPES = "[Content_Types].xml"
 _DOTX = CT.WML_DOCUMENT_MAIN.replace("document.main", "template.main").encode()
-_OLE = b"\xd0\xcf\x11\xe0"
 _MACROS = re.compile(rb"macroEnabled\w*\.main|vbaProject", re.IGNORECASE)
 _UNREADABLE = (
     PackageNotFoundError,
@@ -61,7 +67,7 @@ def opened(content: bytes) -> WordDocument:
     Raises:
         Unusable: it is no such file, is too large, or holds macros.
     """
-    if content.startswith(_OLE):
+    if content.startswith(OLE[:4]):
         raise Unusable(
             "filen är i ett äldre format eller har ett lösenord – spara den i Word som .docx "
             "eller .dotx utan lösenord"
@@ -104,7 +110,7 @@ def cleaned_template(content: bytes) -> bytes:
         Unusable: as :func:`opened`, and with everything in it that would fetch or run something.
     """
     document = opened(content)
-    for element in every(document.settings.element, "./w:attachedTemplate | ./w:mailMerge"):
+    for element in find(document.settings.element, "./w:attachedTemplate | ./w:mailMerge"):
         remove(element)
     package = document.part.package
     for rels in (package.rels, *(part.rels for part in package.iter_parts())):
@@ -124,7 +130,7 @@ def _outward(part: Part) -> Iterator[str]:
             yield f"mallen är länkad till ”{rel.target_ref[:80]}” – bryt länken i Word"
     if "wordprocessingml" in part.content_type and part.content_type.endswith("+xml"):
         root = parsed(part.blob)
-        if every(root, ".//v:*[@src]"):
+        if find(root, ".//v:*[@src]"):
             yield "mallen har en länkad bild – bryt länken i Word"
         for code in _codes(root):
             word = field_word(code)
@@ -135,7 +141,7 @@ def _outward(part: Part) -> Iterator[str]:
 def _codes(root: Element) -> Iterator[str]:
     """Yield the code of every field; Word may have split one over runs."""
     begun: list[str] = []
-    for element in every(root, ".//w:fldSimple | .//w:fldChar | .//w:instrText"):
+    for element in find(root, ".//w:fldSimple | .//w:fldChar | .//w:instrText"):
         kind = element.get(name("w:fldCharType"))
         if element.tag == name("w:fldSimple"):
             yield element.get(name("w:instr"), "")

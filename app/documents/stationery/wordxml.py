@@ -1,24 +1,14 @@
-"""Small ways about the XML of a Word file: finding, measuring, and whose header a page has."""
+"""Small ways about the XML of a Word file: making, measuring, and whose header a page has."""
 
 import re
 from collections.abc import Iterator
-from typing import TypeAlias, cast
+from typing import TypeAlias
 
 from docx.document import Document as WordDocument
 from docx.opc.part import XmlPart
-from docx.oxml import parse_xml
-from docx.oxml.ns import nsmap
-from lxml import etree
 
-from app.documents.engine.package import Element, name, remove
+from app.documents.engine.package import NAMES, Element, find, name, parsed
 
-NAMES = {
-    **{key: nsmap[key] for key in ("w", "wp", "a", "r", "pic")},
-    "mc": "http://schemas.openxmlformats.org/markup-compatibility/2006",
-    "wps": "http://schemas.microsoft.com/office/word/2010/wordprocessingShape",
-    "v": "urn:schemas-microsoft-com:vml",
-    "o": "urn:schemas-microsoft-com:office:office",
-}
 _DECLARED = " ".join(f'xmlns:{prefix}="{address}"' for prefix, address in NAMES.items())
 EMU = 635  # to a twip, the twentieth of a point that pages are measured in
 SIDES, PAGES = ("header", "footer"), ("default", "first", "even")
@@ -30,31 +20,9 @@ _TWIPS = {"": 1.0, "pt": 20.0, "in": 1440.0, "cm": 567.0, "mm": 56.7, "px": 15.0
 _MEASURE = re.compile(r"\s*(-?\d{0,12}\.?\d{1,20})(pt|in|cm|mm|px|)\s*")
 
 
-def every(element: Element, path: str) -> list[Element]:
-    """Return the elements that an XPath finds."""
-    return cast("list[Element]", etree.XPath(path, namespaces=NAMES)(element))
-
-
-def value(element: Element, path: str) -> str:
-    """Return the first attribute or text that an XPath finds, or nothing."""
-    return str(etree.XPath(f"string({path})", namespaces=NAMES)(element))
-
-
-def parsed(xml: bytes) -> Element:
-    """Return the root of a part."""
-    return cast("Element", parse_xml(xml))
-
-
 def made(xml: str) -> Element:
     """Return an element from XML that names its prefixes without declaring them."""
     return parsed(f"<all {_DECLARED}>{xml}</all>".encode())[0]
-
-
-def unwrap(element: Element, inside: Element | None = None) -> None:
-    """Put what an element holds in its place."""
-    for child in list(element if inside is None else inside):
-        element.addprevious(child)
-    remove(element)
 
 
 def measure(text: str | None, otherwise: int = 0) -> int:
@@ -65,14 +33,14 @@ def measure(text: str | None, otherwise: int = 0) -> int:
 
 def is_on(element: Element, path: str) -> bool:
     """Say whether a switch such as ``w:titlePg`` is there and not turned off."""
-    found = every(element, path)
+    found = find(element, path)
     return bool(found) and found[0].get(name("w:val")) not in {"0", "false", "off"}
 
 
 def words(root: Element) -> str:
     """Return the text, a line for each paragraph."""
     return "\n".join(
-        "".join(text.text or "" for text in every(paragraph, ".//w:t"))
+        "".join(text.text or "" for text in find(paragraph, ".//w:t"))
         for paragraph in root.iter(name("w:p"))
     )
 
@@ -87,7 +55,7 @@ def sections(document: WordDocument) -> Iterator[tuple[Element, Stories]]:
     named: Stories = {}
     for section in document.element.sectPr_lst:
         for side in SIDES:
-            for one in every(section, f"./w:{side}Reference"):
+            for one in find(section, f"./w:{side}Reference"):
                 part = document.part.related_parts.get(one.get(name("r:id")))
                 page = one.get(name("w:type"), "default")
                 named[side, page] = part if isinstance(part, XmlPart) else None

@@ -13,7 +13,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from app.accounts.services.strong import with_help_told
 from app.documents import services as files
 from app.documents.domain import in_a_name
-from app.documents.kinds.economy import REKVISITION
+from app.documents.kinds.reports import REKVISITION
 from app.economy import documents, domain, notifications, queries
 from app.economy.domain import (
     Asked,

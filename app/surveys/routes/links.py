@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.documents import services as files
 from app.documents.domain import DOCX
-from app.documents.kinds.surveys import ENKAT
+from app.documents.kinds.year import ENKAT
 from app.figures.domain import GENDERS
 from app.followup import queries as followup
 from app.followup.domain import InitiativePanel

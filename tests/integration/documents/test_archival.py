@@ -19,7 +19,9 @@ from app.documents import services as documents
 from app.documents import stationery
 from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
-from app.documents.pdf import PdfUnavailable, office, to_archival_pdf, to_pdf
+from app.documents.pdf import PdfUnavailable, archival, to_archival_pdf, to_pdf
+from app.documents.stationery.letterhead import cleaned_letterhead
+from app.documents.stationery.pictures import logotype
 from app.kernel.errors import sentence
 from tests.support import letterheads
 
@@ -49,10 +51,10 @@ def faults(content: bytes) -> list[str]:
     ids=["logotype", "table", "floating"],
 )
 def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, letterhead):
-    kind, logotype = KINDS["kallelse"], stationery.logotype(letterheads.LOGOTYPE.read_bytes())
-    kept = stationery.cleaned_letterhead(letterhead())[0] if letterhead else None
+    kind, emblem = KINDS["kallelse"], logotype(letterheads.LOGOTYPE.read_bytes())
+    kept = cleaned_letterhead(letterhead())[0] if letterhead else None
     plain = documents.template(kind)
-    dressed = stationery.dress(plain, plain, stationery.Dress("Förbundet", logotype, kept))
+    dressed = stationery.dress(plain, plain, stationery.Dress("Förbundet", emblem, kept))
 
     made = to_archival_pdf(word(kind, template=dressed))
 
@@ -80,7 +82,7 @@ def test_no_data_ends_with_half_a_line_break(app):
         made = BytesIO()
         pdf.save(made, compress_streams=False)
 
-    with pikepdf.open(BytesIO(office.finish(made.getvalue(), word(PROTOKOLL)))) as pdf:
+    with pikepdf.open(BytesIO(archival.finish(made.getvalue(), word(PROTOKOLL)))) as pdf:
         streams = [one for one in pdf.objects if isinstance(one, pikepdf.Stream)]
         assert not any(one.read_raw_bytes().endswith(b"\r") for one in streams)
         assert pdf.Root.Klubba.read_bytes() == b"q Q\r"
@@ -121,7 +123,7 @@ def _identity(content: bytes) -> bytes:
 def test_what_a_later_libreoffice_writes_itself_is_left_alone(app):
     made = to_archival_pdf(word(ANSLAGSBEVIS))
 
-    again = office.finish(made, word(ANSLAGSBEVIS))
+    again = archival.finish(made, word(ANSLAGSBEVIS))
 
     with pikepdf.open(BytesIO(made)) as one, pikepdf.open(BytesIO(again)) as two:
         assert one.Root.Metadata.read_bytes() == two.Root.Metadata.read_bytes()
@@ -145,8 +147,8 @@ def test_comments_in_a_word_file_are_no_part_of_its_pages(app):
 
 
 def test_a_pdf_of_something_else_is_not_taken_for_it(app, monkeypatch):
-    other = to_pdf(word(PROTOKOLL), suffix=".docx", options=office.OPTIONS)
-    monkeypatch.setattr(office, "to_pdf", lambda *_, **__: other)
+    other = to_pdf(word(PROTOKOLL), suffix=".docx", options=archival.OPTIONS)
+    monkeypatch.setattr(archival, "to_pdf", lambda *_, **__: other)
 
     with pytest.raises(PdfUnavailable) as refused:
         to_archival_pdf(word(ANSLAGSBEVIS))

@@ -123,4 +123,3 @@ def test_a_renderer_gets_the_day_and_the_paragraph(db_session, monkeypatch):
     services.render_for(db_session, "prov", day=date(2016, 11, 18), paragraph=62)
 
     assert seen == [(date(2016, 11, 18), 62)]
-    assert services.known_renderers() == ["prov"]

@@ -35,7 +35,7 @@ from app.documents.kinds import (
     UPPDRAGSLISTA,
 )
 from app.documents.kinds.reports import INSATSRAPPORT, LAGET
-from app.documents.kinds.surveys import ENKAT
+from app.documents.kinds.year import ENKAT
 from app.kernel.components import Components
 from app.kernel.ui import FILTERS
 from tests.support.page_lint import problems, text_of

@@ -11,6 +11,7 @@ from xml.sax.saxutils import escape
 from lxml import etree
 
 from app.documents.engine import Properties, Rendered, Value, Vocabulary, render
+from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
 
 WORD = "http://schemas.openxmlformats.org/wordprocessingml/2006/main"
 NS = (
@@ -125,8 +126,20 @@ def _zipped(parts: Mapping[str, str], kind: str) -> bytes:
 def filled(
     template: bytes, context: Mapping[str, Value], vocabulary: Vocabulary | None = None
 ) -> Rendered:
-    """Fill a template."""
+    """Fill a template; without a vocabulary every list repeats and no field is optional."""
+    vocabulary = vocabulary or Vocabulary(_lists_in(context))
     return render(template, context, properties=PROPERTIES, vocabulary=vocabulary)
+
+
+def _lists_in(*found: Mapping[str, Value]) -> dict[str, Entry]:
+    entries: dict[str, Entry] = {}
+    for key in {key for one in found for key in one}:
+        values = [one[key] for one in found if key in one]
+        lists = [one for one in values if isinstance(one, list | tuple)]
+        items = (item for one in (values, *lists) for item in one if isinstance(item, Mapping))
+        inner = _lists_in(*items)
+        entries[key] = Rows("", inner, Empty.GAP) if lists else Group("", inner)
+    return entries
 
 
 def part(content: bytes, name: str = "word/document.xml") -> etree._Element:

@@ -284,7 +284,7 @@ def test_times_and_properties_come_from_the_data() -> None:
 
 def test_a_time_before_zip_files_existed_is_written_as_their_first_day() -> None:
     early = Properties("T", "", "", "", datetime(1974, 5, 1, tzinfo=UTC))
-    made = render(word(p("x")), {}, properties=early).content
+    made = render(word(p("x")), {}, properties=early, vocabulary=Vocabulary()).content
     with zipfile.ZipFile(BytesIO(made)) as archive:
         assert archive.infolist()[0].date_time[0] == 1980
 
@@ -369,5 +369,5 @@ def test_ten_thousand_characters_and_markup_are_text() -> None:
 
 def test_properties_survive_hostile_text() -> None:
     hostile = Properties("<b>&\x00\ud800", "", "", "", PROPERTIES.created)
-    made = render(word(p("x")), {}, properties=hostile).content
+    made = render(word(p("x")), {}, properties=hostile, vocabulary=Vocabulary()).content
     assert part(made, "docProps/core.xml")[0].text == "<b>&"

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from app.documents.engine.vocabulary import BESIDE, Entry, Flag, Group, Rows, Text, shape_of
+from app.documents.engine.vocabulary import BESIDE, Entry, Flag, Group, Rows, Text
 from app.documents.kinds import (
     KINDS,
     OMEDELBAR_JUSTERING,
@@ -80,12 +80,6 @@ def test_the_shape_of_a_vocabulary_tells_lists_and_what_may_be_empty() -> None:
     assert {"dnr", "paragrafer.beslut"} <= shape.optional
     assert "anslag.anslaget_satts_upp" in shape.by_hand
     assert isinstance(PROTOKOLL.vocabulary.entries["beslut_forst"], Flag)
-
-
-def test_the_shape_of_data_is_guessed_from_its_lists() -> None:
-    data = {"a": [{"b": ["x"]}, "y"], "c": {"d": [], "e": "f"}, "g": None}
-    assert shape_of(data).lists == {"a", "a.b", "c.d"}
-    assert shape_of(data).optional == frozenset()
 
 
 @pytest.mark.parametrize("kind", [PROTOKOLL, OMEDELBAR_JUSTERING], ids=lambda kind: kind.name)

@@ -7,7 +7,7 @@ from io import BytesIO
 
 from app.documents.engine import check
 from app.documents.engine.vocabulary import Text, Vocabulary
-from app.documents.pdf import office
+from app.documents.pdf import archival
 from tests.unit.documents.small_word import PAGES, filled, p, texts, word
 
 
@@ -28,4 +28,4 @@ def test_a_template_saved_by_word_on_the_web_is_filled_and_becomes_a_pdf():
     made = filled(template, {"dnr": "2017/0003"}).content
 
     assert texts(made, "word/document2.xml") == ["Protokoll 2017/0003"]
-    assert office._read(made).beginning
+    assert archival._read(made).beginning

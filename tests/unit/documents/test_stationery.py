@@ -17,9 +17,13 @@ from PIL import Image
 
 from app.documents import stationery
 from app.documents.engine import Properties, check, render
+from app.documents.engine.package import find, value
 from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL
-from app.documents.stationery import Dress, Unusable
-from app.documents.stationery.wordxml import every, sections, value, words
+from app.documents.stationery import Dress
+from app.documents.stationery.letterhead import cleaned_letterhead
+from app.documents.stationery.pictures import logotype
+from app.documents.stationery.received import Unusable, cleaned_template
+from app.documents.stationery.wordxml import sections, words
 from tests.support import letterheads as made
 
 TEMPLATES = Path(__file__).parents[3] / "docs_templates"
@@ -42,8 +46,8 @@ def delivered(kind) -> bytes:
 
 
 def dressed(letterhead=None, kind=PROTOKOLL, own=None) -> bytes:
-    kept = stationery.cleaned_letterhead(letterhead)[0] if letterhead else None
-    worn = Dress(NAME, stationery.logotype(made.LOGOTYPE.read_bytes()), kept)
+    kept = cleaned_letterhead(letterhead)[0] if letterhead else None
+    worn = Dress(NAME, logotype(made.LOGOTYPE.read_bytes()), kept)
     return stationery.dress(own or delivered(kind), delivered(kind), worn)
 
 
@@ -63,7 +67,7 @@ def everything(content: bytes) -> str:
 
 
 def has_one_logotype(content: bytes) -> bool:
-    [picture] = every(story(content, "header"), ".//w:drawing/*[.//a:blip]")
+    [picture] = find(story(content, "header"), ".//w:drawing/*[.//a:blip]")
     return value(picture, "wp:docPr/@descr") == NAME and int(value(picture, "*/@cx")) <= Cm(6)
 
 
@@ -77,9 +81,9 @@ def test_every_document_has_the_logotype_on_its_first_page_only(kind):
     template = dressed(kind=kind)
 
     assert has_one_logotype(template)
-    assert not every(story(template, "header", "default"), ".//w:drawing")
+    assert not find(story(template, "header", "default"), ".//w:drawing")
     assert faults(template, kind) == []
-    assert faults(stationery.cleaned_template(delivered(kind)), kind) == []
+    assert faults(cleaned_template(delivered(kind)), kind) == []
 
 
 @pytest.mark.parametrize("letterhead", LETTERHEADS.values(), ids=list(LETTERHEADS))
@@ -137,7 +141,7 @@ def test_only_what_belongs_to_one_document_is_left_out(line, left):
     document = docx.Document()
     document.sections[0].header.paragraphs[0].text = line
 
-    kept, _found = stationery.cleaned_letterhead(made.saved(document))
+    kept, _found = cleaned_letterhead(made.saved(document))
 
     assert words(story(kept, "header")) == left
 
@@ -157,7 +161,7 @@ def test_klubbas_lines_begin_below_a_logotype_that_floats():
 
 
 def test_the_text_of_a_box_stands_where_its_shape_does():
-    [box] = every(story(dressed(made.floating()), "header"), ".//v:rect")
+    [box] = find(story(dressed(made.floating()), "header"), ".//v:rect")
 
     assert words(box) == "Tillsammans för arbete och hälsa"
     assert "margin-left:85.0pt;margin-top:39.6pt;width:198.4pt" in box.get("style")
@@ -188,7 +192,7 @@ def test_what_the_office_changed_in_a_template_goes_before_the_letterhead():
     assert document.styles["Normal"].font.name == "Verdana"
     assert document.styles["Heading 1"].font.color.rgb == RGBColor(*TEAL)
     assert document.sections[0].left_margin.twips == Cm(2).twips
-    assert len(every(story(content, "header"), ".//w:drawing")) == 1
+    assert len(find(story(content, "header"), ".//w:drawing")) == 1
 
 
 def test_what_floats_keeps_its_edge_on_a_paper_that_is_turned():
@@ -200,7 +204,7 @@ def test_what_floats_keeps_its_edge_on_a_paper_that_is_turned():
 
 @pytest.mark.parametrize("name", ["logga_genomskinlig.png", "Logga tryck CMYK.jpg"])
 def test_a_logotype_keeps_its_colours(name):
-    picture = Image.open(BytesIO(stationery.logotype((made.LOGOTYPE.parent / name).read_bytes())))
+    picture = Image.open(BytesIO(logotype((made.LOGOTYPE.parent / name).read_bytes())))
 
     seen = picture.getpixel((picture.width * 3 // 4, picture.height // 3))
     assert seen == pytest.approx((*TEAL, 255), abs=8)
@@ -224,15 +228,15 @@ def _narrow() -> bytes:
 @pytest.mark.parametrize(
     ("take", "file", "said"),
     [
-        (stationery.logotype, (made.LOGOTYPE.parent / "logotyp.svg").read_bytes, "en SVG-fil"),
-        (stationery.logotype, lambda: made.LOGOTYPE.read_bytes()[:900], "går inte att läsa"),
-        (stationery.logotype, _white, "syns inte på vitt papper"),
-        (stationery.cleaned_letterhead, made.LOGOTYPE.read_bytes, "inget Word-dokument"),
-        (stationery.cleaned_letterhead, lambda: b"\xd0\xcf\x11\xe0", "äldre format"),
-        (stationery.cleaned_letterhead, _with_macros, "makron"),
-        (stationery.cleaned_letterhead, _narrow, "mindre än 10 cm"),
-        (stationery.cleaned_template, _with_macros, "makron"),
-        (stationery.cleaned_template, made.fetching, "länkad till.*INCLUDETEXT.*FILENAME"),
+        (logotype, (made.LOGOTYPE.parent / "logotyp.svg").read_bytes, "en SVG-fil"),
+        (logotype, lambda: made.LOGOTYPE.read_bytes()[:900], "går inte att läsa"),
+        (logotype, _white, "syns inte på vitt papper"),
+        (cleaned_letterhead, made.LOGOTYPE.read_bytes, "inget Word-dokument"),
+        (cleaned_letterhead, lambda: b"\xd0\xcf\x11\xe0", "äldre format"),
+        (cleaned_letterhead, _with_macros, "makron"),
+        (cleaned_letterhead, _narrow, "mindre än 10 cm"),
+        (cleaned_template, _with_macros, "makron"),
+        (cleaned_template, made.fetching, "länkad till.*INCLUDETEXT.*FILENAME"),
     ],
 )
 def test_what_cannot_be_used_is_refused_with_its_cause(take, file, said):
