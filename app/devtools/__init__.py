@@ -55,9 +55,9 @@ def demo_code() -> None:
 @click.command("bench")
 def run_bench() -> None:
     """Measure pages and documents against their floors."""
-    from app.devtools import bench  # noqa: PLC0415 -- its tools take memory that no worker needs
+    from app.devtools.bench import report  # noqa: PLC0415 -- takes memory that no worker needs
 
-    bench.main()
+    report.main()
 
 
 def init_app(app: Flask, *, developer: bool) -> None:

@@ -20,7 +20,7 @@ from flask import Flask
 from werkzeug.serving import make_server
 
 from app.config import ROOT
-from app.devtools import bench_data, seed_people
+from app.devtools import bench, seed_people
 from app.devtools.demo import loading
 from app.kernel import clock, signs
 
@@ -54,8 +54,8 @@ def main() -> None:
 def _demonstration(folder: Path) -> Flask:
     """Return the application with the demonstration in a database of its own."""
     os.environ.pop("KLUBBA_CLOCK", None)
-    app = bench_data.app_in(folder)
-    with bench_data.filling(app) as session:
+    app = bench.app_in(folder)
+    with bench.filling(app) as session:
         loading.load(session)
         signs.leave(session, signs.Program.WORKER)  # which `klubba run` would have started
     return app

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.applications.queries import granted as granted_queries
 from app.association import queries as association
-from app.figures.domain.exhibits import Cell, Chapter, Paper, Row, Table, count_cell
+from app.figures.domain.exhibits import Cell, Chapter, Row, Table, count_cell
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS
 from app.figures.domain.showing import number
 from app.followup import queries as followup
@@ -18,7 +18,7 @@ from app.indicators import queries
 from app.indicators.domain import COMMENTS, DETAILS, OVERVIEW, Offer
 from app.indicators.domain.entries import ASKS, LABELS, Source
 from app.indicators.domain.report import Report
-from app.kernel import clock, finding
+from app.kernel import finding
 from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
@@ -40,12 +40,6 @@ _TO_FILL = {
 def report_chapters(session: Session, year: int) -> list[Chapter]:
     """Return the year's report with the office's comments; nothing without results."""
     return queries.report(session, year).chapters()
-
-
-def paper(session: Session, year: int) -> Paper:
-    """Return the report as a document of its own."""
-    chapters = tuple(report_chapters(session, year))
-    return Paper("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
 
 
 def sheet_to_fill(source: Source) -> list[tuple[str, ...]]:

@@ -1,7 +1,6 @@
 """Forms of results: typed figures, a pasted table, a comment, and what is public."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from wtforms import HiddenField, SelectMultipleField, TextAreaField
 from wtforms.validators import DataRequired, Length
@@ -10,7 +9,7 @@ from app.figures.domain import Gender
 from app.indicators.domain import entries, values
 from app.indicators.domain.entries import ASKS, LABELS, Entry, Source
 from app.kernel import forms
-from app.kernel.forms import Form, RunningText, Text, Version
+from app.kernel.forms import Form, RunningText, Text, VersionForm
 from app.kernel.reading import UnreadableError
 
 COLUMNS = {Gender.ALL: "Alla", Gender.WOMEN: "Kvinnor", Gender.MEN: "Män"}
@@ -44,10 +43,7 @@ class TypedForm(Form):
         fractions = values.are_fractions(one.data or "" for one in self)
         for key, names in self.cells.items():
             parts = {gender: self[name].data or "" for gender, name in names.items()}
-            written, first = (
-                values.Written(key, parts, fractions=fractions),
-                self[names[Gender.ALL]],
-            )
+            written = values.Written(key, parts, fractions=fractions)
             try:
                 found[key] = written.entry(source)
             except UnreadableError as error:
@@ -55,11 +51,11 @@ class TypedForm(Form):
             else:  # nothing is dropped in silence
                 faults = written.dropped
             row = f"Indikator {ASKS[key].indicator}" if key in ASKS else "Antal svar"
-            first.errors = [f"{row}: {one}" for one in faults]
+            self[names[Gender.ALL]].errors = [f"{row}: {one}" for one in faults]
         return found
 
 
-def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, Entry]) -> Any:
+def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, Entry]) -> TypedForm:
     """Return the form of some keys, filled with what is stored."""
     fields, cells = {}, {}
     for at, key in enumerate(keys):
@@ -69,11 +65,11 @@ def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, Entry])
         for gender, name in cells[key].items():
             now = stored[key].words(source, gender) if key in stored else ""
             fields[name] = Text(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
-    made = type("TypedForm", (TypedForm,), {**fields, "cells": cells})
+    made: type[TypedForm] = type("TypedForm", (TypedForm,), {**fields, "cells": cells})
     return made(seen=entries.fingerprint(stored, keys))
 
 
-class CommentForm(Form):
+class CommentForm(VersionForm):
     """What the office says of a chapter."""
 
     text = RunningText(
@@ -81,7 +77,6 @@ class CommentForm(Form):
         limit=10_000,
         description="Står i indikatorrapporten. Den får inte röja en person eller en dold grupp.",
     )
-    version = Version()
 
 
 class PublicForm(Form):

@@ -32,7 +32,7 @@ def offers(session: Session, year: int) -> dict[str, Offer]:
     return {one.key: one for some in public_offers(session, year) for one in some}
 
 
-def _held(session: Session, year: int) -> IndicatorYear:
+def _locked(session: Session, year: int) -> IndicatorYear:
     """Return the year's row; others who write about the year wait until the commit."""
     counters.locked(session, f"indicators.{year}")
     row = queries.year_row(session, year) or IndicatorYear(year=year, public=[])
@@ -60,7 +60,7 @@ def enter(
     for entry in filter(None, given.values()):
         if fault := entries.impossible(entry, source):
             raise DomainError("indicators.impossible", what=fault)
-    row, before = _held(session, year), queries.entries(session, year, source)
+    row, before = _locked(session, year), queries.entries(session, year, source)
     changed = {key: entry for key, entry in given.items() if entry != before.get(key)}
     if not changed:
         return 0
@@ -96,7 +96,7 @@ def comment(
     """
     if finding.personal_numbers(text):
         raise DomainError("indicators.personal_number", field="text")
-    held, row = _held(session, year), queries.comment_rows(session, year).get(key)
+    whole, row = _locked(session, year), queries.comment_rows(session, year).get(key)
     if row is None:
         row = IndicatorComment(year=year, key=key, text="")
         session.add(row)
@@ -107,7 +107,7 @@ def comment(
     )
     if earlier is not None:
         told = f"kommenterade {report.heading(key).lower()} i indikatorrapporten {year}"
-        _note(session, actor, held, "commented", told, **earlier)
+        _note(session, actor, whole, "commented", told, **earlier)
 
 
 def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection[str]) -> None:
@@ -116,7 +116,7 @@ def choose_public(session: Session, *, actor: Actor, year: int, keys: Collection
     Raises:
         DomainError: ``indicators.not_offered``.
     """
-    row, offered = _held(session, year), offers(session, year)
+    row, offered = _locked(session, year), offers(session, year)
     if not offered.keys() >= set(keys):
         raise DomainError("indicators.not_offered")
     if {OVERVIEW, DETAILS} & {*keys, *row.public}:

@@ -1,7 +1,5 @@
 """``klubba import KIND FILE…``: what the page Flytta in does, from a terminal."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator, Sequence
@@ -16,10 +14,9 @@ from sqlalchemy.exc import DBAPIError
 from app.documents.domain import MAX_UPLOAD
 from app.kernel import db
 from app.kernel.errors import DomainError, sentence
-from app.moving_in import documents
+from app.moving_in import documents, queries
 from app.moving_in.domain import moves
 from app.moving_in.domain.rows import Context, Row, texts
-from app.moving_in.queries import moves as queries
 from app.moving_in.services import KINDS, drafting, saving
 from app.moving_in.services.drafting import Reading
 from app.moving_in.services.kind import Kind

@@ -1,7 +1,5 @@
 """The pages of Flytta in: bring files, look through what was understood, save, take back."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -14,13 +12,12 @@ from app.kernel import db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other, wants_json
-from app.moving_in import forms
+from app.kernel.web import BOTH, Answer, see_done, see_other, wants_json
+from app.moving_in import forms, queries
 from app.moving_in.domain import MOVE_IN, moves
 from app.moving_in.domain.moves import STATE_WORDS, MoveState
 from app.moving_in.domain.rows import Row, Type, texts
 from app.moving_in.models import Move, MovePart
-from app.moving_in.queries import moves as queries
 from app.moving_in.services import KINDS, drafting, saving, taking_back
 from app.moving_in.services.kind import Kind, Saving
 
@@ -31,7 +28,7 @@ _MOVE = f"{_START}/<int:move_id>"
 _MOST_FAULTS = 30  # in the summary; every one stands at its row
 
 
-@pages.route(_START, methods=["GET", "POST"])
+@pages.route(_START, methods=BOTH)
 @requires(MOVE_IN)
 def index() -> Answer:
     """Take files or pasted text, and list the imports that there are."""
@@ -52,7 +49,7 @@ def index() -> Answer:
     return form.rendered("moving_in/index.html", listed=listed, kinds=KINDS.values())
 
 
-@pages.route(f"{_MOVE}/fler", methods=["GET", "POST"])
+@pages.route(f"{_MOVE}/fler", methods=BOTH)
 @requires(MOVE_IN)
 def more(move_id: int) -> Answer:
     """Add files to a draft."""
@@ -272,7 +269,7 @@ def discard(move_id: int) -> Answer:
     return see_other(".move", move_id=move_id)
 
 
-@pages.route(f"{_MOVE}/ta-tillbaka", methods=["GET", "POST"])
+@pages.route(f"{_MOVE}/ta-tillbaka", methods=BOTH)
 @requires(MOVE_IN)
 def take_back(move_id: int) -> Answer:
     """Say what builds on an import, or ask and then take it back."""
@@ -291,7 +288,7 @@ def take_back(move_id: int) -> Answer:
     )
 
 
-@pages.route(f"{_MOVE}/filer/<int:part_id>/ta-tillbaka", methods=["GET", "POST"])
+@pages.route(f"{_MOVE}/filer/<int:part_id>/ta-tillbaka", methods=BOTH)
 @requires(MOVE_IN)
 def take_back_file(move_id: int, part_id: int) -> Answer:
     """Ask, and then take back one of an import's files."""

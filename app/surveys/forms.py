@@ -8,11 +8,11 @@ from dataclasses import replace
 from typing import Any, Self
 
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField, TextAreaField
-from wtforms.validators import InputRequired, NumberRange, Optional
+from wtforms.validators import InputRequired, NumberRange, Optional, ValidationError
 
 from app.figures.domain import GENDERS, Gender
 from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Day, Form, LongText, Text, ValidationError, Version, Whole, chosen_id
+from app.kernel.forms import Day, Form, LongText, Text, VersionForm, Whole, chosen_id
 from app.kernel.texts import BULLET
 from app.surveys.domain import Group, Question, catalogue, counting, pasting, seems_best_first
 from app.surveys.domain.counting import SHEETS, Counts
@@ -38,12 +38,11 @@ class NewForm(_Named):
     start = RadioField("Börja med", [InputRequired("Välj vad enkäten ska börja med.")])
 
 
-class DetailsForm(_Named):
+class DetailsForm(_Named, VersionForm):
     """What is said about a survey."""
 
     intro = LongText("Inledning", limit=1000, description="Står ovanför frågorna. Skriv enkelt.")
     last_day = Day("Sista svarsdag", description="Därefter tar länkarna inte emot fler svar.")
-    version = Version()
 
 
 class GroupForm(Form):
@@ -53,7 +52,7 @@ class GroupForm(Form):
     asks_gender = BooleanField("Fråga om kön, så att kvinnor och män kan redovisas för sig")
 
 
-class KeyFigureForm(Form):
+class KeyFigureForm(VersionForm):
     """How a question is counted, which those who answer never see."""
 
     positive = Whole(
@@ -74,7 +73,6 @@ class KeyFigureForm(Form):
             if number != catalogue.REGISTER_STUDY
         },
     )
-    version = Version()
 
     @classmethod
     def of(cls, question: Question, version: int) -> Self:
@@ -176,7 +174,7 @@ class LinkForm(AskedForm):
             raise ValidationError("Välj antingen en insats eller en annan indelning.")
 
 
-def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> Any:
+def translation_form(texts: Iterable[str], before: Mapping[str, str], version: int) -> VersionForm:
     """Return a form with a field for each Swedish text."""
     fields = {
         field_of(text): (LongText if "\n" in text else Text)(
@@ -184,13 +182,13 @@ def translation_form(texts: Iterable[str], before: Mapping[str, str], version: i
         )
         for text in texts
     }
-    return type("TranslationForm", (Form,), {**fields, "version": Version(default=version)})()
+    form: VersionForm = type("TranslationForm", (VersionForm,), fields)(version=version)
+    return form
 
 
-class BundleForm(Form):
+class BundleForm(VersionForm):
     """The counts of some paper forms: for each gender a row for each question."""
 
-    version = Version()
     ticket = HiddenField(default=secrets.token_hex)
     genders: tuple[Gender, ...]
     questions: Sequence[Question]

@@ -136,6 +136,11 @@ def counted(session: Session, *years: int) -> list[Counted]:
         SurveyInvitation.survey_id.in_([one.id for one in found])
     )
     by_link = {row.id: row.counts for row in session.execute(asked)} if found else {}
+
+    def answered(link: SurveyInvitation) -> Answered:
+        counts = together(by_link[link.id], *(bundle.counts for bundle in link.bundles))
+        return Answered(link.group, link.initiative_id, link.name, link.asked, counts)
+
     return [
         Counted(
             one.id,
@@ -144,16 +149,7 @@ def counted(session: Session, *years: int) -> list[Counted]:
             one.state,
             tuple(one.groups.values()),
             tuple(one.questions),
-            tuple(
-                Answered(
-                    link.group,
-                    link.initiative_id,
-                    link.name,
-                    link.asked,
-                    together(by_link[link.id], *(bundle.counts for bundle in link.bundles)),
-                )
-                for link in one.invitations
-            ),
+            tuple(map(answered, one.invitations)),
         )
         for one in found
     ]

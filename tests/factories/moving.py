@@ -11,6 +11,8 @@ from sqlalchemy.orm import Session
 from app.accounts.models import User
 from app.association.domain import PartyType
 from app.kernel.actor import Role
+from app.moving_in import documents
+from app.moving_in.domain.source import Source
 from tests.factories import people
 from tests.support.html_client import HtmlClient, Page
 
@@ -35,6 +37,11 @@ def new_association(session: Session, password: str | None = None) -> User:
     tuva = people.create_person(session, "Tuva Lindelöf", email="tuva@bjorkadalen.example")
     people.create_seat(session, tuva, Role.DIRECTOR, valid_from=date(2023, 1, 1))
     return people.create_login(session, tuva, password=password)
+
+
+def as_pasted(text: str) -> Source:
+    """Return what was pasted from Excel, Word or Outlook."""
+    return documents.read(documents.PASTED, text.encode())
 
 
 def bring(client: HtmlClient, *files: Path | tuple[str, bytes], **fields: str) -> Page:

@@ -16,7 +16,7 @@ from app.documents.engine.package import Element, Parts, find, name, parsed, val
 from app.documents.engine.prose import inside_run, pieces, table_xml
 from app.documents.engine.vocabulary import Look, NewList, Place, Run, Shape, Value
 
-_CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
+CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
 
 Step = Callable[[Run], None]
@@ -190,7 +190,7 @@ _BRANCHES: Mapping[str, Callable[[Places, list[Step], Run], None]] = {
 
 def read(xml: str, shape: Shape) -> list[Step]:
     """Cut marked XML at its instructions."""
-    literal, *rest = _CUT.split(xml)
+    literal, *rest = CUT.split(xml)
     program: list[Step] = [partial(_literal, literal)]
     stack = [program]
     look = _look(literal, "")

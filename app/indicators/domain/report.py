@@ -188,14 +188,8 @@ class Report:
         now, then = (
             sum(t.answers for t in one.turnouts.values()) for one in (self.now, self.before)
         )
-        rows.append(
-            Row(
-                "all",
-                "Alla",
-                (exhibits.count_cell(now), exhibits.count_cell(then) if then else _NONE),
-                Weight.SUM,
-            )
-        )
+        both = exhibits.count_cell(now), exhibits.count_cell(then) if then else _NONE
+        rows.append(Row("all", "Alla", both, Weight.SUM))
         years = (f"Svar {self.now.year}", f"Svar {self.before.year}")
         columns = ("Grupp", *years, "Kvinnor", "Män", "Tillfrågade", "Andel som svarat", "Riket")
         return Table("svar", "Svarsfrekvens", columns, tuple(rows), _FEW_LEFT_OUT)

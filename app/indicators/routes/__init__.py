@@ -6,7 +6,7 @@ from flask import Blueprint, render_template, request, url_for
 
 from app.documents.domain import DOCX
 from app.figures import services as figures
-from app.figures.domain.exhibits import tables_in
+from app.figures.domain.exhibits import Paper
 from app.indicators import documents, queries, services
 from app.indicators.domain import EDIT_RESULTS, FEWEST, SEE_RESULTS, YEARS
 from app.indicators.domain.report import SUMMARY, Report, chapter_key, heading, sheets
@@ -15,8 +15,7 @@ from app.indicators.forms import CommentForm
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import Answer, download, download_xlsx, see_done
 from app.kernel.words import listed
 
 pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
@@ -46,20 +45,13 @@ def _doubts(report: Report, only: str = "") -> list[dict[str, str]]:
         for key in report.comments
         if key in {SUMMARY, *report.titles} and (shares := report.strange_shares(key))
     ]
-    asked = [
-        {"text": one, "kind": "warning", "href": url_for("surveys.index")}
-        for one in overanswered(exact)
-        if not only
-    ]
-    return asked + [
-        {
-            "text": text,
-            "kind": "warning",
-            "href": url_for("indicators.chapter", year=report.now.year, key=key),
-        }
+    found = [] if only else [(one, url_for("surveys.index")) for one in overanswered(exact)]
+    found += [
+        (text, url_for("indicators.chapter", year=report.now.year, key=key))
         for key, text in said
         if only in {"", key} and key in {SUMMARY, *report.titles}
     ]
+    return [{"text": text, "kind": "warning", "href": href} for text, href in found]
 
 
 def _page(year: int, only: str = "") -> dict[str, Any]:
@@ -111,7 +103,7 @@ def _chapter(year: int, key: str, form: CommentForm) -> Answer:
     if report.is_empty or key not in keys:
         raise NotFound
     if form.is_submitted() and form.validate():
-        text, version = form.text.data or "", form.version.data or 0
+        text, version = form.text.data or "", form.seen
         if form.does(
             services.comment, actor=acting(), year=year, key=key, text=text, version=version
         ):
@@ -146,13 +138,16 @@ def comment(year: int, key: str) -> Answer:
     return _chapter(year, key, CommentForm())
 
 
+def _paper(year: int) -> Paper:
+    chapters = db.required(tuple(documents.report_chapters(db.session(), year)) or None)
+    return Paper("Indikatorrapport", f"Indikatorrapport {year}", clock.today(), chapters)
+
+
 @pages.get("/<int:year>/indikatorrapport.docx")
 @requires(SEE_RESULTS)
 def word(year: int) -> Answer:
     """Give the report; files are passed on, so they hide small groups for all (rule SMALL)."""
-    paper = documents.paper(db.session(), year)
-    if not paper.chapters:
-        raise NotFound
+    paper = _paper(year)
     content = figures.as_word(db.session(), paper)
     return download(content, filename=f"{paper.title}.docx", media_type=DOCX)
 
@@ -161,8 +156,5 @@ def word(year: int) -> Answer:
 @requires(SEE_RESULTS)
 def excel(year: int) -> Answer:
     """Give the report's tables, hidden as in Word."""
-    paper = documents.paper(db.session(), year)
-    if not paper.chapters:
-        raise NotFound
-    content = figures.as_workbook(paper.title, sheets(paper.chapters))
-    return download(content, filename=f"{paper.title}.xlsx", media_type=XLSX)
+    paper = _paper(year)
+    return download_xlsx(figures.as_workbook(paper.title, sheets(paper.chapters)), paper.title)

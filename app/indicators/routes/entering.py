@@ -1,6 +1,7 @@
 """Pages where the office pastes or types riket's results, and own ones from elsewhere."""
 
 import hashlib
+from collections.abc import Mapping
 from typing import Any
 
 from flask import Blueprint, request, url_for
@@ -8,13 +9,14 @@ from flask import Blueprint, request, url_for
 from app.figures.domain import Gender
 from app.indicators import documents, queries, routes, services
 from app.indicators.domain import EDIT_RESULTS, entries, pasting
-from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, RESPONSES, Source
+from app.indicators.domain.entries import ASKS, GROUP_WORDS, LABELS, REGISTER, Entry, Source
 from app.indicators.forms import COLUMNS, PasteForm, typed_form
 from app.kernel import clock, db, spreadsheets
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
+from app.kernel.forms import Form
 from app.kernel.reading import UnreadableError
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done
 from app.kernel.words import counted
 
 pages = Blueprint("indicator_figures", __name__, url_prefix="/indikatorer")
@@ -40,11 +42,18 @@ def _frame(year: int, whose: str, group: str = "") -> dict[str, Any]:
     }
 
 
-def _saved(rows: int) -> str:
+def _save(form: Form, year: int, source: Source, given: Mapping[str, Entry | None]) -> str:
+    """Save figures, and return what was done; nothing when it was refused."""
+    seen = form["seen"].data
+    rows = form.makes(
+        services.enter, actor=acting(), year=year, source=source, given=given, seen=seen
+    )
+    if rows is None:
+        return ""
     return counted(rows, "En rad är sparad.", "rader är sparade.") if rows else "Inget är ändrat."
 
 
-@pages.route(_WHOSE, methods=["GET", "POST"])
+@pages.route(_WHOSE, methods=BOTH)
 @requires(EDIT_RESULTS)
 def paste(year: int, whose: str) -> Answer:
     """Show how a pasted table is understood; only what has been shown is saved."""
@@ -56,11 +65,9 @@ def paste(year: int, whose: str) -> Answer:
             form.text.errors = [str(error)]
     if found and found.entries:
         read = hashlib.sha256(repr(found).encode()).hexdigest()
-        if request.form.get("do") == "save" and form.read.data == read:
-            given: dict[str, Any] = {"given": found.entries, "seen": form.seen.data}
-            rows = form.makes(services.enter, actor=acting(), year=year, source=source, **given)
-            if rows is not None:
-                return see_done(_saved(rows), "indicators.year", year=year)
+        saves = request.form.get("do") == "save" and form.read.data == read
+        if saves and (done := _save(form, year, source, found.entries)):
+            return see_done(done, "indicators.year", year=year)
         form.read.data = read
     stored = queries.entries(session, year, source)
     form.seen.data = entries.fingerprint(stored, found.entries if found else ())
@@ -74,30 +81,20 @@ def paste(year: int, whose: str) -> Answer:
     )
 
 
-@pages.route(f"{_WHOSE}/<group>", methods=["GET", "POST"])
+@pages.route(f"{_WHOSE}/<group>", methods=BOTH)
 @requires(EDIT_RESULTS)
 def type_in(year: int, whose: str, group: str) -> Answer:
     """Type, correct or take away one group's figures."""
     if group not in _GROUPS:
         raise NotFound
     session, source = db.session(), _SOURCES[whose]
-    keys = [RESPONSES + group] * (group in GROUP_WORDS)
+    keys = [entries.RESPONSES + group] * (group in GROUP_WORDS)
     keys += [key for key, ask in ASKS.items() if ask.group == group]
     form = typed_form(keys, source, queries.entries(session, year, source))
-    if form.validate_on_submit() and (given := form.entries(source)) and not form.summary_errors:
-        rows = form.makes(
-            services.enter,
-            actor=acting(),
-            year=year,
-            source=source,
-            given=given,
-            seen=form.seen.data,
-        )
-        if rows is not None:
-            return see_done(
-                _saved(rows), "indicator_figures.type_in", year=year, whose=whose, group=group
-            )
-    return form.rendered(  # type: ignore[no-any-return]  # its class is made here
+    given = form.entries(source) if form.validate_on_submit() else {}
+    if given and not form.summary_errors and (done := _save(form, year, source, given)):
+        return see_done(done, "indicator_figures.type_in", year=year, whose=whose, group=group)
+    return form.rendered(
         "indicators/type.html",
         **_frame(year, whose, group),
         word=_GROUPS[group],
@@ -114,4 +111,4 @@ def sheet(year: int, whose: str) -> Answer:
     title = f"Indikatorer {year}, {whose}"
     head, *rows = documents.sheet_to_fill(_SOURCES[whose])
     content = spreadsheets.as_xlsx(title, head, rows, made_on=clock.today())
-    return download(content, filename=f"{title}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(content, title)

@@ -7,11 +7,11 @@ from app.figures.domain.exhibits import tables_in
 from app.indicators import queries, routes, services
 from app.indicators.domain import DETAILS, EDIT_RESULTS, OVERVIEW, Offer, report
 from app.indicators.forms import PublicForm
-from app.kernel import db, spreadsheets
+from app.kernel import db
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done
 from app.surveys import queries as surveys
 from app.surveys.domain import SurveyState
 
@@ -75,11 +75,10 @@ def excel(year: int, key: str) -> Answer:
     tables = report.sheets(offer.chapters())
     if not tables:
         raise NotFound
-    content = figures.as_workbook(f"{offer.title} {year}", tables)
-    return download(content, filename=f"Resultat {year}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(figures.as_workbook(f"{offer.title} {year}", tables), f"Resultat {year}")
 
 
-@routes.pages.route("/<int:year>/publicera", methods=["GET", "POST"])
+@routes.pages.route("/<int:year>/publicera", methods=BOTH)
 @requires(EDIT_RESULTS)
 def publish(year: int) -> Answer:
     """Let the office read each offer as everybody would, and choose."""

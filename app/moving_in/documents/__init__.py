@@ -6,7 +6,7 @@ from io import BytesIO
 from app.documents.domain import MAX_UPLOAD, clean_filename, extension_of
 from app.kernel import tables
 from app.kernel.errors import DomainError
-from app.moving_in.documents import pdf, plain, word
+from app.moving_in.documents import plain, word
 from app.moving_in.domain.source import Form, Source, kept
 
 PASTED = "Inklistrad text"
@@ -59,11 +59,6 @@ def is_left_over(filename: str) -> bool:
     return name.startswith((".", "~$")) or name in {"thumbs.db", "desktop.ini"}
 
 
-def pasted(text: str) -> Source:
-    """Return what was pasted from Excel, Word or Outlook."""
-    return read(PASTED, text.encode())
-
-
 def _by_content(name: str, content: bytes) -> Source | None:
     if content.startswith(tables.OLE):
         if tables.ENCRYPTED in content:
@@ -74,6 +69,8 @@ def _by_content(name: str, content: bytes) -> Source | None:
     if content.startswith(tables.PACKED):
         return _packed(name, content)
     if b"%PDF-" in content[:1024]:
+        from app.moving_in.documents import pdf  # noqa: PLC0415 -- only PDFs pay for its library
+
         return pdf.read(name, content)
     return plain.read(name, content)
 

@@ -8,6 +8,9 @@ from dataclasses import dataclass
 from itertools import groupby, pairwise
 from typing import Any
 
+import pypdfium2
+import pypdfium2.raw as pdfium
+
 from app.documents.pdf.drawing import ONE_AT_A_TIME, opened
 from app.kernel.errors import DomainError
 from app.moving_in.documents import pdf_tables
@@ -27,10 +30,10 @@ _NARROWEST = 0.65  # of a page's width: no text is broken further to the left
 @dataclass(frozen=True, slots=True)
 class _Page:
     number: int
-    width: float
-    height: float
     letters: Letters
     grids: list[Grid]
+    width: float
+    height: float
 
     def in_margin(self, bottom: float, top: float) -> bool:
         return top < self.height * _MARGIN or bottom > self.height * (1 - _MARGIN)
@@ -38,8 +41,6 @@ class _Page:
 
 def read(name: str, content: bytes) -> Source:
     """Return what stands on every page; nothing for a page that is a picture."""
-    import pypdfium2  # noqa: PLC0415 -- only whoever reads a PDF pays for the library
-
     with ONE_AT_A_TIME:
         try:
             document = opened(content)
@@ -51,13 +52,7 @@ def read(name: str, content: bytes) -> Source:
             if len(document) > _MOST_PAGES:
                 raise DomainError("moving_in.too_long", name=name, most=_MOST_PAGES, unit="sidor")
             pages = [
-                _Page(
-                    n,
-                    page.get_width(),
-                    page.get_height(),
-                    list(_letters(page.get_textpage())),
-                    _grids(page),
-                )
+                _Page(n, list(_letters(page.get_textpage())), _grids(page), *page.get_size())
                 for n, page in enumerate(document, start=1)
             ]
     return _source(name, pages)
@@ -122,7 +117,9 @@ def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]
             if (one.ys[2:] and not page.in_margin(one.bottom, one.top))
             or (last and last.goes_on_in(one, page))
         ]
-        places = [next((grid for grid in grids if grid.holds(one)), None) for one in page.letters]
+        places = [
+            next((grid for grid in grids if grid.contains(one)), None) for one in page.letters
+        ]
         placed, done = list(zip(places, page.letters, strict=True)), set[Grid]()
         for grid, run in groupby(placed, key=lambda one: one[0]):
             if grid is None:
@@ -140,8 +137,6 @@ def _parts(pages: list[_Page]) -> Iterator[tuple[_Page, _Ruled | list[Letters]]]
 
 
 def _letters(page: Any) -> Iterator[Letter]:
-    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
-
     font, space = ctypes.create_string_buffer(128), ""
     for index in range(page.count_chars()):
         sign = chr(pdfium.FPDFText_GetUnicode(page, index))
@@ -156,8 +151,6 @@ def _letters(page: Any) -> Iterator[Letter]:
 
 def _box(page: Any, index: int) -> tuple[float, float, float, float]:
     """Return a sign's box by its baseline and size: in some fonts a full stop's own is tiny."""
-    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
-
     x, y, matrix = ctypes.c_double(), ctypes.c_double(), pdfium.FS_MATRIX()
     pdfium.FPDFText_GetCharOrigin(page, index, x, y)
     pdfium.FPDFText_GetMatrix(page, index, matrix)
@@ -167,8 +160,6 @@ def _box(page: Any, index: int) -> tuple[float, float, float, float]:
 
 
 def _grids(page: Any) -> list[Grid]:
-    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
-
     upright, level = [], []
     for path in page.get_objects([pdfium.FPDF_PAGEOBJ_PATH], max_depth=1):
         for left, bottom, right, top in _strokes(path):
@@ -183,8 +174,6 @@ def _grids(page: Any) -> list[Grid]:
 
 def _strokes(path: Any) -> Iterator[tuple[float, ...]]:
     """Yield the box of each stroke; Word draws its rules as thin filled boxes instead."""
-    import pypdfium2.raw as pdfium  # noqa: PLC0415 -- as above
-
     filled, stroked = ctypes.c_int(), ctypes.c_int()
     pdfium.FPDFPath_GetDrawMode(path, filled, stroked)
     if not stroked.value:

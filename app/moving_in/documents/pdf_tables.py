@@ -48,7 +48,7 @@ class Grid:
         self.xs = _places([*upright, *sorted(ends)[:1], *sorted(ends)[-1:]])
         self.ys = _places([*self._level, Rule(self.bottom, 0, 0), Rule(self.top, 0, 0)])
 
-    def holds(self, one: Letter) -> bool:
+    def contains(self, one: Letter) -> bool:
         """Say whether a letter stands inside."""
         return self.ys[0] < one.bottom < self.ys[-1] and self.xs[0] < one.right <= self.xs[-1]
 

@@ -1,17 +1,13 @@
 """A Word file or template as it is read: its automatic numbers written out, and what is bold."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from collections.abc import Iterator
 
-from lxml import etree
-
+from app.documents.domain import strangers_xml
 from app.documents.engine.blocks import inside, text_of
+from app.documents.engine.package import Element
 from app.moving_in.domain.source import Cell, Form, Paragraph, Source, Table, kept, table_of
-
-Element = etree._Element  # noqa: SLF001 -- lxml has no other name for it
 
 _W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 _OFF = {"0", "false", "off"}
@@ -27,8 +23,7 @@ def read(name: str, archive: zipfile.ZipFile) -> Source | None:
         return None
 
     def part(path: str) -> Element:
-        parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
-        return etree.fromstring(archive.read(path) if path in names else b"<none/>", parser)
+        return strangers_xml(archive.read(path) if path in names else b"<none/>")
 
     reader = _Reader(part("word/styles.xml"), part("word/numbering.xml"))
     blocks = tuple(reader.blocks(part(main)))

@@ -9,7 +9,7 @@ from typing import Any
 
 from app.moving_in.domain import day_lists, icalendar_file
 from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken, texts
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, taken, texts
 from app.moving_in.domain.source import Source
 
 MEETING = Group(
@@ -184,16 +184,8 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
     """Return the meetings and the other days."""
     return {
         "meetings": [
-            {
-                name: plain(value) or None
-                for name, value in row.values.items()
-                if value or name != "ends_on"
-            }
+            {name: one or None for name, one in row.as_json().items() if one or name != "ends_on"}
             for row in taken(rows, MEETING.name)
         ],
-        "other_days": [
-            {"day": plain(row["day"]), "what": row["what"]}
-            for row in rows
-            if row.group == OTHER.name
-        ],
+        "other_days": [row.as_json("day", "what") for row in rows if row.group == OTHER.name],
     }

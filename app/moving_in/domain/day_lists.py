@@ -7,36 +7,25 @@ from datetime import date, time
 from itertools import pairwise
 
 from app.moving_in.domain import flow, times
+from app.moving_in.domain.heads import Head, find_head, parted, synonyms, upright
 from app.moving_in.domain.icalendar_file import Entry
-from app.moving_in.domain.source import Form, Head, Line, Source, Table, find_head, parted, upright
+from app.moving_in.domain.source import Form, Line, Source, Table
 
-_COLUMNS = {
-    "day": ("startdatum", "start date", "datum", "mötesdatum", "sammanträdesdag", "start", "dag"),
-    "starts_at": (
-        "starttid",
-        "start time",
-        "tid",
-        "klockan",
-        "klockslag",
-        "kl",
-        "från",
-        "start",
-        "börjar",
-    ),
-    "ends_on": ("slutdatum", "end date"),
-    "ends_at": ("sluttid", "end time", "slut", "slutar", "till", "end"),
-    "what": (
-        *("ämne", "subject", "vad", "möte", "aktivitet", "händelse", "typ", "organ", "rubrik"),
-        *("sammanträde", "mötestyp", "forum", "instans", "titel"),
-    ),
-    "place": ("plats", "location", "lokal", "var", "adress", "ort"),
-    "street": ("adress",),
-    "town": ("ort",),
-    "month": ("månad",),
-    "year": ("år",),
-    "remark": ("anmärkning", "kommentar", "anm", "notering", "övrigt"),
-    "board": ("styrelsemöte", "styrelse", "styrelsen", "styrelsesammanträde"),
-}
+_COLUMNS = synonyms(
+    day="startdatum, start date, datum, mötesdatum, sammanträdesdag, start, dag",
+    starts_at="starttid, start time, tid, klockan, klockslag, kl, från, start, börjar",
+    ends_on="slutdatum, end date",
+    ends_at="sluttid, end time, slut, slutar, till, end",
+    what="ämne, subject, vad, möte, aktivitet, händelse, typ, organ, rubrik, sammanträde, "
+    "mötestyp, forum, instans, titel",
+    place="plats, location, lokal, var, adress, ort",
+    street="adress",
+    town="ort",
+    month="månad",
+    year="år",
+    remark="anmärkning, kommentar, anm, notering, övrigt",
+    board="styrelsemöte, styrelse, styrelsen, styrelsesammanträde",
+)
 _AROUND = " \t,;:.-|•*"
 _PLACE_OF_ALL = re.compile(
     r"(?:\b(?:plats|lokal):\s*|\b(?:hålls|äger rum|sammanträder|ses|träffas|alla möten)"

@@ -36,18 +36,7 @@ _PARAGRAPH = re.compile(
     re.IGNORECASE,
 )
 _DELEGATED = re.compile(r"deleg|\bdel\b\.|ordförande|\bordf\b|förbundschef", re.IGNORECASE)
-_IN_A_LIST = {
-    "och",
-    "samt",
-    "för",
-    "år",
-    "under",
-    "varav",
-    "totalt",
-    "beviljat",
-    "belopp",
-    "budget",
-}
+_IN_A_LIST = re.compile(r"och|samt|för|år|under|varav|totalt|beviljat|belopp|budget")
 _DECIDED = re.compile(r"beslut|styrelse|bevilja|delega", re.IGNORECASE)
 
 
@@ -101,7 +90,7 @@ def has_money(text: str) -> bool:
 def says_more_between(text: str) -> bool:
     """Say whether a text's amounts are parted by more than the words of a list of years."""
     between = " ".join(_MONEY.split(text)[1:-1])
-    return bool(set(re.findall(r"[^\W\d]+", between.lower())) - _IN_A_LIST)
+    return not all(map(_IN_A_LIST.fullmatch, re.findall(r"[^\W\d]+", between.lower())))
 
 
 def first_fact(text: str) -> int:

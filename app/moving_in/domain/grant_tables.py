@@ -8,55 +8,29 @@ from typing import NamedTuple
 
 from app.moving_in.domain import case_numbers, grant_facts, times
 from app.moving_in.domain.grant_facts import Amount, Facts
+from app.moving_in.domain.heads import Head, find_head, parted, synonyms, upright
 from app.moving_in.domain.rows import day_of
-from app.moving_in.domain.source import (
-    Head,
-    Line,
-    Paragraph,
-    Source,
-    Table,
-    find_head,
-    key,
-    parted,
-    upright,
+from app.moving_in.domain.source import Line, Paragraph, Source, Table, key
+
+COLUMNS = synonyms(
+    owner="ägare, insatsägare, projektägare, huvudman, ansvarig part, ansvarig organisation, "
+    "ansvarig myndighet, sökande, mottagare, utförare, organisation, part, drivs av, ansvarig",
+    name="insats, insatsnamn, insatsens namn, projekt, projektnamn, insatser, namn, benämning, "
+    "verksamhet, aktivitet, titel, rubrik",
+    starts_on="startdatum, start, från, fr.o.m., från och med, börjar, startar, projektstart",
+    ends_on="slutdatum, slut, till, t.o.m., till och med, slutar, projektslut",
+    period="period, insatsperiod, projektperiod, projekttid, tid, löptid, insatstid, period*",
+    year="år, budgetår, kalenderår, verksamhetsår",
+    decided_on="beslutsdatum, beslutsdag, datum för beslut, beslut, beslutad, beslutat, "
+    "styrelsebeslut, beviljad den, sammanträde, protokoll, datum",
+    paragraph="§, paragraf, beslut §, beslutsparagraf, beslut paragraf, par, punkt",
+    amount="beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, "
+    "årsbudget, finansiering, kronor, kr, tkr, summa, totalt",
+    case="diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende-id, ärende",
+    direction="inriktning, typ, insatstyp, kategori",
+    state="status, läge",
+    remark="kommentar, anmärkning, anm, notering, anteckning, övrigt",
 )
-
-
-def _words(text: str) -> list[str]:
-    return text.split(", ")
-
-
-COLUMNS = {
-    "owner": _words(
-        "ägare, insatsägare, projektägare, huvudman, ansvarig part, ansvarig organisation, "
-        "ansvarig myndighet, sökande, mottagare, utförare, organisation, part, drivs av, ansvarig"
-    ),
-    "name": _words(
-        "insats, insatsnamn, insatsens namn, projekt, projektnamn, insatser, namn, benämning, "
-        "verksamhet, aktivitet, titel, rubrik"
-    ),
-    "starts_on": _words(
-        "startdatum, start, från, fr.o.m., från och med, börjar, startar, projektstart"
-    ),
-    "ends_on": _words("slutdatum, slut, till, t.o.m., till och med, slutar, projektslut"),
-    "period": _words(
-        "period, insatsperiod, projektperiod, projekttid, tid, löptid, insatstid, period*"
-    ),
-    "year": _words("år, budgetår, kalenderår, verksamhetsår"),
-    "decided_on": _words(
-        "beslutsdatum, beslutsdag, datum för beslut, beslut, beslutad, beslutat, styrelsebeslut, "
-        "beviljad den, sammanträde, protokoll, datum"
-    ),
-    "paragraph": _words("§, paragraf, beslut §, beslutsparagraf, beslut paragraf, par, punkt"),
-    "amount": _words(
-        "beviljat belopp, beviljade medel, beviljat, beviljad, belopp, medel, budget, årsbudget, "
-        "finansiering, kronor, kr, tkr, summa, totalt"
-    ),
-    "case": _words("diarienummer, dnr, diarienr, ärendenummer, ärendenr, ärende-id, ärende"),
-    "direction": _words("inriktning, typ, insatstyp, kategori"),
-    "state": _words("status, läge"),
-    "remark": _words("kommentar, anmärkning, anm, notering, anteckning, övrigt"),
-}
 _SUM = re.compile(r"(?i)(?:(?:del|total)?summa|totalt?|s:a|sammanlagt|kvar|ram|återstår)\b")
 _OTHER_MONEY = re.compile(
     r"betal|förbruk|utfall|sökt|ansök|kvar|prognos|rekvi|åter|deltag|egen|avslag|parterna|årsarb|antal|\besf\b",

@@ -26,15 +26,10 @@ INITIATIVE = Group(
         Field("paragraph", "Paragraf", Type.WHOLE),
         Field("delegated", "På delegation", Type.YES),
         Field("case", "Diarienummer"),
-        Field(
-            "direction",
-            "Inriktning",
-            Type.CHOICE,
-            choices={str(k): w for k, w in DIRECTION_WORDS.items()},
-        ),
+        Field("direction", "Inriktning", Type.CHOICE, choices=DIRECTION_WORDS),
     ),
     title=("name",),
-    holds={"amount": "ett år"},
+    adds={"amount": "ett år"},
     note=(
         "En insats utan angiven inriktning blir individinriktad. Inriktning och mål går att ange "
         "på insatsens sida efteråt."

@@ -78,6 +78,9 @@ _DAY = (
 _UNTIL = r"t\.? ?o\.? ?m\.?|till(?: och med)?|sluta(?:r|t|de)|avg(?:år|ått|ick)"
 _PARTICLES = frozenset({"von", "af", "de", "van", "der", "den", "la", "le", "di", "da", "bin"})
 _PARTICLE = rf"(?:(?:{'|'.join(sorted(_PARTICLES - {'den'}))}) (?:den )?)*"
+_DAY_OF_THE_LIST = rf"(?i)(?:uppdater|revider|senast|född|beslut)\w*:? (?:den )?(?:{_DAY})"
+_LAST_DAY = rf"(?i)(?:(?:{_DAY}) ?[-\t;,]+|\b(?:{_UNTIL}):?) ?(?:den )?(?P<it>{_DAY})(?!\d)"
+_REPLACED = rf"(?i:ersättare för|efter|ersätter) (?P<it>{_WORD} {_PARTICLE}{_WORD})"
 _NAME = re.compile(rf"(?<![\w'’]){_PARTICLE}{_WORD}(?: {{1,2}}{_PARTICLE}{_WORD})*")
 _NO_NAME = (
     rf"{re.escape(MASKED)}|\((?:S|M|C|L|V|KD|MP|SD|FI|-)\)|\b\d{{3}} ?\d\d {_WORD}(?![\w-])"
@@ -104,24 +107,12 @@ def mentions(line: str, context: Context) -> list[Mention]:
 def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
     """Yield what is looked for; what is found is not there for the later ones."""
     yield About.EMAIL, r"[^\s,;:<>()\[\]\"]+@[^\s,;<>()\[\]\"]*\w", ""
-    yield (
-        About.NOTHING,
-        rf"(?i)(?:uppdater|revider|senast|född|beslut)\w*:? (?:den )?(?:{_DAY})",
-        "",
-    )
-    yield (
-        About.TO,
-        rf"(?i)(?:(?:{_DAY}) ?[-\t;,]+|\b(?:{_UNTIL}):?) ?(?:den )?(?P<it>{_DAY})(?!\d)",
-        "",
-    )
+    yield About.NOTHING, _DAY_OF_THE_LIST, ""
+    yield About.TO, _LAST_DAY, ""
     yield About.FROM, rf"(?i)(?<![\d-])(?:{_DAY})(?!\d)", ""
     yield About.YEARS, r"\b20\d\d ?- ?(?:20)?\d\d\b(?!-)", ""
     yield About.TELEPHONE, r"(?<![\w-])(?:(?:\+|\(?0)\d(?:[ ()/-]{0,3}\d){6,12}|7\d{8})(?!\d)", ""
-    yield (
-        About.NOTHING,
-        rf"(?i:ersättare för|efter|ersätter) (?P<it>{_WORD} {_PARTICLE}{_WORD})",
-        "",
-    )
+    yield About.NOTHING, _REPLACED, ""
     for name in sorted(context.members, key=len, reverse=True):
         yield About.MEMBER, rf"(?i)\b{re.escape(folded(name))}\b", name
     for name, pattern in _STATE.items():
@@ -140,11 +131,8 @@ def _patterns(context: Context) -> Iterator[tuple[About, str, str]]:
     yield About.NOTHING, _NO_NAME, ""
     yield About.ORDER, r"(?:^|[\0(\t]|\b(?:nr|ordning|plats):?)[ .]*(?P<it>\d\d?)(?![\d/-]|:\d)", ""
     for name in context.members:
-        yield (
-            About.MEMBER,
-            rf"(?:^|[\t,(] ?)(?P<it>(?i:{re.escape(_stem(name))})s?)(?=$|[\t,):])",
-            name,
-        )
+        in_short = rf"(?:^|[\t,(] ?)(?P<it>(?i:{re.escape(_stem(name))})s?)(?=$|[\t,):])"
+        yield About.MEMBER, in_short, name
 
 
 def _names(text: str) -> Iterator[Mention]:

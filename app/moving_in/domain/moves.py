@@ -1,7 +1,5 @@
 """One import from its draft until it is saved or taken back, and its rows while they wait. Pure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum

@@ -3,8 +3,6 @@
 A person's own facts go before those of the heading above, and those before what the file says once.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
@@ -18,7 +16,7 @@ from app.moving_in.domain import mentions as told
 from app.moving_in.domain import people_lists
 from app.moving_in.domain.mentions import About
 from app.moving_in.domain.people_lists import OUTSIDE, Entry, Facts
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, taken
 from app.moving_in.domain.source import Source, key
 
 _ROLES = {
@@ -201,15 +199,11 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
     """Return the seats in the order of rank and call, and the vacant ones."""
     rank = [*_ROLES, None]
 
-    def listed(group: Group) -> list[dict[str, Any]]:
+    def in_order(group: Group) -> list[dict[str, Any]]:
         found = sorted(
             taken(rows, group.name),
             key=lambda row: (rank.index(row["role"]), row["order_of_call"] or 0),
         )
-        return [
-            {name: plain(value) for name, value in row.values.items()}
-            | {"order_of_call": row["order_of_call"] or 0}
-            for row in found
-        ]
+        return [row.as_json() | {"order_of_call": row["order_of_call"] or 0} for row in found]
 
-    return {group.name: listed(group) for group in (SEATS, VACANT)}
+    return {group.name: in_order(group) for group in (SEATS, VACANT)}

@@ -9,124 +9,47 @@ from app.kernel.actor import Role
 from app.moving_in.domain import flow
 from app.moving_in.domain import mentions as told
 from app.moving_in.domain.grant_facts import A_PARTY
+from app.moving_in.domain.heads import Head, find_head, parted, synonyms, upright
 from app.moving_in.domain.mentions import About, Mention, mentions
 from app.moving_in.domain.rows import Context
-from app.moving_in.domain.source import (
-    Form,
-    Head,
-    Line,
-    Paragraph,
-    Source,
-    Table,
-    find_head,
-    key,
-    parted,
-    upright,
-)
+from app.moving_in.domain.source import Form, Line, Paragraph, Source, Table, key
 
 OUTSIDE = {Role.DIRECTOR, Role.ADMINISTRATOR, Role.AUDITOR}
-_COLUMNS = {
-    "given": ("förnamn", "tilltalsnamn", "first name", "fnamn"),
-    "family": ("efternamn", "last name", "enamn"),
-    "name": (
-        *("namn", "för- och efternamn", "fullständigt namn", "name", "visningsnamn", "person"),
-        *("förtroendevald", "representant", "kontaktperson"),
-    ),
-    "email": (
-        "e-post",
-        "e-postadress",
-        "e-mail",
-        "mejl",
-        "mejladress",
-        "mail",
-        "mailadress",
-        "epost*",
-    ),
-    "mobile": ("mobil", "mobiltelefon", "mobilnummer", "mobilnr", "mobile", "mobil*"),
-    "telephone": (
-        "direkt",
-        "telefon",
-        "tel",
-        "tfn",
-        "telefonnummer",
-        "telefonnr",
-        "telnr",
-        "arbetstelefon",
-        "phone",
-        "telefon*",
-    ),
-    "role": (
-        *("uppdrag", "roll", "funktion", "post", "ord/ers", "o/e", "ordinarie/ersättare"),
-        *("ledamot/ersättare", "uppdragstyp"),
-    ),
-    "title": ("uppdrag", "roll", "funktion", "presidium", "befattning", "titel", "title*"),
-    "note": ("anm", "anmärkning", "kommentar", "notering", "anteckning*", "övrigt", "status"),
-    "order": (
-        "ordning",
-        "inkallelseordning",
-        "inkallandeordning",
-        "turordning",
-        "inträdesordning",
-        "rangordning",
-        "ersättarordning",
-        "ersättare nr",
-        "ers nr",
-        "plats nr",
-        "ordningsnummer",
-        "prio",
-        "kallas in",
-        "inkallas",
-        "ordning*",
-    ),
-    "number": ("nr", "#", "plats", "löpnr"),
-    "member": (
-        *("medlem", "huvudman", "part", "medlemsorganisation", "förbundsmedlem", "representerar"),
-        *("företräder", "utsedd av", "vald av", "nominerad av", "organisation", "myndighet"),
-        *("kommun", "företag", "company", "organization name", "uppdragsgivare", "arbetsgivare"),
-    ),
-    "active": ("aktiv", "aktuell", "sittande"),
-    "body": ("organ", "grupp", "nämnd"),
-    "from": (
-        *("fr.o.m.", "från och med", "från", "start", "startdatum", "tillträde", "vald från"),
-        *(
-            "gäller från",
-            "mandat från",
-            "mandat fr.o.m.",
-            "uppdrag från",
-            "mandatstart",
-            "vald",
-            "invald",
-            "tillträdde",
-            "från datum",
-            "uppdraget börjar",
-            "börjar",
-            "fr",
-            "giltig från",
-            "giltig fr.o.m.",
-        ),
-    ),
-    "to": (
-        *("t.o.m.", "till och med", "till", "slut", "slutdatum", "vald till", "gäller till"),
-        *(
-            "mandat till",
-            "mandat t.o.m.",
-            "uppdrag till",
-            "mandatslut",
-            "end",
-            "avgår",
-            "frånträde",
-            "till datum",
-            "uppdraget slutar",
-            "slutar",
-            "giltig till",
-            "giltig t.o.m.",
-        ),
-    ),
-    "term": ("mandatperiod", "mandattid", "period", "mandat", "uppdragstid"),
-    Role.REGULAR: ("ordinarie", "ledamot", "ordinarie ledamot", "ledamöter", "ordinarie ledamöter"),
-    Role.SUBSTITUTE: ("ersättare", "personlig ersättare", "suppleant", "suppleanter"),
-}
-_NAMING = ("name", "family", Role.REGULAR, Role.SUBSTITUTE)
+_COLUMNS = synonyms(
+    given="förnamn, tilltalsnamn, first name, fnamn",
+    family="efternamn, last name, enamn",
+    name="namn, för- och efternamn, fullständigt namn, name, visningsnamn, person, "
+    "förtroendevald, representant, kontaktperson",
+    email="e-post, e-postadress, e-mail, mejl, mejladress, mail, mailadress, epost*",
+    mobile="mobil, mobiltelefon, mobilnummer, mobilnr, mobile, mobil*",
+    telephone="direkt, telefon, tel, tfn, telefonnummer, telefonnr, telnr, arbetstelefon, phone, "
+    "telefon*",
+    role="uppdrag, roll, funktion, post, ord/ers, o/e, ordinarie/ersättare, ledamot/ersättare, "
+    "uppdragstyp",
+    title="uppdrag, roll, funktion, presidium, befattning, titel, title*",
+    note="anm, anmärkning, kommentar, notering, anteckning*, övrigt, status",
+    order="ordning, inkallelseordning, inkallandeordning, turordning, inträdesordning, "
+    "rangordning, ersättarordning, ersättare nr, ers nr, plats nr, ordningsnummer, prio, "
+    "kallas in, inkallas, ordning*",
+    number="nr, #, plats, löpnr",
+    member="medlem, huvudman, part, medlemsorganisation, förbundsmedlem, representerar, "
+    "företräder, utsedd av, vald av, nominerad av, organisation, myndighet, kommun, företag, "
+    "company, organization name, uppdragsgivare, arbetsgivare",
+    active="aktiv, aktuell, sittande",
+    body="organ, grupp, nämnd",
+    starts="fr.o.m., från och med, från, start, startdatum, tillträde, vald från, gäller från, "
+    "mandat från, mandat fr.o.m., uppdrag från, mandatstart, vald, invald, tillträdde, "
+    "från datum, uppdraget börjar, börjar, fr, giltig från, giltig fr.o.m.",
+    ends="t.o.m., till och med, till, slut, slutdatum, vald till, gäller till, mandat till, "
+    "mandat t.o.m., uppdrag till, mandatslut, end, avgår, frånträde, till datum, "
+    "uppdraget slutar, slutar, giltig till, giltig t.o.m.",
+    term="mandatperiod, mandattid, period, mandat, uppdragstid",
+    # Called as the roles that they stand for.
+    regular="ordinarie, ledamot, ordinarie ledamot, ledamöter, ordinarie ledamöter",
+    substitute="ersättare, personlig ersättare, suppleant, suppleanter",
+)
+_SIDES = (Role.REGULAR, Role.SUBSTITUTE)
+_NAMING = ("name", "family", *_SIDES)
 _FORMER = re.compile(
     r"(?i)avgång|avgått|tidigare|slutat|f\.? ?d\b|före detta|gamla|historik|avslut"
 )
@@ -254,7 +177,7 @@ class _Reader:
         if head.columns.keys() & {"name", "family"} or not head.columns.keys() & {Role.SUBSTITUTE}:
             self._named(head, line, own)
         else:
-            for role in (Role.REGULAR, Role.SUBSTITUTE):
+            for role in _SIDES:
                 self._side(head, line, role, own)
         for entry in self.entries[count:]:
             entry.where = where
@@ -313,8 +236,8 @@ class _Reader:
             About.TELEPHONE: re.split(r"[,;\n]| / | eller ", number)[0],
             About.MEMBER: head.text(line, "member"),
             About.BODY: head.text(line, "body"),
-            About.FROM: head.text(line, "from"),
-            About.TO: head.text(line, "to"),
+            About.FROM: head.text(line, "starts"),
+            About.TO: head.text(line, "ends"),
         }
         said.own |= {about: text for about, text in whole.items() if key(text)}
         if line.struck or (_HAS_LEFT.match(note) and About.TO not in said.own):
@@ -351,7 +274,7 @@ class _Reader:
         if all(one.value != told.VACANT for one in found) and given and family:
             own[About.NAME] = f"{family}, {given}"
         entry.learn(found)
-        for role in (Role.REGULAR, Role.SUBSTITUTE):  # a column that is ticked
+        for role in _SIDES:  # a column that is ticked
             if (mark := key(head.text(line, role))) in _TICKS or mark.isdecimal():
                 own.setdefault(About.ROLE, role)
                 own.setdefault(About.ORDER, mark.strip("xja"))
@@ -364,7 +287,7 @@ class _Reader:
         start = head.columns.get(role)
         if start is None:
             return
-        ends = [head.columns.get(other, 0) for other in (Role.REGULAR, Role.SUBSTITUTE)]
+        ends = [head.columns.get(other, 0) for other in _SIDES]
         end = min((one for one in ends if one > start), default=len(line.cells))
         beside = "\t".join(line.at(n).text for n in range(start + 1, end))
         inner = _Reader(self.context)
@@ -375,9 +298,7 @@ class _Reader:
         for entry in inner.entries:
             found = mentions(beside, self.context)
             entry.learn(one for one in found if one.about is not About.NAME)
-            of_all = {
-                a: text for a, text in shared.items() if a not in {About.EMAIL, About.TELEPHONE}
-            }
+            of_all = {about: text for about, text in shared.items() if about not in _REACHES}
             entry.above = self.above | of_all | {About.ROLE: role} | entry.above
             entry.read += filter(None, [head.text(line, "member")])
             self.entries.append(entry)
@@ -412,7 +333,7 @@ class _Reader:
     def _heads(
         self, text: str, paragraph: Paragraph, abouts: set[About], last: Entry, terms: int
     ) -> bool:
-        if abouts & {About.EMAIL, About.TELEPHONE}:
+        if abouts & _REACHES:
             return False
         if abouts & _TERM:
             return "mandat" in text.lower() and terms == 1
@@ -467,10 +388,7 @@ def _upright(table: Table) -> Table:
     members = any(sum(map(bool, map(A_PARTY.fullmatch, line.filled))) > 1 for line in table.lines)
     if members:
         return upright(table, _COLUMNS, at_least=2)
-    return upright(
-        table,
-        {name: words for name, words in _COLUMNS.items() if name not in Role.__members__.values()},
-    )
+    return upright(table, {name: words for name, words in _COLUMNS.items() if name not in _SIDES})
 
 
 def _head(table: Table) -> Head | None:

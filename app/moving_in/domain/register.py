@@ -1,11 +1,8 @@
 """An office's own register: cases with their records, a row for each record. Pure."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from datetime import date
 from itertools import pairwise
@@ -18,8 +15,9 @@ from app.kernel.texts import one_line
 from app.kernel.words import listed
 from app.moving_in.domain import register_outline, times
 from app.moving_in.domain.case_numbers import case_number_in, is_a_lost_day
-from app.moving_in.domain.rows import Context, Field, Group, Row, Type, plain, taken
-from app.moving_in.domain.source import SECRECY, Cell, Head, Line, Source, heads, key
+from app.moving_in.domain.heads import Head, heads, synonyms
+from app.moving_in.domain.rows import Context, Field, Group, Row, Type, taken
+from app.moving_in.domain.source import SECRECY, Cell, Line, Source, key
 from app.registry.domain import OthersNumber, case_number, read_others_number
 
 SENTENCES = {
@@ -74,7 +72,7 @@ _NAMES = {
     ),
     "public": "Offentlig, Offentligt",
 }
-_COLUMNS = {column: names.split(", ") for column, names in _NAMES.items()}
+_COLUMNS = synonyms(**_NAMES)
 _DIRECTIONS = {"in": "Inkommen", "out": "Utgående", "made": "Upprättad"}
 _SAID = (
     ("made", re.compile(r"upp.*|up|int.*|egen|ö")),
@@ -118,7 +116,7 @@ GROUPS = (
             Field("provision", "Bestämmelse om sekretess"),
         ),
         title=("number", "heading"),
-        holds={"record": "en handling"},
+        adds={"record": "en handling"},
     ),
     Group(
         "record",
@@ -223,7 +221,7 @@ def read(source: Source, _context: Context) -> Iterator[Row]:
     rows[1:] = [_after(before, one) for before, one in pairwise(rows)]
     if unread := listed(list(dict.fromkeys(name for head in found for name in _unread(head)))):
         doubt = {"": f"Det som står under {unread} följer inte med. Spara filen om det behövs."}
-        rows[:1] = [replace(one, doubts={**one.doubts, **doubt}) for one in rows[:1]]
+        rows[:1] = [one.doubted(doubt) for one in rows[:1]]
     yield from rows
 
 
@@ -233,7 +231,7 @@ def _after(before: Row, row: Row) -> Row:
     if not (last and own and own.year == last.year and own.serial - last.serial > _LEAP):
         return row
     doubt = f"Numret före är {before['number']}. Stämmer det? Nya ärenden får nummer efter detta."
-    return replace(row, doubts={**row.doubts, "number": doubt})
+    return row.doubted({"number": doubt})
 
 
 def _unread(head: Head) -> Iterator[str]:
@@ -248,10 +246,7 @@ def _odd_ones_marked(rows: Sequence[Row]) -> list[Row]:
     """Ask about a number that has no year and serial, where the others have."""
     usual = next((one["number"] for one in rows if _read(one)), None)
     doubt = {"number": f"Numret liknar inte de andra, som {usual}. Har Excel ändrat det?"}
-    return [
-        replace(one, doubts={**one.doubts, **doubt}) if usual and not _read(one) else one
-        for one in rows
-    ]
+    return [one.doubted(doubt) if usual and not _read(one) else one for one in rows]
 
 
 def _number(head: Head, line: Line) -> str:
@@ -260,7 +255,7 @@ def _number(head: Head, line: Line) -> str:
     text = case_number_in(cell)
     if text.isdecimal() and len(text) < len("2025"):
         title = " ".join([head.table.name, *(one.text for one in head.above)])
-        day = _day(_dated(head, line))
+        day = times.or_text(reading.day, _dated(head, line).text)
         year = head.text(line, "year").replace(" ", "")  # "2 025"
         years = re.findall(r"\b(?:19|20)\d\d\b", f"{year} {title} {day}")
         return case_number(_PLAIN_PATTERN, year=int(years[0]), serial=int(text)) if years else text
@@ -274,13 +269,6 @@ def _counts_on(head: Head, number: int) -> bool:
     """Say whether the next or the last number is there too: then it is no day of Excel's."""
     near = {str(number - 1), str(number + 1)}
     return is_a_lost_day(str(number)) and any(head.text(n, "number") in near for n in head.below)
-
-
-def _day(cell: Cell) -> date | str:
-    """Return a cell's day, or its text for somebody to correct."""
-    with suppress(reading.UnreadableError):
-        return reading.day(cell.text)
-    return cell.text
 
 
 def _dated(head: Head, line: Line) -> Cell:
@@ -393,7 +381,11 @@ def _record(head: Head, line: Line, heading: str) -> Row | None:
         doubts["counterpart"] = (
             f"Avsändare eller mottagare saknas och sparas som ”{UNKNOWN_PARTY}”."
         )
-    values = {"dated": _day(day), "direction": direction, "counterpart": party}
+    values = {
+        "dated": times.or_text(reading.day, day.text),
+        "direction": direction,
+        "counterpart": party,
+    }
     values["content"] = content or heading
     if isinstance(values["dated"], date) and values["dated"] > today():
         doubts["dated"] = "Dagen har inte varit ännu."
@@ -467,12 +459,7 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
     told = ("number", "heading", "counterpart", "closed_on", "confidential")
     return {
         "cases": [
-            {name: plain(row[name]) for name in told}
-            | {
-                "records": [
-                    {n: plain(v) for n, v in one.values.items()} for one in row.of("record")
-                ]
-            }
+            row.as_json(*told) | {"records": [one.as_json() for one in row.of("record")]}
             for row in cases
         ],
         "next_number": _next_number(cases),

@@ -4,16 +4,8 @@ import re
 from collections.abc import Iterator
 
 from app.moving_in.domain import flow, times
-from app.moving_in.domain.source import (
-    Head,
-    Paragraph,
-    Source,
-    Synonyms,
-    Table,
-    find_head,
-    key,
-    table_of,
-)
+from app.moving_in.domain.heads import Head, Synonyms, find_head
+from app.moving_in.domain.source import Paragraph, Source, Table, key, table_of
 
 Told = dict[str, str]
 """What is said of a case or a record, by the names of a register's columns."""

@@ -39,7 +39,7 @@ class Field:
     label: str
     type: Type = Type.TEXT
     required: bool = False
-    choices: Mapping[str, str] = field(default_factory=dict)
+    choices: Mapping[Any, str] = field(default_factory=dict)
     suggests: str = ""
     shared: bool = False  # as a rule the same in every row, so it can be filled in once
 
@@ -57,9 +57,7 @@ class Group:
     title: tuple[str, ...] = ()
     saved: bool = True
     note: str = ""
-    holds: Mapping[str, str] = field(
-        default_factory=dict
-    )  # children that can be added: "en paragraf"
+    adds: Mapping[str, str] = field(default_factory=dict)  # children to add: "en paragraf"
     counted: bool = True  # False for a setting that comes along
     rather: str = ""  # the button that makes it the row which stands in ``extra["rather"]``
 
@@ -101,6 +99,14 @@ class Row:
     def of(self, group: str) -> list[Row]:
         """Return the children of one sort that are not left out."""
         return taken(self.children, group)
+
+    def doubted(self, doubts: Mapping[str, str]) -> Row:
+        """Return it with more doubts."""
+        return replace(self, doubts={**self.doubts, **doubts})
+
+    def as_json(self, *names: str) -> dict[str, Any]:
+        """Return some of its values, or else all, as JSON has them."""
+        return {name: plain(self[name]) for name in names or self.values}
 
     def family(self) -> Iterator[Row]:
         """Yield the row and its children."""
@@ -175,7 +181,7 @@ def _typed(one: Field, text: str) -> Any:
         return _READERS[one.type](text)
     for value, words in one.choices.items():
         if key(text) in {key(value), key(words)}:
-            return value
+            return str(value)
     raise UnreadableError(f"Det står ”{text}”. Välj i listan vad som menas.")
 
 

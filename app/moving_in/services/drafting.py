@@ -11,13 +11,12 @@ from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
 from app.kernel.finding import without_numbers
-from app.moving_in import documents
+from app.moving_in import documents, queries
 from app.moving_in.domain import moves, strays
 from app.moving_in.domain.moves import Correction, MoveState
 from app.moving_in.domain.rows import Context, Row
 from app.moving_in.domain.source import Form, Source
 from app.moving_in.models import Move, MovePart
-from app.moving_in.queries import moves as queries
 from app.moving_in.services import KINDS
 from app.moving_in.services.kind import Kind
 
@@ -138,7 +137,7 @@ def add_child(session: Session, *, move_id: int, place: str, group: str) -> str:
     """Give the row at a place an empty child, for what the reader has missed; return its place."""
     for part, kind in in_order(draft(session, move_id)):
         for n, row in enumerate(part.rows):
-            if f"{part.id}-{n}" == place and group in kind.by_name[row["group"]].holds:
+            if f"{part.id}-{n}" == place and group in kind.by_name[row["group"]].adds:
                 child = moves.stored(kind.by_name, Row(group, {}, where="Ny rad"))
                 longer = {**row, "children": [*row["children"], child]}
                 part.rows = [*part.rows[:n], longer, *part.rows[n + 1 :]]

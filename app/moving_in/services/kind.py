@@ -56,8 +56,8 @@ class Kind:
     known: Callable[[Saving, Row], str]
     save: Callable[[Saving, Row], None]
     keeps_file: bool = False
-    in_the_way: Callable[[Session, Made], Iterable[str]] | None = None
-    take_back: Callable[[Session, Actor | None, Made], None] | None = None
+    in_the_way: Callable[[Session, Made], Iterable[str]] = lambda *_: ()
+    take_back: Callable[[Session, Actor | None, Made], None] = lambda *_: None
     shown_at: str = ""
 
     @property

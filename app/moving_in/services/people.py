@@ -14,7 +14,7 @@ from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 from app.moving_in.domain import mentions, people
 from app.moving_in.domain.rows import Row
-from app.moving_in.queries.moves import context
+from app.moving_in.queries import context
 from app.moving_in.services.kind import Kind, Made, Saving
 
 

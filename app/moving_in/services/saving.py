@@ -1,7 +1,5 @@
 """Saving an import, all or nothing, with a note of every row that it adds."""
 
-from __future__ import annotations
-
 import logging
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
@@ -20,10 +18,10 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence, sentences
 from app.kernel.settings import settings
 from app.kernel.words import counted, listed
+from app.moving_in import queries
 from app.moving_in.domain import moves
 from app.moving_in.domain.moves import MoveState
 from app.moving_in.models import Move, MovePart
-from app.moving_in.queries import moves as queries
 from app.moving_in.services.drafting import draft, in_order
 from app.moving_in.services.kind import Kind, Saving
 

@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 from app.kernel import append_only, clock, db
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.moving_in import queries
 from app.moving_in.domain.moves import MoveState
 from app.moving_in.models import Move
-from app.moving_in.queries import moves as queries
 from app.moving_in.services.drafting import in_order
 from app.moving_in.services.kind import Kind
 from app.moving_in.services.saving import brought, note, noting
@@ -45,12 +45,7 @@ def _tables(move: Move) -> list[Table]:
 
 def in_the_way(session: Session, move: Move) -> list[str]:
     """Return a sentence for each thing that builds on a saved import."""
-    found = [
-        said
-        for kind in _kinds(move)
-        if kind.in_the_way
-        for said in kind.in_the_way(session, move.made)
-    ]
+    found = [said for kind in _kinds(move) for said in kind.in_the_way(session, move.made)]
     return list(dict.fromkeys([*found, *_built_on(session, move)]))
 
 
@@ -102,8 +97,7 @@ def take_back(session: Session, *, actor: Actor | None, move_id: int) -> None:
         raise DomainError("moving_in.built_on", reasons=reasons)
     with noting(session) as made:
         for kind in _kinds(move):
-            if kind.take_back:
-                kind.take_back(session, actor, move.made)
+            kind.take_back(session, actor, move.made)
         for table in _tables(move):
             if table.name not in append_only.SEALED:
                 _remove(session, actor, table, move.made[table.name])

@@ -1,9 +1,7 @@
 """The office's pages of surveys: the list, one survey, its steps and what is said about it."""
 
-from __future__ import annotations
-
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from flask import Blueprint, render_template, request, url_for
 from sqlalchemy.orm import Session
@@ -13,25 +11,17 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.kernel.words import listed
 from app.surveys import domain, forms, queries, services
-from app.surveys.domain import (
-    HANDLE_SURVEYS,
-    SEE_SURVEYS,
-    SurveyEvent,
-    SurveyState,
-    counting,
-    wording,
-)
+from app.surveys.domain import HANDLE_SURVEYS, SEE_SURVEYS, SurveyEvent, SurveyState
+from app.surveys.domain.counting import sheets_in
+from app.surveys.domain.wording import LANGUAGES, page_texts, question_texts
+from app.surveys.models import Survey
 from app.surveys.services import designing
-
-if TYPE_CHECKING:
-    from app.surveys.models import Survey
 
 pages = Blueprint("surveys", __name__, url_prefix="/enkater")
 SURVEY = "/<int:year>/<int:survey_id>"
-BOTH = ["GET", "POST"]
 _STEPS = {
     "oppna": (SurveyEvent.OPEN, "Enkäten är öppen. Nu kan länkarna delas ut."),
     "stang": (SurveyEvent.CLOSE, "Enkäten är stängd."),
@@ -100,15 +90,12 @@ def new() -> Answer:
     } | {key: f"En kopia av {one.title}" for key, one in earlier.items()}
     made = None
     if form.validate_on_submit():
-        named: dict[str, Any] = {
-            "actor": acting(),
-            "year": form.year.data,
-            "title": form.title.data,
-        }
+        named: dict[str, Any] = {"year": form.year.data, "title": form.title.data}
         if source := earlier.get(form.start.data):
-            made = form.makes(services.copy, source=source, **named)
+            made = form.makes(services.copy, actor=acting(), source=source, **named)
         else:
-            made = form.makes(designing.start, national=form.start.data == "national", **named)
+            national = form.start.data == "national"
+            made = form.makes(designing.start, actor=acting(), national=national, **named)
     return back("Utkastet är skapat.", made) if made else form.rendered("surveys/new.html")
 
 
@@ -130,9 +117,9 @@ def survey(year: int, survey_id: int) -> Answer:
         overdue=facts.overdue,
         unreached=[group for key, group in one.groups.items() if key in facts.asked - facts.linked],
         unlinked=[initiative for initiative in running if initiative.id not in linked],
-        sheets_in=counting.sheets_in,
-        languages=wording.LANGUAGES,
-        texts={*wording.page_texts(one.intro), *wording.question_texts(one.questions)},
+        sheets_in=sheets_in,
+        languages=LANGUAGES,
+        texts={*page_texts(one.intro), *question_texts(one.questions)},
         links=sorted(one.invitations, key=lambda link: list(one.groups).index(link.group)),
         events=history.events(session, one),
     )
@@ -148,7 +135,7 @@ def details(year: int, survey_id: int) -> Answer:
         services.describe,
         actor=acting(),
         survey=one,
-        version=form.version.data or 0,
+        version=form.seen,
         year=form.year.data or year,
         title=form.title.data or "",
         intro=form.intro.data or "",

@@ -1,11 +1,9 @@
 """The pages of those who answer: no login, no cookie, and nothing kept but counts (rule ANON)."""
 
-from __future__ import annotations
-
 import secrets
 from functools import lru_cache
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from flask import Blueprint, request
 from sqlalchemy.orm import Session
@@ -16,10 +14,8 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.web import Answer, see_other
 from app.surveys import domain, queries
 from app.surveys.domain import Questionnaire, SurveyState, counting, wording
+from app.surveys.models import Survey
 from app.surveys.services import answering
-
-if TYPE_CHECKING:
-    from app.surveys.models import Survey
 
 pages = Blueprint("answering", __name__, url_prefix="/svara")
 

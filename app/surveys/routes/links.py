@@ -18,7 +18,7 @@ from app.kernel import clock, db, notation, settings, spreadsheets
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download
+from app.kernel.web import BOTH, Answer, download, download_xlsx
 from app.surveys import documents, domain, forms, queries, routes, services
 from app.surveys.domain import HAND_OUT, HANDLE_SURVEYS, SurveyState, counting, wording
 from app.surveys.routes.answering import shown
@@ -50,7 +50,7 @@ def panel(session: Session, initiative: Initiative, actor: Actor) -> InitiativeP
     return None
 
 
-@routes.pages.route(f"{routes.SURVEY}/lank/ny", methods=routes.BOTH)
+@routes.pages.route(f"{routes.SURVEY}/lank/ny", methods=BOTH)
 @requires(HANDLE_SURVEYS)
 def new_link(year: int, survey_id: int) -> Answer:
     """Give a group one more link."""
@@ -73,7 +73,7 @@ def new_link(year: int, survey_id: int) -> Answer:
     return form.rendered("surveys/new_link.html", survey=survey)
 
 
-@routes.pages.route(_LINK, methods=routes.BOTH)
+@routes.pages.route(_LINK, methods=BOTH)
 @requires(HAND_OUT)
 def link(year: int, survey_id: int, link_id: int) -> Answer:
     """Show a link as a sheet to print, and take the number that have been asked."""
@@ -138,11 +138,11 @@ def tally_sheet(year: int, survey_id: int, link_id: int) -> Answer:
     head = [one.label, *[""] * (max(map(len, rows)) - 1)]
     content = spreadsheets.as_xlsx("Räkneblad", head, rows, made_on=clock.today())
     name = notation.keys_for([f"Räkneblad {year} {one.label}"])[0]
-    return download(content, filename=f"{name}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(content, name)
 
 
-@routes.pages.route(f"{_LINK}/bunt/ny", methods=routes.BOTH, defaults={"number": None})
-@routes.pages.route(f"{_LINK}/bunt/<int:number>", methods=routes.BOTH)
+@routes.pages.route(f"{_LINK}/bunt/ny", methods=BOTH, defaults={"number": None})
+@routes.pages.route(f"{_LINK}/bunt/<int:number>", methods=BOTH)
 @requires(HANDLE_SURVEYS)
 def bundle(year: int, survey_id: int, link_id: int, number: int | None) -> Answer:
     """Type in a bundle of paper forms, correct it, or remove it."""
@@ -173,9 +173,8 @@ def _save(form: forms.BundleForm, one: SurveyInvitation, kept: SurveyBundle | No
     counts, actor = form.counts, acting()
     sheets = counting.sheets_in(counts)
     if kept:
-        version = form.version.data or 0
         form.does(
-            answering.correct_bundle, actor=actor, bundle=kept, counts=counts, version=version
+            answering.correct_bundle, actor=actor, bundle=kept, counts=counts, version=form.seen
         )
         done = f"Bunt {kept.number} är rättad."
     else:

@@ -4,7 +4,7 @@ from flask import render_template, request
 
 from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.web import Answer, see_other
+from app.kernel.web import BOTH, Answer, see_other
 from app.kernel.words import listed
 from app.surveys import domain, forms, queries, routes
 from app.surveys.domain import Group, Question, SurveyState, catalogue, wording
@@ -42,7 +42,7 @@ def preview(year: int, survey_id: int, key: str) -> Answer:
     return render_template("surveys/answer.html", survey=survey, preview=True, **values)
 
 
-@routes.pages.route(f"{_GROUP}/andra", methods=routes.BOTH)
+@routes.pages.route(f"{_GROUP}/andra", methods=BOTH)
 @requires(domain.HANDLE_SURVEYS)
 def edit_group(year: int, survey_id: int, key: str) -> Answer:
     """Add, change or remove a group."""
@@ -76,7 +76,7 @@ def order(year: int, survey_id: int, key: str) -> Answer:
     return see_other("surveys.group", year=year, survey_id=survey_id, key=key)
 
 
-@routes.pages.route(f"{_GROUP}/fraga/<name>", methods=routes.BOTH)
+@routes.pages.route(f"{_GROUP}/fraga/<name>", methods=BOTH)
 @requires(domain.HANDLE_SURVEYS)
 def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     """Add, change or remove a question, or put the national one back."""
@@ -100,7 +100,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
             actor=actor,
             survey=survey,
             question=typed,
-            version=survey.version_id if restores else form.version.data or 0,
+            version=survey.version_id if restores else form.seen,
         ):
             counted = listed(f"”{one}”" for one in typed.highest) if typed.positive else ""
             told = f"Nyckeltalet räknar {counted}." if counted else "Den har inget nyckeltal."
@@ -117,7 +117,7 @@ def question(year: int, survey_id: int, key: str, name: str) -> Answer:
     )
 
 
-@routes.pages.route(f"{routes.SURVEY}/sprak", methods=routes.BOTH)
+@routes.pages.route(f"{routes.SURVEY}/sprak", methods=BOTH)
 @requires(domain.HANDLE_SURVEYS)
 def language(year: int, survey_id: int) -> Answer:
     """Choose a language, and translate what people read into it."""
@@ -145,10 +145,7 @@ def language(year: int, survey_id: int) -> Answer:
         texts={
             text: form[name].data or "" for part in parts.values() for text, name in part.items()
         },
-        version=form.version.data,
+        version=form.seen,
     ):
         return routes.back(f"Översättningen till {chosen.name} är sparad.", survey)
-    page: Answer = form.rendered(
-        "surveys/language.html", survey=survey, language=chosen, parts=parts
-    )
-    return page
+    return form.rendered("surveys/language.html", survey=survey, language=chosen, parts=parts)

@@ -26,7 +26,7 @@ from docx.shared import Pt
 from lxml import etree
 from openxml_audit import OpenXmlValidator
 
-from app.devtools.bench_documents import as_dicts, for_docxtpl, with_docxtpl
+from app.devtools.bench.documents import as_dicts, for_docxtpl, with_docxtpl
 from app.devtools.word_fields import GUIDE, guide
 from app.documents.engine import Properties, Rendered, check, prose, render
 from app.documents.engine.check import leftovers

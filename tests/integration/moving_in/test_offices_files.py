@@ -12,7 +12,7 @@ from app.kernel.append_only import SEALED
 from app.kernel.db import Base
 from app.moving_in.domain import moves
 from app.moving_in.models import MovePart
-from app.moving_in.queries.moves import follows_by_itself
+from app.moving_in.queries import follows_by_itself
 from app.moving_in.services import KINDS
 from tests.factories.moving import DATA, bring, press
 

@@ -11,7 +11,7 @@ from openpyxl import load_workbook
 from app.books import services as books
 from app.books.domain import Chart
 from app.budget import services
-from app.devtools import bench_figures
+from app.devtools.bench import figures as bench_figures
 from app.economy.models import Payment
 from app.kernel.actor import Role
 from app.planning import queries as planning

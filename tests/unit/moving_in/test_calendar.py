@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from app.kernel.errors import DomainError
-from app.moving_in import documents
 from app.moving_in.domain.rows import Context
 from app.moving_in.services.calendar import KIND
+from tests.factories.moving import as_pasted
 
 MEETINGS = [
     ("2026-02-13", "09:00", "12:00", "Kansliet, Storgatan 4"),
@@ -55,14 +55,14 @@ Mötena hålls kl 9–12 på Kansliet, Storgatan 4 om inget annat anges.""",
 
 
 def understood(text):
-    found = KIND.as_json(KIND.rows(documents.pasted(text), Context()))
+    found = KIND.as_json(KIND.rows(as_pasted(text), Context()))
     return [[tuple(one.values()) for one in found[name]] for name in ("meetings", "other_days")]
 
 
 @pytest.mark.parametrize("way", WRITTEN)
 def test_each_way_of_writing_gives_the_same(way):
     assert understood(WRITTEN[way]) == [MEETINGS, [("2026-05-29", "Presidiet")]]
-    assert KIND.recognise(documents.pasted(WRITTEN[way])) >= 0.5
+    assert KIND.recognise(as_pasted(WRITTEN[way])) >= 0.5
 
 
 def test_several_days_in_a_line_and_a_meeting_over_two_days():
@@ -78,7 +78,7 @@ def test_several_days_in_a_line_and_a_meeting_over_two_days():
 
 def test_nothing_is_guessed_and_what_is_off_is_left_out():
     text = "tor 13 februari 2026 styrelse\n24 april 2026 kl 9–12 Styrelse, inställt"
-    off, wrong = KIND.rows(documents.pasted(text), Context())
+    off, wrong = KIND.rows(as_pasted(text), Context())
     assert off.left_out
     assert "är en fredag" in wrong.faults["held_on"]
     assert set(wrong.faults) == {"held_on", "starts_at", "ends_at", "place"}
@@ -122,7 +122,7 @@ def test_a_damaged_calendar_is_named(text):
 
 def test_a_table_with_headings_a_night_over_and_no_word_of_the_board():
     rows = KIND.rows(
-        documents.pasted(
+        as_pasted(
             "Ämne;Datum;Tid;Slutdatum;Plats\nHösten 2026;;;;\n"
             "Förbundet;17/9;12–13;18/9;Fjällgården\nFörbundet;ej bestämt;9–12;;Kansliet"
         ),

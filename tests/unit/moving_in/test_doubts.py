@@ -14,6 +14,7 @@ from app.moving_in import documents
 from app.moving_in.domain.rows import Context
 from app.moving_in.domain.source import Form, Paragraph, Source
 from app.moving_in.services import KINDS, drafting
+from tests.factories.moving import as_pasted
 from tests.unit.moving_in.test_other_shapes import told
 
 
@@ -335,7 +336,7 @@ def test_the_presidium_is_a_part_of_the_board_and_contacts_have_no_seats():
 def test_what_a_meeting_is_about_does_not_make_it_another_s_and_a_passed_day_is_marked():
     text = "Styrelsen 2026\nVåren: 24 april kl. 9–12, Kansliet. Revisorerna deltar"
 
-    (passed,) = KINDS["calendar"].rows(documents.pasted(text), Context(today=date(2026, 5, 1)))
+    (passed,) = KINDS["calendar"].rows(as_pasted(text), Context(today=date(2026, 5, 1)))
 
     assert meetings(text) == [("24/04 09", "Kansliet")]
     assert "Dagen har varit" in passed.doubts[""]
@@ -368,7 +369,7 @@ def test_names_may_be_turned_and_absence_said_in_many_ways():
         "Ek, Eva (S), ordförande\nAlm, Bo, förhindrad\nHaddad Lind, Siv\n§ 1 Öppnande"
     )
 
-    (row,) = KINDS["minutes"].rows(documents.pasted(text), Context(bodies=("Styrelsen",)))
+    (row,) = KINDS["minutes"].rows(as_pasted(text), Context(bodies=("Styrelsen",)))
 
     assert [(one["name"], one["absent"]) for one in row.of("attendee")] == [
         ("Eva Ek", False),

@@ -14,6 +14,7 @@ from app.moving_in.domain import initiatives
 from app.moving_in.domain.rows import Context
 from app.moving_in.domain.source import Form, Paragraph, Source, table_of
 from app.moving_in.services.initiatives import KIND
+from tests.factories.moving import as_pasted
 
 ROAD = {
     "name": "Vägval Björkå",
@@ -102,7 +103,7 @@ dnr 2025-02""",
 
 
 def rows(text):
-    return KIND.rows(documents.pasted(text), Context())
+    return KIND.rows(as_pasted(text), Context())
 
 
 @pytest.mark.parametrize("way", WRITTEN)
@@ -111,7 +112,7 @@ def test_each_way_of_writing_gives_the_same(way):
     assert KIND.as_json(found)["initiatives"] == [ROAD, STEP]
     assert [row.faults for one in found for row in one.family() if row.faults] == []
     assert found[1]["delegated"]
-    assert KIND.recognise(documents.pasted(WRITTEN[way])) > 0.5
+    assert KIND.recognise(as_pasted(WRITTEN[way])) > 0.5
 
 
 def test_a_workbook_with_a_sheet_for_each_year_and_one_for_payments():
@@ -170,7 +171,7 @@ def test_what_cannot_be_a_grant_is_refused(line, code):
 
 
 def test_other_lists_are_not_taken_for_initiatives():
-    source = documents.pasted("Namn;Organisation;Telefon\nAnna Ek;Björkå kommun;070-174 06 11")
+    source = as_pasted("Namn;Organisation;Telefon\nAnna Ek;Björkå kommun;070-174 06 11")
     assert (KIND.recognise(source), KIND.rows(source, Context())) == (0, [])
 
 
@@ -194,4 +195,4 @@ def test_the_column_s_own_unit_goes_before_the_title_and_a_month_needs_its_year(
 def test_the_day_of_a_decision_is_read_as_spreadsheets_write_it(day):
     text = f"Insats;Huvudman;Beslutsdatum;2025\nVägval;Björkå kommun;{day};720 000"
 
-    assert KIND.rows(documents.pasted(text), Context())[0]["decided_on"] == date(2025, 5, 16)
+    assert KIND.rows(as_pasted(text), Context())[0]["decided_on"] == date(2025, 5, 16)

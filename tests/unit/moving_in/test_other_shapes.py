@@ -13,6 +13,7 @@ from app.moving_in import documents
 from app.moving_in.domain.rows import Context
 from app.moving_in.domain.source import Form, Paragraph, Source, table_of
 from app.moving_in.services import KINDS, drafting
+from tests.factories.moving import as_pasted
 
 DATA = Path(__file__).parents[2] / "data" / "moving_in"
 FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
@@ -27,7 +28,7 @@ def alike(data):
 
 
 def told(kind: str, text: str):
-    return KINDS[kind].rows(documents.pasted(text), Context())
+    return KINDS[kind].rows(as_pasted(text), Context())
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: f"{path.parent.name}/{path.name}")

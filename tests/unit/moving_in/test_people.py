@@ -6,11 +6,11 @@ from datetime import date
 
 import pytest
 
-from app.moving_in import documents
 from app.moving_in.domain.mentions import member_named, name_parts
 from app.moving_in.domain.rows import Context
 from app.moving_in.domain.source import Form, Paragraph, Source
 from app.moving_in.services.people import KIND
+from tests.factories.moving import as_pasted
 
 MEMBERS = ("Björkå kommun", "Tallviks kommun", "Region Norrmark", "Arbetsförmedlingen")
 KNOWN = Context("Björkådalen", bodies=("Styrelsen", "LSG"), members=MEMBERS)
@@ -87,7 +87,7 @@ som första ersättare. För Tallviks kommun är Lars-Erik von Heland ledamot ef
 
 
 def rows(text: str, context: Context = KNOWN):
-    return KIND.rows(documents.pasted(text), context)
+    return KIND.rows(as_pasted(text), context)
 
 
 def seats(text: str, context: Context = KNOWN):
@@ -100,7 +100,7 @@ def test_a_list_of_any_shape_gives_the_same_seats(shape, context):
     names = ("given_name", "family_name", "role", "member_organisation", "order_of_call")
 
     assert [tuple(one[name] for name in names) for one in seats(LISTS[shape], context)] == THREE
-    assert KIND.recognise(documents.pasted(LISTS[shape])) > 0.5
+    assert KIND.recognise(as_pasted(LISTS[shape])) > 0.5
 
 
 def test_an_address_line_from_outlook_gives_names_and_addresses_and_guesses_nothing_else():
@@ -182,7 +182,7 @@ def test_a_role_that_is_not_known_is_kept_as_it_stands_and_has_to_be_chosen():
 
 def test_a_bare_list_of_names_is_read_and_minutes_are_not_taken_for_one():
     assert [one["family_name"] for one in seats("Åsa Ek\nAlm, Bo")] == ["Ek", "Alm"]
-    assert KIND.recognise(documents.pasted("Åsa Ek, ordförande\n§ 1\n§ 2\n§ 3")) == 0
+    assert KIND.recognise(as_pasted("Åsa Ek, ordförande\n§ 1\n§ 2\n§ 3")) == 0
 
 
 def test_three_words_are_parted_by_the_address_or_marked():

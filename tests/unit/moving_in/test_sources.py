@@ -18,7 +18,8 @@ from app.kernel import reading
 from app.kernel.errors import DomainError
 from app.kernel.finding import MASKED
 from app.moving_in import documents
-from app.moving_in.domain.source import heads
+from app.moving_in.domain.heads import heads
+from tests.factories.moving import as_pasted
 
 OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 ROWS = [["Namn", "Ort"], ["Åkerblad, Ann-Sofi", "Björkå"], ["Göran", "Älvby"]]
@@ -79,14 +80,14 @@ def test_the_head_is_found_under_titles_by_any_of_its_names_and_only_once():
     text = "Lista;\nUppdaterad;i går\nE-POST (arbete);Fr.o.m.\na;b\nE-POST (arbete);Fr.o.m.\nc"
     synonyms = {"email": ("mejl", "e-post"), "from": ("from",)}
 
-    (head,) = heads(documents.pasted(text), synonyms)
+    (head,) = heads(as_pasted(text), synonyms)
 
     assert [(head.text(one, "email"), head.text(one, "from")) for one in head.below] == [
         ("a", "b"),
         ("c", ""),
     ]
     assert [line.number for line in head.above] == [1, 2]
-    assert list(heads(documents.pasted("a;b"), synonyms)) == []
+    assert list(heads(as_pasted("a;b"), synonyms)) == []
 
 
 def test_a_workbook_gives_what_is_shown_and_what_is_stored():

@@ -44,7 +44,7 @@ GROUPS = (
         "Protokoll",
         _MEETING,
         title=("body", "held_on"),
-        holds={"paragraph": "en paragraf", "attendee": "en deltagare"},
+        adds={"paragraph": "en paragraf", "attendee": "en deltagare"},
     ),
     Group(
         "scan", "Protokoll som inte kan läsas av", (*_MEETING, _TYPED), title=("body", "held_on")
@@ -54,13 +54,7 @@ GROUPS = (
         "Närvaro",
         (
             Field("name", "Namn", required=True),
-            Field(
-                "capacity",
-                "Uppdrag",
-                Type.CHOICE,
-                True,
-                {str(k): v for k, v in CAPACITY_WORDS.items()},
-            ),
+            Field("capacity", "Uppdrag", Type.CHOICE, True, CAPACITY_WORDS),
             Field("title", "Titel"),
             Field("replaces", "Tjänstgör för"),
             Field("absent", "Frånvarande", Type.YES),
@@ -263,7 +257,7 @@ def as_json(rows: Sequence[Row]) -> dict[str, Any]:
     if not rows:
         return {}
     row = rows[0]
-    return {one.name: plain(row[one.name]) for one in _MEETING} | {
+    return row.as_json(*(one.name for one in _MEETING)) | {
         "attendance": [_attendee_json(one) for one in row.of("attendee")],
         "paragraphs": [_paragraph_json(one) for one in row.of("paragraph")],
     }
@@ -278,7 +272,7 @@ def _paragraph_json(row: Row) -> dict[str, Any]:
     always = ("number", "heading", "background", "clauses", "dispatch_to")
     seldom = {"tables": row.extra.get("tables"), "withheld": row["withheld"]}
     return (
-        {name: plain(row[name]) for name in always}
+        row.as_json(*always)
         | {"case": row["case_number"] or None}
         | {name: one for name, one in seldom.items() if one}
     )

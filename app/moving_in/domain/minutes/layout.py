@@ -1,7 +1,5 @@
 """Minutes as one run of lines, whatever tables and pages they were laid out in, and their §§."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence

@@ -8,8 +8,8 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.followup import queries as followup
-from app.indicators.domain import FEWEST, Ask, KeyFigure
-from app.indicators.domain.entries import ASKS, Entry, Source, ask_of
+from app.indicators.domain import FEWEST, KeyFigure
+from app.indicators.domain.entries import Entry, Source
 from app.indicators.domain.report import Report
 from app.indicators.domain.results import Results, results
 from app.indicators.models import IndicatorComment, IndicatorFigure, IndicatorYear

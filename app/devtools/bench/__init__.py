@@ -1,4 +1,4 @@
-"""What the measurements share: a row of the table, an application to throw away, a meeting."""
+"""Measurements, and what they share: a row, an application to throw away, a meeting."""
 
 import re
 import statistics
@@ -85,8 +85,7 @@ def large_meeting(
     """Put in an association with a meeting; an annex is (its item from 0, file name, bytes)."""
     cast = load_association(session)
     meeting = meetings.create_meeting(
-        session,
-        actor=cast.director,
+        **cast.office,
         body_id=cast.board.id,
         held_on=LARGE_MEETING,
         starts_at=time(9),
@@ -95,9 +94,7 @@ def large_meeting(
     )
     agenda = [
         meetings.add_item(
-            session,
-            actor=cast.director,
-            meeting=meeting,
+            **cast.on(meeting),
             heading=f"Ärende {number} om samverkan kring rehabilitering",
             background="Bakgrunden till ärendet beskrivs i några meningar. " * 6,
             clauses=clauses,
@@ -106,23 +103,16 @@ def large_meeting(
     ]
     for item, filename, content in annexes:
         meetings.add_annex(
-            session,
-            actor=cast.director,
-            meeting=meeting,
-            item_id=agenda[item].id,
-            filename=filename,
-            content=content,
+            **cast.on(meeting), item_id=agenda[item].id, filename=filename, content=content
         )
 
 
-def signed_in(app: Flask, email: str) -> FlaskClient:
-    """Return a client that has logged in through the page, as a person does."""
+def signed_in(app: Flask) -> FlaskClient:
+    """Return a client that has logged in as the director, through the page as a person does."""
     client = app.test_client()
-    found = _TOKEN.search(client.get("/logga-in").text)
-    if not found:
-        raise RuntimeError("the login page has no CSRF token")
-    form = {"csrf_token": found[1], "email": email, "password": seed_people.PASSWORD}
-    answer = client.post("/logga-in", data=form)
+    [token] = _TOKEN.findall(client.get("/logga-in").text)[:1]
+    login = {"email": seed_people.OFFICE[0].email, "password": seed_people.PASSWORD}
+    answer = client.post("/logga-in", data={"csrf_token": token, **login})
     if answer.status_code != 303:
         raise RuntimeError(f"login answered {answer.status_code}")
     return client

@@ -24,7 +24,7 @@ from reportlab.pdfgen.canvas import Canvas
 from sqlalchemy import select
 
 from app.config import ROOT
-from app.devtools.bench_data import DOCUMENT_BUDGET, Row, app_in, filling, large_meeting
+from app.devtools.bench import DOCUMENT_BUDGET, Row, app_in, filling, large_meeting
 from app.documents import services as documents
 from app.documents.domain import PDF
 from app.kernel import db
@@ -144,18 +144,15 @@ def main(way: str, folder: Path) -> None:
         times = [_timed(work) for _ in range(1 if way == "first" else _ROUNDS)]
         peak = _peak() - idle
         made = _newest()
-    print(
-        json.dumps(
-            {
-                "cpu_ms": statistics.median(cpu for cpu, _ in times),
-                "clock_s": times[0][1],
-                "idle": idle,
-                "peak": peak,
-                "program": resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss,
-                **made,
-            }
-        )
-    )
+    taken = {
+        "cpu_ms": statistics.median(cpu for cpu, _ in times),
+        "clock_s": times[0][1],
+        "idle": idle,
+        "peak": peak,
+        "program": resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss,
+        **made,
+    }
+    print(json.dumps(taken))
 
 
 def _newest() -> dict[str, int]:

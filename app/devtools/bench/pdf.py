@@ -5,8 +5,6 @@ signature that neither prepares a field for screen readers nor keeps the metadat
 pyHanko's own validation.
 """
 
-from __future__ import annotations
-
 import tempfile
 import time
 from collections.abc import Callable
@@ -20,8 +18,8 @@ from pyhanko.sign.signers import PdfSignatureMetadata, PdfSigner
 from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 
-from app.devtools import bench_documents
-from app.devtools.bench_data import DOCUMENT_BUDGET, Row, median_ms
+from app.devtools.bench import DOCUMENT_BUDGET, Row, median_ms
+from app.devtools.bench.documents import minutes_of_twenty
 from app.documents.pdf import archival, to_archival_pdf, to_pdf
 from app.sealing.services import keys, pades
 from app.sealing.services.keys import SealKey
@@ -32,7 +30,7 @@ _NOW = datetime(2026, 1, 1, tzinfo=UTC)
 
 def measure() -> list[Row]:
     """Measure the way of the minutes from Word to a checked seal."""
-    word = bench_documents.minutes_of_twenty()
+    word = minutes_of_twenty()
     made = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:
         own = keys.seal_of(Path(folder), "Mätförbundet", _NOW, timedelta())

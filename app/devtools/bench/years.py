@@ -11,9 +11,9 @@ from typing import Any
 from sqlalchemy import func, insert, select
 from sqlalchemy.orm import Session
 
-from app.applications.models import Application
+from app.applications import domain, models
+from app.applications.domain import ApplicationState, DecisionKind, Kind, Outcome, Stage
 from app.association.models import Body, NoticeBoard
-from app.devtools.bench_applications import applications_of_year
 from app.documents.models import Document, FileVersion
 from app.kernel import clock
 from app.kernel.db import Base
@@ -27,15 +27,17 @@ from app.registry.models import Case, Record
 
 MEETINGS, PARAGRAPHS, CASES, RECORDS, ENTRIES = 6, 20, 120, 1000, 3000
 _SHA = "0" * 64
+APPLICATIONS = 40
+_PENDING = 6  # of the newest year: the others are decided
+_ORE = 40_000_000
+_PLACES = ("Norsjö", "Skellefteå")
 _APPEAL = timedelta(days=21)
 
 
 def fill(session: Session, *, years: int, until: date) -> None:
     """Put in the last ``years`` years before the day ``until``, the newest one last."""
-    board = session.scalars(select(Body).order_by(Body.id)).first()
-    notice_board = session.scalars(select(NoticeBoard).order_by(NoticeBoard.id)).first()
-    if board is None or notice_board is None:
-        raise RuntimeError("years can only be put into an association that exists")
+    board = session.scalars(select(Body).order_by(Body.id).limit(1)).one()
+    notice_board = session.scalars(select(NoticeBoard).order_by(NoticeBoard.id).limit(1)).one()
     _put(session, Document, [{"id": 100_000, "kind": "protokoll", "title": "Protokoll"}])
     for back in reversed(range(years)):
         start = until - timedelta(days=365 * (back + 1))
@@ -64,13 +66,7 @@ def _year(session: Session, start: date, board: Body, notice_board_id: int) -> N
     _put(session, Case, _cases(start, first_case))
     first_record = _next(session, Record)
     _put(session, Record, _records(start, first_case, first_record))
-    for model, rows in applications_of_year(
-        start,
-        first=_next(session, Application),
-        first_case=first_case,
-        first_record=first_record,
-    ):
-        _put(session, model, rows)
+    _applications(session, start, first_case, first_record)
     first_meeting = _next(session, Meeting)
     days = _days(start, MEETINGS)
     _put(session, Meeting, _meetings(days, first_meeting, first_case, board.id))
@@ -158,11 +154,8 @@ def _minutes(
     _put(session, FileVersion, [_file(file + n, day) for n, day in numbered])
     frozen = [_frozen(version + n, first_meeting + n, file + n, day) for n, day in numbered]
     _put(session, MinutesVersion, frozen)
-    _put(
-        session,
-        Posting,
-        [_posting(version + n, day, body, notice_board_id) for n, day in numbered],
-    )
+    posted = [_posting(version + n, day, body, notice_board_id) for n, day in numbered]
+    _put(session, Posting, posted)
 
 
 def _file(number: int, day: date) -> dict[str, Any]:
@@ -226,3 +219,97 @@ def _entries(start: date, first_case: int) -> Iterable[dict[str, Any]]:
             "sentence": f"registrerade handling {n + 1}",
             "details": {},
         }
+
+
+def _applications(session: Session, start: date, first_case: int, first_record: int) -> None:
+    """Put in a year's applications, one on each of the first cases, with its first record."""
+    first, numbers = _next(session, models.Application), range(APPLICATIONS)
+    decided = [n for n in numbers if not _pending(start, n)]
+    rows: dict[type[Base], Iterable[dict[str, Any]]] = {
+        models.RecordedDecision: (
+            _recorded(first_case + n, first_record + n, start) for n in decided
+        ),
+        models.Application: (
+            _application(start, n, first + n, first_case + n, first_record + n) for n in numbers
+        ),
+        models.AppliedYear: (
+            {"application_id": first + n, "year": start.year + step, "ore": _ORE // 2}
+            for n in numbers
+            for step in (0, 1)
+        ),
+        models.ApplicationPlace: (
+            {"application_id": first + n, "municipality": _PLACES[n % 2]} for n in numbers
+        ),
+        models.ApplicationDecision: (
+            _decision(start, n, first + n, first_record + n) for n in decided
+        ),
+        models.GrantLine: (
+            {"decision_id": first + n, "year": start.year, "position": 0, "ore": _ORE}
+            for n in decided
+            if n % 4
+        ),
+    }
+    for model, its in rows.items():
+        _put(session, model, its)
+
+
+def _pending(start: date, n: int) -> bool:
+    """Say whether it waits still: the last ones of a year that has not ended long ago."""
+    newest = start + timedelta(days=400) > date.today()  # noqa: DTZ011 -- only which year is newest
+    return newest and n >= APPLICATIONS - _PENDING
+
+
+def _recorded(case_id: int, record_id: int, start: date) -> dict[str, Any]:
+    return {
+        "case_id": case_id,
+        "record_id": record_id,
+        "round": 1,
+        "body_name": "Styrelsen",
+        "paragraph_label": "§ 12",
+        "meeting_on": start + timedelta(days=200),
+        "clauses": [],
+        "recorded_at": _moment(start + timedelta(days=205)),
+    }
+
+
+def _application(start: date, n: int, number: int, case_id: int, record_id: int) -> dict[str, Any]:
+    pending = _pending(start, n)
+    outcome = Outcome.REJECTED if n % 4 == 0 else Outcome.GRANTED
+    return {
+        "id": number,
+        "case_id": case_id,
+        "form_version": 1,
+        "state": ApplicationState.REGISTERED if pending else ApplicationState.CLOSED,
+        "name": f"Insatsen Vägen {n + 1}",
+        "organisation": "Medlefors folkhögskola" if n % 3 else "Norsjö kommun",
+        "organisation_number": "894701-8480",
+        "kind": (Kind.NEW, Kind.EXTENSION, Kind.ESF)[n % 3],
+        "direction": domain.Direction.STRUCTURAL if n % 5 == 0 else domain.Direction.INDIVIDUAL,
+        "starts_on": start + timedelta(days=220),
+        "ends_on": start + timedelta(days=580),
+        "applied_ore": _ORE,
+        "created_at": _moment(start + timedelta(days=n)),
+        "submitted_at": _moment(start + timedelta(days=n + 5)),
+        "outcome": None if pending else outcome,
+        "granted_ore": None if pending else _ORE * (outcome is Outcome.GRANTED),
+        "paragraph_label": "" if pending else "§ 12",
+        "decided_on": None if pending else start + timedelta(days=200),
+        "decision_record_id": None if pending else record_id,
+        "version_id": 1,
+    }
+
+
+def _decision(start: date, n: int, application_id: int, record_id: int) -> dict[str, Any]:
+    granted = n % 4 != 0
+    return {
+        "id": application_id,
+        "application_id": application_id,
+        "round": 1,
+        "stage": Stage.DECISION,
+        "kind": DecisionKind.GRANT if granted else DecisionKind.REJECT,
+        "reasons": "" if granted else "Ramen räcker inte.",
+        "record_id": record_id,
+        "written_at": _moment(start + timedelta(days=200)),
+        "written_by": "Kansliet",
+        "version_id": 1,
+    }

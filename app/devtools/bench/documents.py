@@ -4,8 +4,6 @@ The floor is what any way of making the file has to do: serialise the same XML w
 docxtpl gets a template of the same layout, with its loops already between the elements.
 """
 
-from __future__ import annotations
-
 import re
 import time
 import zipfile
@@ -16,15 +14,14 @@ from typing import Any
 
 from lxml import etree
 
-from app.devtools.bench_data import DOCUMENT_BUDGET, Row, median_ms
-from app.documents.engine import Properties, fill, package, render
+from app.devtools.bench import DOCUMENT_BUDGET, Row, median_ms
+from app.documents.engine import Properties, fill, package, program, render
 from app.documents.engine.vocabulary import Place
 from app.documents.kinds import KALLELSE, PROTOKOLL, DocumentKind
 from app.documents.services import TEMPLATES, sample
 
 _ROUNDS = 15
 _ABOUT = Properties("Mätning", "", "", "Klubba", datetime(2026, 1, 1, tzinfo=UTC))
-_CUT = re.compile(r"<\?klubba ([^?]*)\?>|klubba:(id|num:\d+:[\w.]+)")
 
 
 def measure() -> list[Row]:
@@ -137,7 +134,7 @@ def _in_jinja(xml: str, lists: frozenset[str]) -> str:
         ends.append(end)
         return start
 
-    return _CUT.sub(tag, xml)
+    return program.CUT.sub(tag, xml)
 
 
 def _opening(kind: str, paths: list[str], lists: frozenset[str]) -> tuple[str, str]:

@@ -4,8 +4,6 @@ The floor of a page is a bare Flask view that is logged in by the same cookie, r
 text and sends the same bytes: what remains when nothing is decided, named or laid out.
 """
 
-from __future__ import annotations
-
 import gc
 import statistics
 import time
@@ -21,7 +19,8 @@ from flask import Flask, Response, session
 from flask.testing import FlaskClient
 from sqlalchemy import Engine, event
 
-from app.devtools import bench_data, bench_figures, bench_years, seed_people
+from app.devtools import bench
+from app.devtools.bench import Row, figures, years
 from app.devtools.demo.people import load_association
 from app.kernel import clock
 from app.search import services as search
@@ -30,17 +29,19 @@ Call = tuple[Callable[[], object], Callable[[], object]]  # what makes ready, wh
 
 TURNS, WARM, ROUNDS = 6, 3, 10
 STATEMENT_BUDGET = 12
+PAGE_BUDGET, LIST_BUDGET = 6.0, 8.0  # for whoever opens it first
+SEARCH_BUDGET = 60  # ms
 GROWTH_BUDGET = 1.3
 YEARS = 20
 ITEMS, CLAUSES, ANNEXES = 20, 5, 3
 
 WORKSPACE = (
     "meeting workspace: 20 items, 100 clauses, 60 annexes",
-    f"/sammantraden/{bench_data.LARGE_MEETING}",
+    f"/sammantraden/{bench.LARGE_MEETING}",
 )
 PAPERS = (
     "papers of a meeting on one page: 25 items, 60 annexes",
-    f"/sammantraden/{bench_data.LARGE_MEETING}/las-handlingar",
+    f"/sammantraden/{bench.LARGE_MEETING}/las-handlingar",
 )
 LISTS = (
     ("list of meetings", "/sammantraden"),
@@ -78,50 +79,57 @@ class Page:
         )
 
 
-def pages(folder: Path) -> tuple[list[Page], dict[str, tuple[Page, Page]]]:
+def measure(folder: Path) -> Iterator[Row]:
     """Measure the pages of a large meeting, and each list after one year and after twenty."""
     large = _association(folder / "workspace")
-    of_meeting = [page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)]
-    young, old = (_after(folder / str(years), years) for years in (1, YEARS))
-    lists = {}
+    for page in (page for one in (WORKSPACE, PAPERS) for page in _measured(*one, large)):
+        yield Row(page.what, page.floor_ms, page.first_ms, PAGE_BUDGET, page.note)
+    both = [_after(folder / str(count), count) for count in (1, YEARS)]
     for what, path in (*LISTS, *SEARCHES):
-        now, then = _measured(what, path, young, old)
-        lists[what] = (now, then)
-    return of_meeting, lists
+        yield _list(YEARS, *_measured(what, path, *both))
 
 
-def years_pages(folder: Path) -> list[tuple[Page, Page]]:
+def measure_years(folder: Path) -> Iterator[Row]:
     """Measure the pages of last year, after one year of figures and after ten."""
     last = clock.today().year - 1
     both = []
-    for years in (1, bench_figures.YEARS):
-        app = bench_data.app_in(folder / f"figures-{years}")
-        with bench_data.filling(app) as writing:
+    for count in (1, figures.YEARS):
+        app = bench.app_in(folder / f"figures-{count}")
+        with bench.filling(app) as writing:
             director = load_association(writing).director
-            bench_figures.fill(writing, director, range(last + 1 - years, last + 1))
-        both.append((app, bench_data.signed_in(app, seed_people.OFFICE[0].email)))
-    measured = (
-        _measured(what, path.format(year=last), *both) for what, path in bench_figures.PAGES
-    )
-    return [(young, old) for young, old in measured]
+            figures.fill(writing, director, range(last + 1 - count, last + 1))
+        both.append((app, bench.signed_in(app)))
+    for what, path in figures.PAGES:
+        yield _list(figures.YEARS, *_measured(what, path.format(year=last), *both))
+
+
+def _list(count: int, young: Page, old: Page) -> Row:
+    growth = old.first_ms / young.first_ms
+    if old.what in dict(SEARCHES):  # its budget is one of time, since it counts all that it finds
+        note = f"{old.note}; {growth:.2f} of its time after one year; budget {SEARCH_BUDGET} ms"
+        budget = round(SEARCH_BUDGET / old.floor_ms, 1)
+        return Row(f"{old.what}, {count} years", old.floor_ms, old.first_ms, budget, note)
+    many = "" if young.statements == old.statements else f", {young.statements} statements then"
+    note = f"{old.note}; {growth:.2f} of its time after one year (budget {GROWTH_BUDGET}){many}"
+    return Row(f"{old.what}, {count} years", old.floor_ms, old.first_ms, LIST_BUDGET, note)
 
 
 def _association(folder: Path) -> tuple[Flask, FlaskClient]:
-    app = bench_data.app_in(folder)
+    app = bench.app_in(folder)
     clauses = [f"besluta punkt {clause} i ärendet" for clause in range(CLAUSES)]
     annexes = [
         (item, f"underlag-{item + 1}-{annex}.txt", f"Underlag {item + 1}:{annex}\n".encode())
         for item, annex in product(range(ITEMS), range(ANNEXES))
     ]
-    with bench_data.filling(app) as writing:
-        bench_data.large_meeting(writing, ITEMS, clauses, annexes)
-    return app, bench_data.signed_in(app, seed_people.OFFICE[0].email)
+    with bench.filling(app) as writing:
+        bench.large_meeting(writing, ITEMS, clauses, annexes)
+    return app, bench.signed_in(app)
 
 
-def _after(folder: Path, years: int) -> tuple[Flask, FlaskClient]:
+def _after(folder: Path, count: int) -> tuple[Flask, FlaskClient]:
     app, client = _association(folder)
-    with bench_data.filling(app) as writing:
-        bench_years.fill(writing, years=years, until=clock.today())
+    with bench.filling(app) as writing:
+        years.fill(writing, years=count, until=clock.today())
     with app.app_context():
         search.fill()
     return app, client
@@ -155,16 +163,12 @@ def _asked(app: Flask, client: FlaskClient, path: str) -> _Asked:
     floor = _bare(app, client, list(seen), answer.data)
     own = partial(client.get, path)
     return _Asked(
-        floor=(_nothing, partial(floor.get, "/")),
+        floor=(lambda: None, partial(floor.get, "/")),
         own=(own, own),
         first=(partial(_forget, _memories()), own),
         statements=len(seen),
         size=len(answer.data),
     )
-
-
-def _nothing() -> None:
-    """Make nothing ready."""
 
 
 def _forget(memories: list[Any]) -> None:

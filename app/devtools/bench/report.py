@@ -1,0 +1,45 @@
+"""Measure pages and documents against a floor taken in the same run, and note the ratios.
+
+Times vary between machines, the ratios hardly do; so the budgets are ratios.
+"""
+
+import os
+import platform
+import tempfile
+from collections.abc import Sequence
+from pathlib import Path
+
+from app.config import ROOT
+from app.devtools.bench import Row, documents, packets, pages, pdf
+
+LOG = ROOT / "docs" / "benchmarks.md"
+MEASURED = "## Pages and documents"
+
+
+def main() -> None:
+    """Measure everything and note it."""
+    with tempfile.TemporaryDirectory() as folder:
+        rows = [
+            *pages.measure(Path(folder)),
+            *pages.measure_years(Path(folder)),
+            *documents.measure(),
+            packets.measure(Path(folder) / "packet"),
+            *pdf.measure(),
+        ]
+    note(rows)
+
+
+def note(rows: Sequence[Row]) -> None:
+    """Print the table, and put it in the place of the last one in docs/benchmarks.md."""
+    head = [
+        MEASURED,
+        "",
+        f"Python {platform.python_version()}, {platform.machine()}, {os.cpu_count()} cores",
+        "",
+        "| what | floor, ms | Klubba, ms | ratio | budget | within | note |",
+        "|---|---:|---:|---:|---:|---|---|",
+    ]
+    table = "\n".join([*head, *(row.line() for row in rows)]) + "\n"
+    print(table)
+    before, _, _ = LOG.read_text(encoding="utf-8").partition(MEASURED)
+    LOG.write_text(before + table, encoding="utf-8")

@@ -1,1 +1,0 @@
-"""What is asked of the database when an office moves in."""
