@@ -19,6 +19,7 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.packuri import PackURI
 from docx.opc.part import Part, XmlPart
+from docx.oxml import parse_xml
 from docx.oxml.shape import CT_Inline
 from docx.shared import Emu
 from lxml import etree
@@ -170,7 +171,7 @@ class _Dressing:
         if ignorable:
             wider.set(_IGNORABLE, " ".join(sorted(ignorable)))
         wider.extend(roots[0])
-        part._element = parsed(etree.tostring(wider))  # noqa: SLF001 -- it has no setter
+        part._element = parse_xml(etree.tostring(wider))  # noqa: SLF001 -- it has no setter
         copy = deepcopy(source.element)
         for element, attribute, key in references(copy):
             if (rel := source.rels.get(key)) is None:
