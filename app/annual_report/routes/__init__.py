@@ -23,7 +23,7 @@ from app.annual_report.domain import (
 from app.annual_report.domain.composing import Draft, Flaw, Written
 from app.annual_report.domain.journey import Stage
 from app.annual_report.models import YearDocument
-from app.annual_report.services import writing
+from app.annual_report.services.writing import begin
 from app.association import queries as association
 from app.documents.domain import media_type_of
 from app.figures.domain.exhibits import tables_in
@@ -116,7 +116,7 @@ def document(year: int, name: str) -> Answer:
     if request.method == "POST":
         authorize(WRITE_DOCUMENT, kind)
         with db.transaction():
-            writing.begin(session, actor=actor, kind=kind, year=year)
+            begin(session, actor=actor, kind=kind, year=year)
         return web.see_other("annual_report.document", year=year, name=name)
     found = queries.find(session, kind, year)
     if found is None or not actor.may(READ_DOCUMENT, found):
