@@ -5,6 +5,7 @@ from flask_login import LoginManager
 
 from app.accounts import cli, routes, services
 from app.accounts.domain import OWN_ACCOUNT, SENTENCES
+from app.accounts.routes import account, people
 from app.accounts.services import sessions
 from app.accounts.services.strong import authenticator_apps
 from app.kernel import errors, health, menu, worker

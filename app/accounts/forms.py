@@ -6,22 +6,20 @@ from wtforms import SelectMultipleField, StringField
 from wtforms.validators import InputRequired
 from wtforms.widgets import EmailInput, HiddenInput, TelInput
 
-from app.accounts.services import PersonFacts
 from app.kernel import forms
 from app.kernel.errors import DomainError, sentence
-
-
-class LoginForm(forms.Form):
-    """E-mail address and password."""
-
-    email = forms.Text("E-postadress", "Fyll i din e-postadress.", widget=EmailInput())
-    password = forms.Password("Lösenord", "Fyll i ditt lösenord.")
 
 
 class ForgottenForm(forms.Form):
     """The address that one logs in with."""
 
     email = forms.Text("E-postadress", "Fyll i din e-postadress.", widget=EmailInput())
+
+
+class LoginForm(ForgottenForm):
+    """E-mail address and password."""
+
+    password = forms.Password("Lösenord", "Fyll i ditt lösenord.")
 
 
 class SecondStepForm(forms.Form):
@@ -65,10 +63,6 @@ class PasskeyForm(AppPasswordForm):
     credential = StringField(widget=HiddenInput())
 
 
-class FactorForm(forms.StrongForm):
-    """Password and any factor, before the factors are changed."""
-
-
 class InvitationForm(forms.Form):
     """A new password, written twice: what the person behind a one-time link chooses."""
 
@@ -101,7 +95,7 @@ class InviteForm(forms.Form):
     )
 
 
-class PersonForm(forms.Form):
+class PersonForm(forms.VersionForm):
     """What the register keeps about a person."""
 
     given_name = forms.Text("Förnamn", "Fyll i förnamnet.", limit=100)
@@ -110,12 +104,6 @@ class PersonForm(forms.Form):
     organisation = forms.Text("Arbetsplats", limit=200)
     email = forms.EmailAddress("E-postadress")
     telephone = forms.Text("Telefon", limit=50, widget=TelInput())
-    version = forms.Version()
-
-    def to_facts(self) -> PersonFacts:
-        """Return what was typed, as the service wants it."""
-        names = PersonFacts.__dataclass_fields__
-        return PersonFacts(**{name: self[name].data or "" for name in names})
 
 
 class InviteAllForm(forms.Form):

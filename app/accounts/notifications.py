@@ -2,8 +2,10 @@
 
 from sqlalchemy.orm import Session
 
+from app.accounts import queries
 from app.accounts.models import Invitation, User
 from app.kernel import clock, outbox
+from app.kernel.settings import full_address
 from app.kernel.words import day_words
 
 _INVITATION = """Hej {name}
@@ -25,31 +27,32 @@ Väntade du dig inte brevet behöver du inte göra något.
 
 
 def _send(
-    session: Session, about: User | Invitation, to: str, heading: str, text: str, **words: str
+    session: Session, about: User | Invitation, heading: str, text: str, to: str = "", **words: str
 ) -> None:
+    """Queue a letter to the one whose login it is about; ``to`` when not at its own address."""
+    user = about if isinstance(about, User) else about.user
+    words |= {"name": user.person.name, "association": queries.sender_name(session)}
     outbox.queue_mail(
         session,
-        recipient=to,
-        heading=heading,
+        recipient=to or user.email,
+        heading=heading.format(**words),
         body=text.format(**words),
         subject_type=about.__tablename__,
         subject_id=about.id,
     )
 
 
-def send_invitation(
-    session: Session, invitation: Invitation, *, link: str, association_name: str, by: str = ""
-) -> None:
+def invitation_link(token: str) -> str:
+    """Return the whole address of a one-time link."""
+    return full_address(f"/inbjudan/{token}")
+
+
+def send_invitation(session: Session, invitation: Invitation, *, link: str, by: str) -> None:
     """Put the invitation in the outbox; the link is nowhere else. ``by`` is who invites."""
-    words = {
-        "name": invitation.user.person.name,
-        "given": f"{by} har gett dig" if by else "Du har fått",
-        "association": association_name,
-        "link": link,
-        "last_day": day_words(clock.day_of(invitation.expires_at)),
-    }
-    heading = f"Din inloggning till {association_name}"
-    _send(session, invitation, invitation.user.email, heading, _INVITATION, **words)
+    heading = "Din inloggning till {association}"
+    given = f"{by} har gett dig" if by else "Du har fått"
+    last_day = day_words(clock.day_of(invitation.expires_at))
+    _send(session, invitation, heading, _INVITATION, given=given, link=link, last_day=last_day)
 
 
 _FORGOTTEN = """Hej {name}
@@ -67,13 +70,9 @@ Med vänlig hälsning
 """
 
 
-def send_forgotten(
-    session: Session, invitation: Invitation, *, link: str, association_name: str
-) -> None:
+def send_forgotten(session: Session, invitation: Invitation, token: str) -> None:
     """Put the link to a new password in the outbox; it is nowhere else."""
-    words = {"name": invitation.user.person.name, "association": association_name, "link": link}
-    to = invitation.user.email
-    _send(session, invitation, to, "Välj ett nytt lösenord", _FORGOTTEN, **words)
+    _send(session, invitation, "Välj ett nytt lösenord", _FORGOTTEN, link=invitation_link(token))
 
 
 _RESET = """Hej {name}
@@ -91,10 +90,9 @@ Med vänlig hälsning
 """
 
 
-def send_reset(session: Session, user: User, *, by: str, association_name: str) -> None:
+def send_reset(session: Session, user: User, *, by: str) -> None:
     """Tell a person that the second factors are gone, and who took them away."""
-    words = {"name": user.person.name, "by": by, "association": association_name}
-    _send(session, user, user.email, "Din tvåstegsinloggning är återställd", _RESET, **words)
+    _send(session, user, "Din tvåstegsinloggning är återställd", _RESET, by=by)
 
 
 _MOVED = """Hej {name}
@@ -110,8 +108,14 @@ Med vänlig hälsning
 """
 
 
-def send_moved(session: Session, user: User, *, to: str, by: str, association_name: str) -> None:
+def send_moved(session: Session, user: User, *, to: str, by: str) -> None:
     """Tell somebody at the former address that another one is logged in with, and who chose it."""
-    words = {"name": user.person.name, "by": by, "association": association_name}
-    heading = "Adressen som du loggar in med är bytt"
-    _send(session, user, to, heading, _MOVED, address=user.email, **words)
+    _send(
+        session,
+        user,
+        "Adressen som du loggar in med är bytt",
+        _MOVED,
+        to,
+        address=user.email,
+        by=by,
+    )

@@ -11,23 +11,12 @@ from typing import Any
 from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.accounts import domain
+from app.accounts import domain, models
 from app.accounts.domain import LoginFactor
-from app.accounts.models import (
-    Invitation,
-    LoginAttempt,
-    LoginSession,
-    Passkey,
-    PendingLogin,
-    Person,
-    RecoveryCode,
-    Totp,
-    User,
-)
+from app.accounts.models import Invitation, LoginSession, Passkey, PendingLogin, Person, Totp, User
 from app.kernel import db
 from app.kernel.actor import Role
 from app.kernel.db import Statement, prepared
-from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 
@@ -39,6 +28,9 @@ assignments: Hook[[Session, date], dict[int, list[str]]] = Hook("accounts.assign
 
 login_factor: Hook[[Session], LoginFactor] = Hook("accounts.login_factor")
 """Answers when a login asks for a second factor; subscribed by ``association`` (the charter)."""
+
+association_name: Hook[[Session], str] = Hook("accounts.association_name")
+"""Answers with what the association is called, empty before the set-up; from ``association``."""
 
 
 class LoginState(StrEnum):
@@ -124,10 +116,7 @@ def people(session: Session) -> list[PersonRow]:
 
 def person(session: Session, person_id: int) -> PersonRow:
     """Return one person; raises NotFound."""
-    found = db.read(session, PersonRow, _people().where(Person.id == person_id))
-    if not found:
-        raise NotFound
-    return found[0]
+    return db.required(db.read_one(session, PersonRow, _people().where(Person.id == person_id)))
 
 
 def same_person(session: Session, name: str, email: str) -> PersonRow | None:
@@ -155,10 +144,7 @@ def _undotted(words: set[str]) -> set[str]:
 
 def person_entity(session: Session, person_id: int) -> Person:
     """Return the person's row with its login, for changing it; raises NotFound."""
-    found = session.get(Person, person_id, options=[joinedload(Person.user)])
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(Person, person_id, options=[joinedload(Person.user)]))
 
 
 def others_at(session: Session, email: str, person_id: int) -> bool:
@@ -175,10 +161,7 @@ def user_by_email(session: Session, email: str) -> User | None:
 
 def user(session: Session, user_id: int) -> User:
     """Return one login with its person; raises NotFound."""
-    found = session.get(User, user_id, options=[joinedload(User.person)])
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(User, user_id, options=[joinedload(User.person)]))
 
 
 def open_session(session: Session, token: str, *, now: datetime) -> OpenSession | None:
@@ -240,9 +223,7 @@ def session_of(session: Session, user_id: int, session_id: int) -> LoginSession:
     found = session.scalar(
         select(LoginSession).where(LoginSession.id == session_id, LoginSession.user_id == user_id)
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def previous_login(session: Session, user_id: int) -> datetime | None:
@@ -281,9 +262,9 @@ def waiting_invitations(session: Session, user_id: int) -> Sequence[Invitation]:
 def failures(session: Session, key: str, *, since: datetime) -> Sequence[datetime]:
     """Return when the latest failed tries with this key were made, newest first."""
     return session.scalars(
-        select(LoginAttempt.at)
-        .where(LoginAttempt.key == key, LoginAttempt.at > since)
-        .order_by(LoginAttempt.at.desc(), LoginAttempt.id.desc())
+        select(models.LoginAttempt.at)
+        .where(models.LoginAttempt.key == key, models.LoginAttempt.at > since)
+        .order_by(models.LoginAttempt.at.desc(), models.LoginAttempt.id.desc())
     ).all()
 
 
@@ -312,8 +293,8 @@ def second_factors(session: Session, user_id: int) -> SecondFactors:
     passkeys = session.scalars(
         select(Passkey).where(Passkey.user_id == user_id).order_by(Passkey.id)
     ).all()
-    left = select(func.count(RecoveryCode.id)).where(
-        RecoveryCode.user_id == user_id, RecoveryCode.used_at.is_(None)
+    left = select(func.count(models.RecoveryCode.id)).where(
+        models.RecoveryCode.user_id == user_id, models.RecoveryCode.used_at.is_(None)
     )
     return SecondFactors(totp, passkeys, session.scalar(left) or 0)
 
@@ -345,6 +326,16 @@ def help_given(
     )
     entries = select(AuditEntry).where(AuditEntry.id.in_(last)).order_by(AuditEntry.id)
     return list(session.scalars(entries))
+
+
+def sender_name(session: Session) -> str:
+    """Return whom letters and authenticator apps name as the giver of a login."""
+    return next(filter(None, association_name(session)), "Klubba")
+
+
+def assignment_words(session: Session, day: date) -> dict[int, list[str]]:
+    """Return what each person is on a day, by person id."""
+    return next(iter(assignments(session, day)), {})
 
 
 def login_rule(session: Session) -> LoginFactor:

@@ -1,13 +1,15 @@
 """The association itself: members, bodies, seats, settings from charter and rules of procedure."""
 
+import click
 from flask import Flask
 
 from app.accounts import queries as accounts
-from app.association import cli, queries, routes, services
-from app.association.domain import SEE_ASSOCIATION, numbers
-from app.association.domain.seats import SENTENCES
-from app.kernel import errors, menu, ui
+from app.association import queries, routes, services
+from app.association.domain import SEE_ASSOCIATION, SENTENCES
+from app.association.routes import numbers, papers, parts
+from app.kernel import db, errors, menu, starting, ui
 from app.kernel.hooks import tasks
+from app.kernel.settings import settings
 from app.sealing.services import sealing_name
 
 _PEOPLE = (
@@ -24,16 +26,17 @@ _PEOPLE = (
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
-    errors.add_sentences(SENTENCES | numbers.SENTENCES)
+    errors.add_sentences(SENTENCES)
     accounts.seats_of.subscribe(queries.seats_of_person)
     accounts.assignments.subscribe(queries.assignments)
     accounts.login_factor.subscribe(queries.login_factor)
+    accounts.association_name.subscribe(services.name_of)
     ui.association_of_page.subscribe(routes.association_of_page)
     tasks.subscribe(routes.association_tasks)
     sealing_name.subscribe(services.name_of)
     app.before_request(routes.set_up_first)
     app.register_blueprint(routes.pages)
-    app.cli.add_command(cli.set_up_code)
+    app.cli.add_command(set_up_code)
     menu.add_place(
         app,
         menu.OWN,
@@ -43,3 +46,16 @@ def init_app(app: Flask) -> None:
         needed=SEE_ASSOCIATION,
         covers=("association.", *(f"accounts.{name}" for name in _PEOPLE)),
     )
+
+
+@click.command("set-up-code")
+def set_up_code() -> None:
+    """Print the code that lets somebody set up the association in production."""
+    with db.new_session(read_only=True) as session:
+        if queries.find_association(session) is not None:
+            raise click.ClickException("Förbundet är redan upplagt.")
+    if not settings().production:
+        raise click.ClickException(
+            "Utan KLUBBA_ENV=production behövs ingen kod. Kör kommandot med serverns inställningar."
+        )
+    click.echo(starting.invitation(settings()))

@@ -14,17 +14,16 @@ from wtforms.validators import InputRequired, NumberRange, Optional, StopValidat
 from wtforms.widgets import TelInput, URLInput
 
 from app.accounts.queries import PersonRow
-from app.accounts.services import PersonFacts
 from app.association import domain
 from app.association.domain import BodyKind, Charter, PartyType
 from app.association.domain.numbers import HIGHEST, Numbered, NumberSeries, serial_in
-from app.association.domain.settings import CALLED
+from app.association.domain.settings import SETTINGS
 from app.association.models import MemberOrganisation
-from app.association.services import AssociationFacts, SeatValues
-from app.kernel import clock, reading
+from app.association.services import SeatValues
+from app.kernel import clock, forms, reading
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
-from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, Text, Version, Whole
+from app.kernel.forms import Day, EmailAddress, Form, LongText, Password, Text, VersionForm, Whole
 from app.kernel.texts import unmarked
 
 _ADDRESS = 300
@@ -38,11 +37,6 @@ def _one_of(
     choices = {str(value): word for value, word in words.items()}
     messages: dict[str, Any] = {"invalid_value_message": wrong, "invalid_choice_message": wrong}
     return RadioField(label, coerce=kind, choices=choices, **messages)
-
-
-def answers(form: Form) -> dict[str, Any]:
-    """Return what was typed, by the names of the fields."""
-    return {field.short_name: field.data for field in form if field.short_name != "csrf_token"}
 
 
 class SetUpAssociationForm(Form):
@@ -66,16 +60,9 @@ class SetUpAssociationForm(Form):
     email = EmailAddress("E-postadress")
     web_page = Text("Webbplats", limit=200, widget=URLInput())
 
-    def to_facts(self) -> AssociationFacts:
-        """Return what was typed, as the services want it."""
-        names = AssociationFacts.__dataclass_fields__
-        return AssociationFacts(**{name: self[name].data or "" for name in names})
 
-
-class AssociationForm(SetUpAssociationForm):
+class AssociationForm(SetUpAssociationForm, VersionForm):
     """A change of the same facts."""
-
-    version = Version()
 
 
 class MemberForm(Form):
@@ -176,17 +163,9 @@ class AssignmentForm(Form):
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Return what was typed, as the services want it."""
-        if self.valid_from.data is None:
-            raise ValueError("the form has not been validated")
-        return SeatValues(
-            person_id=int(self.person_id.data) if self.person_id is not None else 0,
-            role=self.role.data,
-            valid_from=self.valid_from.data,
-            valid_to=self.valid_to.data,
-            body_id=body_id,
-            member_organisation_id=self.member_organisation_id.data,
-            appointed_by=self.appointed_by.data or "",
-        )
+        person_id = int(self.given.get("person_id", 0))  # a newcomer has none yet
+        order = self.given.get("order_of_call") or 0
+        return self.to(SeatValues, person_id=person_id, body_id=body_id, order_of_call=order)
 
 
 class SeatForm(AssignmentForm):
@@ -197,10 +176,6 @@ class SeatForm(AssignmentForm):
         [Optional()],
         description="Ersättare kallas in i den här ordningen, med början på 1.",
     )
-
-    def to_values(self, body_id: int | None) -> SeatValues:
-        """Return what was typed, as the services want it."""
-        return replace(super().to_values(body_id), order_of_call=self.order_of_call.data or 0)
 
 
 class BoardSeatForm(SeatForm):
@@ -222,11 +197,6 @@ class NewcomerForm(SeatForm):
     family_name = Text("Efternamn", "Fyll i efternamnet.", limit=100)
     email = EmailAddress("E-postadress")
     telephone = Text("Telefon", limit=50, widget=TelInput())
-
-    def to_facts(self) -> PersonFacts:
-        """Return the person, as the services want it."""
-        names = ("given_name", "family_name", "email", "telephone")
-        return PersonFacts(*(self[name].data or "" for name in names))
 
     def to_values(self, body_id: int | None) -> SeatValues:
         """Return the seat; the order that was suggested is for a substitute only."""
@@ -306,9 +276,8 @@ class NextNumbersForm(Form):
         for series, number in now:
             needed = InputRequired("Skriv ett nummer. En ny serie börjar på 1.")
             fields[series.key] = _Serial(series.asked, needed, year, default=number)
-            fields[f"shown_{series.key}"] = Version(default=number)
-        form: NextNumbersForm = type(cls.__name__, (cls,), fields)()
-        return form
+            fields[f"shown_{series.key}"] = forms.Version(default=number)
+        return cls.with_fields(fields)
 
     def changed(self) -> list[tuple[NumberSeries, int]]:
         """Return what was typed anew; the other series may have gone on since the page came."""
@@ -350,11 +319,6 @@ class SetUpDirectorForm(Form):
     )
     telephone = Text("Telefon", limit=50, widget=TelInput())
 
-    def to_facts(self) -> PersonFacts:
-        """Return what was typed, as the services want it."""
-        names = ("given_name", "family_name", "email", "telephone")
-        return PersonFacts(title="förbundschef", **{n: self[n].data or "" for n in names})
-
 
 class SetUpPasswordForm(Form):
     """The director's password; the last thing, so that it is kept nowhere on the way."""
@@ -388,75 +352,79 @@ class ParagraphPatternForm(Form):
         return form
 
 
-def _days(label: str, help_text: str) -> Whole:
-    return Whole(label, [InputRequired("Skriv ett antal dagar.")], description=help_text)
+def _called(name: str) -> str:
+    return SETTINGS[name].label
+
+
+def _count(name: str, help_text: str = "", required: str = "") -> Whole:
+    """Return the field of a setting that is a number, which asks for it in its unit."""
+    required = required or f"Skriv ett antal {SETTINGS[name].unit.split()[0]}."
+    return Whole(_called(name), [InputRequired(required)], description=help_text)
 
 
 class SettingsForm(Form):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
-    summons_days = _days(
-        CALLED["summons_days"], "Så många dagar före sammanträdet ska den vara skickad."
-    )
-    summons_reminder_days = _days(
-        CALLED["summons_reminder_days"],
+    summons_days = _count("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
+    summons_reminder_days = _count(
+        "summons_reminder_days",
         "Så många dagar före sammanträdet, till dem som inte har öppnat den. Den slås på vid varje "
         "kallelse.",
     )
-    application_days = _days(CALLED["application_days"], "Så många dagar före sammanträdet.")
-    group_days = _days(CALLED["group_days"], "Så många dagar före sammanträdet.")
+    application_days = _count("application_days", "Så många dagar före sammanträdet.")
+    group_days = _count("group_days", "Så många dagar före sammanträdet.")
     opening_items = LongText(
-        CALLED["opening_items"], limit=_LINES, description="En punkt på varje rad."
+        _called("opening_items"), limit=_LINES, description="En punkt på varje rad."
     )
     closing_items = LongText(
-        CALLED["closing_items"], limit=_LINES, description="En punkt på varje rad."
+        _called("closing_items"), limit=_LINES, description="En punkt på varje rad."
     )
     proposal_words = Text(
-        CALLED["proposal_words"], "Skriv orden som inleder ett förslag till beslut."
+        _called("proposal_words"), "Skriv orden som inleder ett förslag till beslut."
     )
-    decision_words = Text(CALLED["decision_words"], "Skriv orden som inleder ett beslut.")
-    decision_first = BooleanField(CALLED["decision_first"])
+    decision_words = Text(_called("decision_words"), "Skriv orden som inleder ett beslut.")
+    decision_first = BooleanField(_called("decision_first"))
     paragraph_pattern = Text(
-        CALLED["paragraph_pattern"],
+        _called("paragraph_pattern"),
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} blir löpnumret, {år} året och {år:2} de två sista siffrorna i det.",
     )
     qualified_majorities = LongText(
-        CALLED["qualified_majorities"],
+        _called("qualified_majorities"),
         limit=_LINES,
         description=(
             "Ett slags beslut på varje rad, med den majoritet som förbundsordningen kräver. Lämnas "
             "tomt när den inte nämner något."
         ),
     )
-    attestation_days = _days(CALLED["attestation_days"], "Så många dagar efter sammanträdet.")
-    attestation_reminder_days = _days(
-        CALLED["attestation_reminder_days"], "Så många dagar efter sammanträdet."
+    attestation_days = _count("attestation_days", "Så många dagar efter sammanträdet.")
+    attestation_reminder_days = _count(
+        "attestation_reminder_days", "Så många dagar efter sammanträdet."
     )
-    minutes_kept_at = Text(CALLED["minutes_kept_at"], "Skriv var protokollen förvaras.")
-    board_seats = Whole(
-        CALLED["board_seats"],
-        [InputRequired("Skriv ett antal, eller 0.")],
-        description="Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
+    minutes_kept_at = Text(_called("minutes_kept_at"), "Skriv var protokollen förvaras.")
+    board_seats = _count(
+        "board_seats",
+        "Vakanta platser räknas med. 0 betyder så många som är tillsatta.",
+        "Skriv ett antal, eller 0.",
     )
-    appeal_text = LongText(CALLED["appeal_text"], "Skriv hur ett beslut överklagas.", limit=3000)
+    appeal_text = LongText(_called("appeal_text"), "Skriv hur ett beslut överklagas.", limit=3000)
     appeal_court = LongText(
-        CALLED["appeal_court"],
+        _called("appeal_court"),
         limit=_ADDRESS,
         description=(
             "Namn och postadress, en rad för varje del. Står i allt som säger hur man överklagar."
         ),
     )
     decisions_by_mail = BooleanField(
-        CALLED["decisions_by_mail"],
+        _called("decisions_by_mail"),
         description=(
             "På de publika sidorna kan den som vill lämna sin e-postadress och få ett brev när ett "
             "protokoll är justerat."
         ),
     )
     papers_by_link = BooleanField(
-        CALLED["papers_by_link"],
+        _called("papers_by_link"),
         description=(
             "Varje ledamot och ersättare får en egen länk, som gäller till 30 dagar efter "
             "sammanträdet. Det som är sekretessmarkerat visas aldrig där. Slår du av detta slutar "
@@ -464,45 +432,32 @@ class SettingsForm(Form):
         ),
     )
     arrivals_by_mail = BooleanField(
-        CALLED["arrivals_by_mail"],
+        _called("arrivals_by_mail"),
         description="Det som kommer tätt står i samma brev. Breven går på vardagar.",
     )
-    report_days_before = Whole(
-        CALLED["report_days_before"],
-        [InputRequired("Skriv ett antal dagar.")],
-        description="Räknat från rapportens sista dag. En påminnelse går också på den dagen.",
+    report_days_before = _count(
+        "report_days_before",
+        "Räknat från rapportens sista dag. En påminnelse går också på den dagen.",
     )
-    report_days_after = Whole(
-        CALLED["report_days_after"], [InputRequired("Skriv ett antal dagar.")]
+    report_days_after = _count("report_days_after")
+    smallest_group = _count(
+        "smallest_group", "Mindre grupper döljs i sammanställningar för styrelsen och allmänheten."
     )
-    smallest_group = Whole(
-        CALLED["smallest_group"],
-        [InputRequired("Skriv ett antal personer.")],
-        description="Mindre grupper döljs i sammanställningar för styrelsen och allmänheten.",
+    smallest_answers = _count(
+        "smallest_answers", "Resultat som bygger på färre svar döljs utanför kansliet."
     )
-    smallest_answers = Whole(
-        CALLED["smallest_answers"],
-        [InputRequired("Skriv ett antal svar.")],
-        description="Resultat som bygger på färre svar döljs utanför kansliet.",
+    interim_report = BooleanField(_called("interim_report"))
+    equity_percent = _count(
+        "equity_percent", "Av årets medlemsbidrag. Ett större eget kapital påpekas i bokslutet."
     )
-    interim_report = BooleanField(CALLED["interim_report"])
-    equity_percent = Whole(
-        CALLED["equity_percent"],
-        [InputRequired("Skriv ett antal procent.")],
-        description="Av årets medlemsbidrag. Ett större eget kapital påpekas i bokslutet.",
+    move_percent = _count(
+        "move_percent", "Så stor del av en insats belopp för ett år får flyttas mellan kostnader."
     )
-    move_percent = Whole(
-        CALLED["move_percent"],
-        [InputRequired("Skriv ett antal procent.")],
-        description="Så stor del av en insats belopp för ett år får flyttas mellan kostnader.",
-    )
-    board_shown_tolerance_hours = Whole(
-        CALLED["board_shown_tolerance_hours"],
-        [InputRequired("Skriv ett antal timmar.")],
-        description="Är ett anslag borta längre än så bryts överklagandetiden.",
+    board_shown_tolerance_hours = _count(
+        "board_shown_tolerance_hours", "Är ett anslag borta längre än så bryts överklagandetiden."
     )
     login_second_factor = RadioField(
-        CALLED["login_second_factor"],
+        _called("login_second_factor"),
         choices=dict(domain.LOGIN_FACTOR_WORDS),
         description=(
             "När inloggningen ska fråga efter en kod eller en passnyckel. Vid en underskrift "
@@ -510,37 +465,37 @@ class SettingsForm(Form):
         ),
     )
     per_capsulam = BooleanField(
-        CALLED["per_capsulam"],
+        _called("per_capsulam"),
         description=(
             "Något tydligt stöd i lag för formen finns inte, och ett beslut kan bli upphävt om det "
             "överklagas. Ett kort sammanträde på distans eller ett brådskande beslut av "
             "ordföranden är säkrare. Slå på den bara om arbetsordningen medger formen."
         ),
     )
-    published_months = Whole(
-        CALLED["published_months"],
-        [InputRequired("Skriv ett antal månader, eller 0.")],
-        description="Sedan avpubliceras de av sig själva. 0 betyder tills vidare.",
+    published_months = _count(
+        "published_months",
+        "Sedan avpubliceras de av sig själva. 0 betyder tills vidare.",
+        "Skriv ett antal månader, eller 0.",
     )
     data_protection_contact = LongText(
-        CALLED["data_protection_contact"],
+        _called("data_protection_contact"),
         limit=_ADDRESS,
         description="Vem man frågar, och hur. Lämnas det tomt gäller förbundets egna uppgifter.",
     )
     data_protection_officer = LongText(
-        CALLED["data_protection_officer"],
+        _called("data_protection_officer"),
         limit=_ADDRESS,
         description="Namn, e-postadress och telefon. Visas för alla på sidan om personuppgifter.",
     )
     case_pattern = Text(
-        CALLED["case_pattern"],
+        _called("case_pattern"),
         "Skriv ett mönster.",
         limit=60,
         description="{nummer} är löpnumret, {år} året. {nummer:4} ger fyra siffror och {år:2} två.",
     )
-    term_years = Whole(CALLED["term_years"], [InputRequired("Skriv ett antal år.")])
+    term_years = _count("term_years")
     term_starts = Text(
-        CALLED["term_starts"],
+        _called("term_starts"),
         "Skriv månad och dag.",
         limit=5,
         description="Månad och dag, till exempel 04-01.",
@@ -548,9 +503,7 @@ class SettingsForm(Form):
 
     def to_charter(self) -> Charter:
         """Return what was typed, as the services want it."""
-        typed: dict[str, Any] = {n: self[n].data for n in domain.SETTING_NAMES}
-        values: dict[str, Any] = {n: "" if data is None else data for n, data in typed.items()}
-        return domain.as_kept(Charter(**values))
+        return domain.as_kept(self.to(Charter))
 
 
 class PapersForm(Form):

@@ -13,22 +13,13 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.accounts.domain import LoginFactor
 from app.accounts.models import Person, User
-from app.association import domain
+from app.association import domain, models
 from app.association.domain import BodyKind, BodyPattern, Charter, PartyType
 from app.association.domain.seats import SeatFacts
-from app.association.models import (
-    Association,
-    Body,
-    MemberOrganisation,
-    NoticeBoard,
-    ParagraphPattern,
-    Seat,
-    Setting,
-)
+from app.association.models import Association, Body, MemberOrganisation, NoticeBoard, Seat, Setting
 from app.kernel import clock, db
 from app.kernel.actor import OFFICE, Role
 from app.kernel.db import Base, Statement, prepared
-from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 from app.kernel.words import day_words
 
@@ -94,10 +85,7 @@ def _page_head() -> Statement:
 
 def one(session: Session, kind: type[R], row_id: int) -> R:
     """Return one row of a kind, such as a seat; raises NotFound."""
-    found = session.get(kind, row_id)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(kind, row_id))
 
 
 def get_association(session: Session) -> Association:
@@ -105,27 +93,22 @@ def get_association(session: Session) -> Association:
     return one(session, Association, 1)
 
 
-def _lasts(last_day: InstrumentedAttribute[date | None], day: date) -> ColumnElement[bool]:
-    return or_(last_day.is_(None), last_day >= day)
+def _lasts(last_day: InstrumentedAttribute[date | None], day: date | None) -> ColumnElement[bool]:
+    """Hold for what has not ended before a day; for everything when no day is asked about."""
+    return sa.true() if day is None else or_(last_day.is_(None), last_day >= day)
 
 
 def members(session: Session, day: date | None = None) -> Sequence[MemberOrganisation]:
     """Return the member organisations in their own order; with a day, those that remain on it."""
-    statement = select(MemberOrganisation).order_by(
-        MemberOrganisation.position, MemberOrganisation.id
-    )
-    if day is not None:
-        statement = statement.where(_lasts(MemberOrganisation.left_on, day))
-    return session.scalars(statement).all()
+    found = select(MemberOrganisation).where(_lasts(MemberOrganisation.left_on, day))
+    return session.scalars(found.order_by(MemberOrganisation.position, MemberOrganisation.id)).all()
 
 
 def bodies(session: Session, day: date | None = None) -> Sequence[Body]:
     """Return the bodies, the board first; with a day, those that exist on it."""
     rank = case({BodyKind.BOARD: 0, BodyKind.PREPARATORY: 2}, value=Body.kind, else_=1)
-    statement = select(Body).order_by(rank, Body.name, Body.id)
-    if day is not None:
-        statement = statement.where(_lasts(Body.ended_on, day))
-    return session.scalars(statement).all()
+    found = select(Body).where(_lasts(Body.ended_on, day))
+    return session.scalars(found.order_by(rank, Body.name, Body.id)).all()
 
 
 def body(session: Session, body_id: int) -> Body:
@@ -135,10 +118,7 @@ def body(session: Session, body_id: int) -> Body:
 
 def board(session: Session) -> Body:
     """Return the association's board; raises NotFound before the set-up."""
-    found = db.remembered(session, "board", lambda: session.scalar(_board()))
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(db.remembered(session, "board", lambda: session.scalar(_board())))
 
 
 @cache
@@ -279,10 +259,8 @@ def assignments(session: Session, day: date) -> dict[int, list[str]]:
 
 def notice_boards(session: Session, day: date | None = None) -> Sequence[NoticeBoard]:
     """Return the boards on which the association announces (rule F7), the digital one first."""
-    statement = select(NoticeBoard).order_by(NoticeBoard.digital.desc(), NoticeBoard.id)
-    if day is not None:
-        statement = statement.where(_lasts(NoticeBoard.ended_on, day))
-    return session.scalars(statement).all()
+    found = select(NoticeBoard).where(_lasts(NoticeBoard.ended_on, day))
+    return session.scalars(found.order_by(NoticeBoard.digital.desc(), NoticeBoard.id)).all()
 
 
 def last_position(session: Session) -> int:
@@ -309,13 +287,8 @@ def _settings() -> Statement:
     """Return the settings, and after them the bodies' own patterns: one question for both."""
     none = (sa.literal(0).label(name) for name in ("id", "body_id", "from_year"))
     stored = select(Setting.name, Setting.value, *none)
-    patterns = select(
-        ParagraphPattern.pattern,
-        sa.cast(sa.null(), sa.JSON),
-        ParagraphPattern.id,
-        ParagraphPattern.body_id,
-        ParagraphPattern.from_year,
-    )
+    own = models.ParagraphPattern
+    patterns = select(own.pattern, sa.cast(sa.null(), sa.JSON), own.id, own.body_id, own.from_year)
     return stored.union_all(patterns)
 
 

@@ -13,7 +13,7 @@ from app.association import domain, models, queries
 from app.association.domain import Series, fields_in, settings
 from app.association.domain.numbers import Numbered, NumberSeries, check_next
 from app.association.domain.seats import SeatFacts, check_seat, organisation_number
-from app.kernel import clock, counters, editing, history
+from app.kernel import clock, counters, db, editing, history
 from app.kernel.actor import OFFICE, Actor, Role
 from app.kernel.db import Base
 from app.kernel.errors import DomainError
@@ -270,15 +270,7 @@ def _check(session: Session, values: SeatValues, *, seat_id: int | None) -> str:
         _role_exists(values.role, domain.ROLES_IN[body.kind], body.name)
         if body.kind is domain.BodyKind.BOARD and values.member_organisation_id is None:
             raise DomainError("association.seat_needs_member", field="member_organisation_id")
-    new = SeatFacts(
-        person_id=person.id,
-        name=person.name,
-        role=values.role,
-        member_organisation_id=values.member_organisation_id,
-        member_organisation=None,
-        valid_from=values.valid_from,
-        valid_to=values.valid_to,
-    )
+    new = db.part(SeatFacts, values, name=person.name, member_organisation=None)
     check_seat(new, [row for row in others if row.id != seat_id])
     return person.name
 
@@ -309,7 +301,7 @@ def add_paragraph_pattern(
             ``association.year_out_of_range``, ``association.pattern_exists``,
             ``association.numbers_given``.
     """
-    domain.check_paragraph_pattern(pattern)
+    domain.check_pattern("pattern", pattern)
     if not FIRST_YEAR <= from_year <= LAST_YEAR:
         raise DomainError(
             "association.year_out_of_range", field="from_year", low=FIRST_YEAR, high=LAST_YEAR
@@ -508,15 +500,13 @@ def change_settings(session: Session, *, actor: Actor | None, charter: domain.Ch
     Raises:
         DomainError: a setting that nothing could work with; names its field.
     """
-    domain.check_charter(charter)
+    settings.check_charter(charter)
     keep_own_pattern(session, charter)
     settings_changing(charter)
-    wanted, told = (
-        domain.differing(charter),
-        list(settings.changes(queries.charter(session), charter)),
-    )
+    told = list(settings.changes(queries.charter(session), charter))
     if not told:
         return
+    wanted = domain.differing(charter)
     for row in queries.stored_settings(session):
         if row.name not in wanted:
             session.delete(row)

@@ -117,6 +117,6 @@ def _register(
     if secret:
         provision = f"{MARKED_AS_READ}, § {', '.join(map(str, sorted(secret)))}"
         mark = Confidentiality(provision, association.get_association(session).name, clock.today())
-        registry.mark_record(
+        registry.mark_case(
             session, actor=actor, case_id=minutes.case_id, serial=record.serial, mark=mark
         )

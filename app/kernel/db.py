@@ -366,7 +366,7 @@ def required(found: R | None) -> R:
 
 def part(kind: type[R], row: Any, **rest: Any) -> R:
     """Return those columns of a row that a kind has, as a thing of it; ``rest`` fills it up."""
-    fields = getattr(kind, "__match_args__", ())
+    fields = [name for name in getattr(kind, "__match_args__", ()) if name not in rest]
     return kind(**{name: getattr(row, name) for name in fields if hasattr(row, name)}, **rest)
 
 

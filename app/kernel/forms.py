@@ -80,6 +80,11 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         """Return what is filled in by name, for a service that calls it as the form does."""
         return {one.short_name: _given(one) for one in self if one.short_name != "csrf_token"}
 
+    def to(self, kind: type[T], **rest: Any) -> T:
+        """Return those fields that a dataclass has, as one of it; ``rest`` fills it up."""
+        fields = getattr(kind, "__match_args__", ())
+        return kind(**{name: one for name, one in self.given.items() if name in fields} | rest)
+
     def validate_on_submit(self, extra_validators: Any = None) -> bool:
         """Say whether what was sent can be stored; autosave stores what is right of it."""
         right = bool(super().validate_on_submit(extra_validators))

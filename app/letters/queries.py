@@ -6,8 +6,7 @@ from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
-from app.kernel import outbox
-from app.kernel.errors import NotFound
+from app.kernel import db, outbox
 from app.kernel.outbox import OutboxMessage
 
 
@@ -26,10 +25,7 @@ def number_undelivered(session: Session) -> int:
 
 def letter(session: Session, message_id: int) -> OutboxMessage:
     """Return one letter, locked until the transaction ends; raises NotFound."""
-    found = session.get(OutboxMessage, message_id, with_for_update=True)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(OutboxMessage, message_id, with_for_update=True))
 
 
 def people_at(session: Session, addresses: Iterable[str]) -> dict[str, tuple[int, str]]:

@@ -6,15 +6,15 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.kernel import db
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, office, permission
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import Task
 from app.kernel.outbox import letter_of
 from app.kernel.web import Answer, see_done
 from app.kernel.words import counted
 from app.letters import queries, services
-from app.letters.policies import SEND_AGAIN
 
+SEND_AGAIN = permission("letters.send_again", office)
 SHOWN = 50
 pages = Blueprint("letters", __name__, url_prefix="/brev")
 

@@ -18,8 +18,8 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import Task, in_order, tasks
 from app.kernel.settings import settings
-from app.kernel.spreadsheets import XLSX, as_xlsx
-from app.kernel.web import Answer, download, see_other
+from app.kernel.spreadsheets import as_xlsx
+from app.kernel.web import Answer, download_xlsx, see_other
 from app.meetings.domain import STATE_WORDS, UNSENT
 from app.meetings.domain.journey import can_be_led
 from app.meetings.domain.replying import answer_words
@@ -191,7 +191,7 @@ def log(year: int) -> Answer:
     )
     title = f"Logg {year}"
     content = as_xlsx(title, ("När", "Vem", "Vad", "Gäller"), rows, made_on=clock.today())
-    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
+    return download_xlsx(content, title)
 
 
 def _page_of_tasks(found: list[Task], beginning: str = "", *, waiting: bool = False) -> Answer:

@@ -13,7 +13,7 @@ from app.minutes.domain.ballots import CHOICE_WORDS
 from app.minutes.domain.terms import CAPACITY_WORDS, METHOD_WORDS, SIGNER_WORDS
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Held:
     """Rows about somebody: a table, the column that says who, and what is told of each row.
 

@@ -1,7 +1,7 @@
 """All that is stored about one person, from every table that names people (rule GDPR)."""
 
 from collections import deque
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import cache
 from typing import Any
@@ -18,6 +18,7 @@ from app.personal_data import domain
 from app.personal_data.domain import Held, Told
 
 Facts = tuple[tuple[str, Any], ...]
+_HELD = [held for parts in domain.PARTS.values() for held in parts]
 _SUBJECT = ("subject_type", "subject_id")
 Hop = tuple[Column[Any], Column[Any]]  # a column that points, and the key that it points at
 
@@ -26,60 +27,40 @@ _PERSON, _USER = table_of(Person), table_of(User)
 
 def about(session: Session, person: Person, *, themselves: bool) -> list[Told]:
     """Return all that names a person; what is private only when they ask ``themselves``."""
-    return [
-        Told(heading, facts)
-        for heading, parts in domain.PARTS.items()
-        for found in (
-            *(
-                _rows(session, held, _names(_by(held), person))
-                for held in parts
-                if themselves or not held.private
-            ),
-            # Another may have the same name: the office judges that, and nobody else reads it.
-            _contacts(session, _emails(session, person), "" if themselves else person.name)
-            if heading == domain.APPLICATIONS
-            else (),
-        )
-        for facts in found
-    ]
+    # Another may have the same name: the office judges that, and nobody else reads it.
+    contacts = _contacts(session, _emails(session, person), "" if themselves else person.name)
+    ours = {held: _names(_by(held), person) for held in _HELD if themselves or not held.private}
+    return list(_copy(session, ours, contacts))
 
 
 def about_others(session: Session, *, name: str, email: str) -> list[Told]:
     """Return what names somebody who is no person here, by address, or by name in applications."""
     written = email.lower()
-    return [
-        Told(heading, facts)
-        for heading, parts in domain.PARTS.items()
-        for found in (
-            *(
-                _rows(session, held, func.lower(_by(held)) == written)
-                for held in parts
-                if written and _is_address(_by(held))
-            ),
-            _contacts(session, {written} - {""}, name) if heading == domain.APPLICATIONS else (),
-        )
-        for facts in found
-    ]
+    by_address = [held for held in _HELD if written and _is_address(_by(held))]
+    ours = {held: func.lower(_by(held)) == written for held in by_address}
+    return list(_copy(session, ours, _contacts(session, {written} - {""}, name)))
+
+
+def _copy(
+    session: Session, ours: Mapping[Held, ColumnElement[bool]], contacts: Iterable[Facts]
+) -> Iterator[Told]:
+    """Yield, part by part, the rows that are ``ours``; the contacts stand with the applications."""
+    for heading, parts in domain.PARTS.items():
+        for held in (one for one in parts if one in ours):
+            yield from (Told(heading, facts) for facts in _rows(session, held, ours[held]))
+        if heading == domain.APPLICATIONS:
+            yield from (Told(heading, facts) for facts in contacts)
 
 
 def people(session: Session, *, name: str, email: str) -> Sequence[Person]:
     """Return the persons with an address, or with every word of a name."""
     words, names = folded(name).split(), (Person.given_name, Person.family_name)
-    user = select(_USER.c.person_id).where(func.lower(_USER.c.email) == email.lower())
-    return session.scalars(
-        select(Person)
-        .where(
-            or_(
-                *(
-                    (func.lower(Person.email) == email.lower(), Person.id.in_(user))
-                    if email
-                    else ()
-                ),
-                *([and_(*(contains(session, word, *names) for word in words))] if words else ()),
-            )
-        )
-        .order_by(Person.family_name, Person.given_name, Person.id)
-    ).all()
+    ways = [and_(*(contains(session, word, *names) for word in words))] if words else []
+    if email:
+        user = select(User.person_id).where(func.lower(User.email) == email.lower())
+        ways += [func.lower(Person.email) == email.lower(), Person.id.in_(user)]
+    found = select(Person).where(or_(*ways))
+    return session.scalars(found.order_by(Person.family_name, Person.given_name, Person.id)).all()
 
 
 def _by(held: Held) -> Column[Any]:

@@ -12,8 +12,8 @@ from app.association import queries as association
 from app.kernel import clock, db, ui
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.forms import EmailAddress, Form, Text
-from app.kernel.spreadsheets import XLSX, Cell, as_xlsx
-from app.kernel.web import Answer, download
+from app.kernel.spreadsheets import Cell, as_xlsx
+from app.kernel.web import BOTH, Answer, download_xlsx
 from app.personal_data import queries, services
 from app.personal_data.domain import GIVE_OUT_DATA, READ_OWN_DATA, Told
 
@@ -59,7 +59,7 @@ def _own() -> list[Told]:
     return queries.about(session, person, themselves=True)
 
 
-@pages.route("/om/<int:person_id>", methods=["GET", "POST"])
+@pages.route("/om/<int:person_id>", methods=BOTH)
 @requires(GIVE_OUT_DATA)
 def about(person_id: int) -> Answer:
     """Let the office take out the copy for somebody who has no login."""
@@ -76,26 +76,24 @@ def about(person_id: int) -> Answer:
     )
 
 
-@pages.route("/om", methods=["GET", "POST"])
+@pages.route("/om", methods=BOTH)
 @requires(GIVE_OUT_DATA)
 def about_others() -> Answer:
     """Let the office take out the copy for somebody who is only named, as in an application."""
     form = WhoForm()
     told: list[Told] | None = None
-    who = {"name": form.name.data or "", "email": form.email.data or ""}
+    who = form.given
     if form.validate_on_submit():
         with db.transaction() as session:
             told = services.copy_for_others(session, actor=acting(), **who)
         if told and request.form.get("som") == _FILE:
             return _file(told, who["name"])
-    page = render_template(
+    return form.rendered(
         "personal_data/others.html",
-        form=form,
         people=queries.people(db.session(), **who) if told is not None else (),
         parts=None if told is None else _parts(told),
         shown=_SHOWN,
     )
-    return (page, 422) if form.summary_errors else page
 
 
 def _parts(told: Iterable[Told]) -> list[tuple[str, list[list[tuple[str, str]]]]]:
@@ -117,7 +115,7 @@ def _words(value: Any) -> str:
 def _file(told: Iterable[Told], name: str) -> Response:
     today = clock.today()
     content = as_xlsx("Personuppgifter", _HEAD, _cells(told), made_on=today)
-    return download(content, filename=f"Personuppgifter {name} {today}.xlsx", media_type=XLSX)
+    return download_xlsx(content, f"Personuppgifter {name} {today}")
 
 
 def _cells(told: Iterable[Told]) -> Iterator[tuple[Cell, ...]]:

@@ -9,6 +9,9 @@ from app.kernel.actor import Actor
 from app.personal_data import queries
 from app.personal_data.domain import Told
 
+_note = history.Noting("personal_data")
+_TOOK = "tog fram en kopia av det som finns lagrat om"
+
 
 def copy_for(session: Session, *, actor: Actor, person_id: int) -> list[Told]:
     """Return what the office hands over to somebody who asks; the log says who took it out.
@@ -18,25 +21,13 @@ def copy_for(session: Session, *, actor: Actor, person_id: int) -> list[Told]:
     """
     person = person_entity(session, person_id)
     told = queries.about(session, person, themselves=False)
-    history.note(
-        session,
-        actor=actor,
-        action="personal_data.copied",
-        subject=person,
-        sentence=f"tog fram en kopia av det som finns lagrat om {person.name}",
-    )
+    _note(session, actor, person, "copied", f"{_TOOK} {person.name}")
     return told
 
 
 def copy_for_others(session: Session, *, actor: Actor, name: str, email: str) -> list[Told]:
     """Return the same about somebody who is no person here, only named or written to."""
     told = queries.about_others(session, name=name, email=email)
-    history.note(
-        session,
-        actor=actor,
-        action="personal_data.copied",
-        subject=association.get_association(session),
-        sentence="tog fram en kopia av det som finns lagrat om "
-        + ", ".join(one for one in (name, email) if one),
-    )
+    who = ", ".join(filter(None, (name, email)))
+    _note(session, actor, association.get_association(session), "copied", f"{_TOOK} {who}")
     return told

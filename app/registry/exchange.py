@@ -20,21 +20,9 @@ from app.documents import queries as documents_queries
 from app.documents import services as documents
 from app.documents.domain import clean_filename
 from app.documents.models import Document, FileVersion
+from app.kernel import exchange
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import (
-    PLACE,
-    Json,
-    Left,
-    Link,
-    Listed,
-    Part,
-    Survey,
-    closed,
-    described,
-    is_needed,
-    read_value,
-    written_value,
-)
+from app.kernel.exchange import PLACE, Json, Left, Link, Listed, Part, Survey, closed, described
 from app.kernel.exchange.moving import Reading, Writing
 from app.kernel.json_files import Problem
 from app.kernel.notation import keys_for
@@ -45,7 +33,10 @@ from app.registry.models import Case, Record
 TEXT: Json = {"type": "string"}
 WORDS: Json = {"$ref": "#/$defs/words"}
 
-_MARKED = Left("an authority marks its own register")
+_MARKED = {
+    f"confidentiality_{name}": Left("an authority marks its own register")
+    for name in ("provision", "authority", "marked_on")
+}
 
 _STRUCK = Left("what is struck is in no file")
 _SORTED = Left("made from the name")
@@ -58,9 +49,7 @@ CASE = Part(
         "responsible_id": Left("whoever has the case where the file is read"),
         "struck_at": _STRUCK,
         "state": Left("the case is open where the file is read"),
-        "confidentiality_provision": _MARKED,
-        "confidentiality_authority": _MARKED,
-        "confidentiality_marked_on": _MARKED,
+        **_MARKED,
     },
 )
 RECORD = Part(
@@ -72,9 +61,7 @@ RECORD = Part(
         "serial": Left("given by the register where the file is read"),
         "registered_at": Left("given by the register where the file is read"),
         "registered_by": Left("given by the register where the file is read"),
-        "confidentiality_provision": _MARKED,
-        "confidentiality_authority": _MARKED,
-        "confidentiality_marked_on": _MARKED,
+        **_MARKED,
     },
 )
 VERSION = Part(model=FileVersion, parent="document_id", left={"size": Left("the content's own")})
@@ -90,19 +77,23 @@ def said(file: Writing, part: Part, row: Any) -> Json:
     """Return what a file says of a row that names no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
     return {
-        n: written_value(value) for n, (c, value) in values.items() if file.has_column(c, value)
+        n: exchange.written_value(value)
+        for n, (c, value) in values.items()
+        if file.has_column(c, value)
     }
 
 
 def read_row(part: Part, given: Json) -> dict[str, Any]:
     """Return what a file has of such a row, as its columns have it."""
-    return {name: read_value(one, given[name]) for name, one in part.columns() if name in given}
+    return {
+        name: exchange.read_value(one, given[name]) for name, one in part.columns() if name in given
+    }
 
 
 def shape_of(part: Part, **more: Json) -> Json:
     """Return the schema of such a row, with what else the file says beside it."""
     columns = dict(part.columns())
-    needed = [name for name, one in columns.items() if is_needed(one)]
+    needed = [name for name, one in columns.items() if exchange.is_needed(one)]
     return closed({name: described(one) for name, one in columns.items()} | more, [*needed, *more])
 
 

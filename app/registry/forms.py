@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from datetime import date
-from typing import Any, cast
+from typing import Any
 
 from werkzeug.datastructures import MultiDict
 from wtforms import MultipleFileField, RadioField, SearchField, SelectField
 
 from app.kernel import clock, texts
-from app.kernel.forms import Day, Form, Text, Version
+from app.kernel.forms import Day, Form, Text, VersionForm
 from app.registry import domain
-from app.registry.domain import CaseState, Confidentiality, Direction
+from app.registry.domain import CaseState, Direction
 from app.registry.models import Case, Record
 from app.registry.queries import CaseFilter
 
@@ -61,7 +60,7 @@ class FilterForm(Form):
         return CaseFilter(self.text.data or "", year, state, late=self.state.data == _LATE)
 
 
-class CaseForm(Form):
+class CaseForm(VersionForm):
     """A case: what it is about, with whom, and who is responsible."""
 
     heading = Text(
@@ -72,14 +71,11 @@ class CaseForm(Form):
     )
     counterpart = Text("Avsändare eller mottagare", description="Den som ärendet rör, om någon.")
     responsible_id = SelectField("Ansvarig", coerce=_number)
-    version = Version()
 
     @classmethod
     def for_case(cls, found: Case | None, people: Mapping[int, str]) -> CaseForm:
         """Return the form, filled from the case when there is one; ``people`` are {id: name}."""
-        form = cls(obj=found)
-        if found is not None and not form.is_submitted():
-            form.version.data = found.version_id
+        form = cls(obj=found, version=found and found.version_id)
         if found is not None and found.responsible is not None:
             people = {**people, found.responsible.id: found.responsible.name}
         form.responsible_id.choices = _NOBODY | {
@@ -153,8 +149,3 @@ class MarkForm(Form):
             form.authority.data = marked.confidentiality_authority or authority
             form.marked_on.data = marked.confidentiality_marked_on or clock.today()
         return form
-
-    def to_mark(self) -> Confidentiality:
-        """Return the mark."""
-        day = cast("date", self.marked_on.data)
-        return Confidentiality(self.provision.data or "", self.authority.data or "", day)

@@ -122,19 +122,7 @@ def find_cases(session: Session, numbers: Collection[str]) -> Sequence[Case]:
 
 def case_by_number(session: Session, number: str) -> Case:
     """Return the case with a number; raises NotFound."""
-    found = find_case(session, number)
-    if found is None:
-        raise NotFound
-    return found
-
-
-def open_cases(session: Session) -> Sequence[Case]:
-    """Return the open cases, newest first, for choosing one."""
-    return session.scalars(
-        select(Case)
-        .where(Case.state == CaseState.OPEN)
-        .order_by(Case.opened_on.desc(), Case.id.desc())
-    ).all()
+    return db.required(find_case(session, number))
 
 
 def years(session: Session) -> tuple[int, ...]:
@@ -269,21 +257,11 @@ def records(session: Session, case_id: int) -> list[RecordRow]:
 
 
 def _record_row(row: Record, files: tuple[FileRow, ...]) -> RecordRow:
-    return RecordRow(
-        id=row.id,
-        serial=row.serial,
-        direction=row.direction,
-        dated=row.dated,
-        counterpart=row.counterpart,
-        content=row.content,
-        registered_at=row.registered_at,
-        registered_by=row.registered_by,
-        provision=row.confidentiality_provision,
-        authority=row.confidentiality_authority,
-        marked_on=row.confidentiality_marked_on,
-        files=files,
-        moved_in=row.moved_in,
-    )
+    mark = {
+        name: getattr(row, f"confidentiality_{name}")
+        for name in ("provision", "authority", "marked_on")
+    }
+    return db.part(RecordRow, row, files=files, **mark)
 
 
 def record(session: Session, *, case_id: int, serial: int) -> Record:
@@ -293,9 +271,7 @@ def record(session: Session, *, case_id: int, serial: int) -> Record:
         .where(Record.case_id == case_id, Record.serial == serial, _RECORD_STANDS)
         .options(joinedload(Record.case))
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def record_file(
@@ -313,9 +289,7 @@ def record_file(
             _RECORD_STANDS,
         )
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
@@ -339,7 +313,7 @@ def built_on(
         Record.id.in_(record_ids), or_(*map(Record.id.in_, _pointing_at(Record)))
     )
     found = standing(session, (Case.id.in_(case_ids) & one_of(used)) | Case.id.in_(cited))
-    return found[0] if found else None
+    return next(iter(found), None)
 
 
 def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:

@@ -1,11 +1,9 @@
 """Pages of the register, for the office and the auditors."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import date
 from functools import cache, lru_cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from flask import Blueprint, render_template, request
 from markupsafe import Markup
@@ -15,27 +13,19 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.documents import services as documents
 from app.kernel import clock, db, finding, history, ui
-from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound
-from app.kernel.forms import Form
-from app.kernel.web import Answer, download, download_stored, see_done, see_other
+from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
 from app.registry import domain, queries, services
 from app.registry.domain import CaseState, Deadline, Direction
 from app.registry.forms import CaseForm, FilterForm, MarkForm, RecordForm
 from app.registry.models import Case, Record
 from app.registry.queries import CaseFilter, CaseRow
 
-if TYPE_CHECKING:
-    from app.documents.models import FileVersion
-
 pages = Blueprint("registry", __name__, url_prefix="/diarium")
 
-# A number that no database row can have is a page that does not exist.
-_ID = "<int:{}>"
-_CASE = "/" + _ID.format("case_id")
-_RECORD = f"{_CASE}/handling/" + _ID.format("serial")
-_FILE = f"{_RECORD}/fil/" + _ID.format("file_version_id")
+_CASE = "/<int:case_id>"
+_RECORD = f"{_CASE}/handling/<int:serial>"
+_FILE = f"{_RECORD}/fil/<int:file_version_id>"
 
 
 @pages.get("")
@@ -127,19 +117,17 @@ def _filters(wanted: CaseFilter, years: tuple[int, ...]) -> Markup:
     return ui.part("registry/_filters.html", form=FilterForm.from_filter(wanted, years))
 
 
-@pages.route("/nytt", methods=["GET", "POST"])
+@pages.route("/nytt", methods=BOTH)
 @requires(domain.KEEP_REGISTER)
 def new_case() -> Answer:
     """Open a case."""
     form = CaseForm.for_case(None, _responsible())
-    if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            made = services.open_case(session, actor=acting(), **_case_values(form))
-        if not form.summary_errors:
-            return see_done(
-                f"Ärendet har fått nummer {made.number}.", "registry.case", case_id=made.id
-            )
-    return _form_page("registry/case_form.html", form, case=None)
+    given = {name: one for name, one in form.given.items() if name != "version"}
+    if form.validate_on_submit() and (
+        made := form.makes(services.open_case, actor=acting(), **given)
+    ):
+        return see_done(f"Ärendet har fått nummer {made.number}.", "registry.case", case_id=made.id)
+    return form.rendered("registry/case_form.html", case=None)
 
 
 @pages.get(_CASE)
@@ -176,24 +164,15 @@ def numbered(number: str) -> Answer:
     return see_other("registry.case", case_id=found.id)
 
 
-@pages.route(f"{_CASE}/andra", methods=["GET", "POST"])
+@pages.route(f"{_CASE}/andra", methods=BOTH)
 @requires(domain.KEEP_REGISTER)
 def edit_case(case_id: int) -> Answer:
     """Change a case's facts."""
     found = queries.case(db.session(), case_id)
     form = CaseForm.for_case(found, _responsible())
-    if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            services.edit_case(
-                session,
-                actor=acting(),
-                case_id=case_id,
-                version=form.version.data or 0,
-                **_case_values(form),
-            )
-        if not form.summary_errors:
-            return see_done("Ärendet är sparat.", "registry.case", case_id=case_id)
-    return _form_page("registry/case_form.html", form, case=found)
+    if form.submits(services.edit_case, case_id=case_id):
+        return see_done("Ärendet är sparat.", "registry.case", case_id=case_id)
+    return form.rendered("registry/case_form.html", case=found)
 
 
 @pages.post(f"{_CASE}/avsluta")
@@ -216,36 +195,27 @@ def reopen_case(case_id: int) -> Answer:
     return see_done("Ärendet är öppet igen.", "registry.case", case_id=case_id)
 
 
-@pages.route(f"{_CASE}/ny-handling", methods=["GET", "POST"])
+@pages.route(f"{_CASE}/ny-handling", methods=BOTH)
 @requires(domain.KEEP_REGISTER)
 def new_record(case_id: int) -> Answer:
     """Register a record with its files."""
     found = queries.case(db.session(), case_id)
     form = RecordForm.for_today()
     uploads = form.uploads()
-    if form.validate_on_submit() and (
-        made := form.makes(_register, acting(), case_id, form, uploads)
-    ):
-        return see_done(
-            f"Handlingen är registrerad som {found.number}-{made.serial}.",
-            "registry.case",
-            case_id=case_id,
-        )
-    return _form_page("registry/record_form.html", form, case=found, files_lost=bool(uploads))
+    if form.validate_on_submit() and (made := form.makes(_register, case_id, form, uploads)):
+        told = f"Handlingen är registrerad som {found.number}-{made.serial}."
+        return see_done(told, "registry.case", case_id=case_id)
+    return form.rendered("registry/record_form.html", case=found, files_lost=bool(uploads))
 
 
 def _register(
-    session: Session,
-    actor: Actor,
-    case_id: int,
-    form: RecordForm,
-    uploads: Sequence[tuple[str, bytes]],
+    session: Session, case_id: int, form: RecordForm, uploads: Sequence[tuple[str, bytes]]
 ) -> Record:
     checked = [(name, data, documents.received_type(name, data)) for name, data in uploads]
     stored = [
         documents.store(
             session,
-            actor=actor,
+            actor=acting(),
             kind="handling",
             title=form.content.data or name,
             filename=name,
@@ -256,7 +226,7 @@ def _register(
     ]
     return services.register_record(
         session,
-        actor=actor,
+        actor=acting(),
         case_id=case_id,
         direction=Direction(form.direction.data),
         dated=form.dated.data or clock.today(),
@@ -266,15 +236,14 @@ def _register(
     )
 
 
-@pages.route(f"{_CASE}/sekretess", methods=["GET", "POST"])
+@pages.route(f"{_CASE}/sekretess", methods=BOTH)
 @requires(domain.KEEP_REGISTER)
 def mark_case(case_id: int) -> Answer:
     """Mark a case as possibly confidential, or take the mark off."""
-    found = queries.case(db.session(), case_id)
-    return _mark_page(found, None)
+    return _mark_page(queries.case(db.session(), case_id), None)
 
 
-@pages.route(f"{_RECORD}/sekretess", methods=["GET", "POST"])
+@pages.route(f"{_RECORD}/sekretess", methods=BOTH)
 @requires(domain.KEEP_REGISTER)
 def mark_record(case_id: int, serial: int) -> Answer:
     """Mark a record as possibly confidential, or take the mark off."""
@@ -284,34 +253,17 @@ def mark_record(case_id: int, serial: int) -> Answer:
 
 def _mark_page(case: Case, record: Record | None) -> Answer:
     form = MarkForm.for_marked(record or case, association.get_association(db.session()).name)
+    which: dict[str, Any] = {"case_id": case.id, "serial": record and record.serial}
     if request.form.get("do") == "unmark":
         with db.transaction() as session:
-            _unmark(session, case.id, record.serial if record else None)
-        return see_done(
-            "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna.",
-            "registry.case",
-            case_id=case.id,
-        )
+            services.unmark_case(session, actor=acting(), **which)
+        told = "Sekretessmarkeringen är borttagen. Den finns kvar i händelserna."
+        return see_done(told, "registry.case", case_id=case.id)
     if form.validate_on_submit() and form.does(
-        _mark, case.id, record.serial if record else None, form
+        services.mark_case, actor=acting(), mark=form.to(domain.Confidentiality), **which
     ):
         return see_done("Sekretessmarkeringen är sparad.", "registry.case", case_id=case.id)
-    return _form_page("registry/mark_form.html", form, case=case, record=record)
-
-
-def _mark(session: Session, case_id: int, serial: int | None, form: MarkForm) -> None:
-    mark, actor = form.to_mark(), acting()
-    if serial is None:
-        services.mark_case(session, actor=actor, case_id=case_id, mark=mark)
-    else:
-        services.mark_record(session, actor=actor, case_id=case_id, serial=serial, mark=mark)
-
-
-def _unmark(session: Session, case_id: int, serial: int | None) -> None:
-    if serial is None:
-        services.unmark_case(session, actor=acting(), case_id=case_id)
-    else:
-        services.unmark_record(session, actor=acting(), case_id=case_id, serial=serial)
+    return form.rendered("registry/mark_form.html", case=case, record=record)
 
 
 @pages.get(_FILE)
@@ -321,7 +273,7 @@ def file(case_id: int, serial: int, file_version_id: int) -> Answer:
     found = queries.record_file(
         db.session(), case_id=case_id, serial=serial, file_version_id=file_version_id
     )
-    return _download(found)
+    return download_stored(found)
 
 
 @pages.get(f"{_FILE}/med-underskrifter")
@@ -331,13 +283,7 @@ def signed_file(case_id: int, serial: int, file_version_id: int) -> Answer:
     session = db.session()
     queries.record_file(session, case_id=case_id, serial=serial, file_version_id=file_version_id)
     copies = services.with_signatures(session, [file_version_id])
-    if file_version_id not in copies:
-        raise NotFound
-    return _download(copies[file_version_id])
-
-
-def _download(file: FileVersion) -> Answer:
-    return download_stored(file)
+    return download_stored(db.required(copies.get(file_version_id)))
 
 
 @pages.get("/logg-<int(min=1900, max=2999):year>.csv")
@@ -355,16 +301,3 @@ def _responsible() -> dict[int, str]:
     """Return those who may be responsible for a case: the office of today."""
     seats = association.office_at(db.session(), clock.today())
     return {seat.person_id: seat.name for seat in seats}
-
-
-def _case_values(form: CaseForm) -> dict[str, Any]:
-    return {
-        "heading": form.heading.data or "",
-        "counterpart": form.counterpart.data or "",
-        "responsible_id": form.responsible_id.data,
-    }
-
-
-def _form_page(template: str, form: Form, **values: Any) -> Answer:
-    page = render_template(template, form=form, **values)
-    return (page, 422) if form.summary_errors else page

@@ -7,6 +7,7 @@ subscribing in its ``init_app``, in the same transaction.
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict
 from datetime import date
 from functools import partial
 from typing import TYPE_CHECKING
@@ -37,12 +38,12 @@ decision_recorded: Hook[[Session, Actor | None, domain.DecisionRecorded], None] 
 """Called when a board's decision has come back to its case, in the same transaction."""
 
 case_panels: Hook[[Session, Case, Actor], domain.CasePanel] = Hook("registry.case_panels")
+"""Answers with what other capabilities show a person on the case's page."""
 
 # Ask for the ids of the cases that keep a meeting's own records, and of those in which something
 # has come in that the office has yet to register.
 meeting_cases: Hook[[], Select[int]] = Hook("registry.meeting_cases")
 unregistered_cases: Hook[[], Select[int | None]] = Hook("registry.unregistered_cases")
-"""Answers with what other capabilities show a person on the case's page."""
 
 case_deadlines: Hook[[Session], dict[int, domain.Deadline]] = Hook("registry.case_deadlines")
 """Answers with what open cases wait for, by their ids."""
@@ -151,6 +152,8 @@ def beside(session: Session, case_id: int | None, actor: Actor) -> domain.Beside
     )
 
 
+_note = history.Noting("registry")
+_step = history.Stepping(domain.CASE_MACHINE)
 _LABELS = {
     "heading": "Ärendemening",
     "counterpart": "Avsändare eller mottagare",
@@ -184,18 +187,14 @@ def open_case(
     """
     _check_heading(heading)
     day = opened_on or clock.today()
-    return _add_case(
-        session,
-        actor=actor,
-        case=Case(
-            number=_next_number(session, day.year),
-            heading=heading.strip(),
-            counterpart=counterpart.strip(),
-            opened_on=day,
-            responsible_id=_known_person(session, responsible_id),
-            state=domain.CaseState.OPEN,
-        ),
+    made = Case(
+        number=_next_number(session, day.year),
+        heading=heading.strip(),
+        counterpart=counterpart.strip(),
+        opened_on=day,
+        responsible_id=accounts.person(session, responsible_id).id if responsible_id else None,
     )
+    return _add_case(session, actor, made)
 
 
 def adopt_case(
@@ -216,31 +215,17 @@ def adopt_case(
     if queries.find_case(session, number) is not None:
         raise DomainError("registry.number_taken", field="number", number=number)
     pattern = association.charter(session).case_pattern
-    read = domain.read_case_number(pattern, number)
-    if read is not None:
+    if read := domain.read_case_number(pattern, number):
         year, serial = read
         counters.continue_from(session, domain.series(year), serial)
-    found = Case(
-        number=number,
-        heading=heading,
-        counterpart=counterpart,
-        opened_on=opened_on,
-        state=domain.CaseState.OPEN,
-    )
-    return _add_case(session, actor=actor, case=found)
+    made = Case(number=number, heading=heading, counterpart=counterpart, opened_on=opened_on)
+    return _add_case(session, actor, made)
 
 
-def _add_case(session: Session, *, actor: Actor | None, case: Case) -> Case:
+def _add_case(session: Session, actor: Actor | None, case: Case) -> Case:
     session.add(case)
-    history.note(
-        session,
-        actor=actor,
-        action="registry.open_case",
-        subject=case,
-        sentence=f"öppnade ärendet {case.number}",
-        heading=case.heading,
-        counterpart=case.counterpart,
-    )
+    facts = {"heading": case.heading, "counterpart": case.counterpart}
+    _note(session, actor, case, "open_case", f"öppnade ärendet {case.number}", **facts)
     return case
 
 
@@ -272,10 +257,6 @@ def case_series(session: Session, year: int) -> list[NumberSeries]:
     ]
 
 
-def _known_person(session: Session, person_id: int | None) -> int | None:
-    return accounts.person(session, person_id).id if person_id is not None else None
-
-
 def edit_case(
     session: Session,
     *,
@@ -301,63 +282,42 @@ def edit_case(
     changed = domain.differences(theirs, mine)
     if not changed:
         return found
-    _ensure_current(session, found, version=version, mine=mine, theirs=theirs)
+    # The person responsible is chosen from a list, so the page that shows both texts leaves it.
+    texts = [(name, _LABELS[name], mine[name], theirs[name]) for name in ("heading", "counterpart")]
+    editing.ensure_current(session, found, version=version, fields=texts)
     found.heading, found.counterpart = mine["heading"], mine["counterpart"]
     found.responsible_id = responsible_id
-    history.note(
-        session,
-        actor=actor,
-        action="registry.edit_case",
-        subject=found,
-        sentence=f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}",
-        changes=changed,
-        replaced=[(_LABELS[name], before) for name, (before, _) in changed.items()],
-    )
+    sentence = f"ändrade ärendet: {', '.join(_LABELS[name].lower() for name in changed)}"
+    replaced = [(_LABELS[name], before) for name, (before, _) in changed.items()]
+    _note(session, actor, found, "edit_case", sentence, changes=changed, replaced=replaced)
     session.expire(found, ["responsible"])
     return found
 
 
-def _ensure_current(
-    session: Session, case: Case, *, version: int, mine: dict[str, str], theirs: dict[str, str]
-) -> None:
-    # The person responsible is chosen from a list, so the page that shows both texts leaves it.
-    texts = [name for name in _LABELS if name != "responsible_id"]
-    fields = [(name, _LABELS[name], mine[name], theirs[name]) for name in texts]
-    editing.ensure_current(session, case, version=version, fields=fields)
-
-
-def close_case(session: Session, *, actor: Actor | None, case_id: int) -> Case:
+def close_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     """Close a case; records can still be registered in it, and it can be opened again.
 
     Raises:
         DomainError: when it is closed already.
     """
-    return _step(session, actor, case_id, domain.CaseEvent.CLOSE, "avslutade ärendet")
+    _step(
+        session, actor, queries.case(session, case_id), domain.CaseEvent.CLOSE, "avslutade ärendet"
+    )
 
 
-def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> Case:
+def reopen_case(session: Session, *, actor: Actor | None, case_id: int) -> None:
     """Open a closed case again.
 
     Raises:
         DomainError: when it is open already.
     """
-    return _step(session, actor, case_id, domain.CaseEvent.REOPEN, "öppnade ärendet igen")
-
-
-def _step(
-    session: Session, actor: Actor | None, case_id: int, event: domain.CaseEvent, sentence: str
-) -> Case:
-    found = queries.case(session, case_id)
-    history.advance(
+    _step(
         session,
-        actor=actor,
-        subject=found,
-        machine=domain.CASE_MACHINE,
-        event=event,
-        facts=None,
-        sentence=sentence,
+        actor,
+        queries.case(session, case_id),
+        domain.CaseEvent.REOPEN,
+        "öppnade ärendet igen",
     )
-    return found
 
 
 def register_record(
@@ -438,29 +398,19 @@ def _register(
     moved_in: bool = False,
 ) -> Record:
     made = Record(
-        case_id=case.id,
+        case=case,
         serial=counters.take(session, f"record:{case.id}"),
-        direction=facts.direction,
-        dated=facts.dated,
-        counterpart=facts.counterpart,
-        content=facts.content,
         registered_at=clock.now(),
         registered_by=actor.name if actor else history.SYSTEM,
         moved_in=moved_in,
         files=[RecordFile(file_version_id=file_id) for file_id in dict.fromkeys(files)],
+        **asdict(facts),
     )
-    made.case = case
     session.add(made)
-    history.note(
-        session,
-        actor=actor,
-        action="registry.register_record",
-        subject=case,
-        sentence=f"registrerade handlingen {case.number}-{made.serial}: {facts.content}",
-        serial=made.serial,
-        direction=facts.direction,
-        dated=facts.dated.isoformat(),
-        counterpart=facts.counterpart,
+    sentence = f"registrerade handlingen {case.number}-{made.serial}: {facts.content}"
+    details = {"serial": made.serial, "direction": made.direction, "dated": made.dated.isoformat()}
+    _note(
+        session, actor, case, "register_record", sentence, **details, counterpart=made.counterpart
     )
     return made
 
@@ -510,15 +460,14 @@ def strike(
     used = queries.built_on(session, case_ids, record_ids)
     if used is not None:
         raise DomainError("registry.built_on", number=used.number)
-    note = partial(history.note, session, actor=actor, action="registry.strike")
     for record in queries.records_among(session, record_ids):
         record.struck_at = clock.now()
         name = f"{record.case.number}-{record.serial}"
-        note(subject=record.case, sentence=f"makulerade den inflyttade handlingen {name}")
+        _note(session, actor, record.case, "strike", f"makulerade den inflyttade handlingen {name}")
     cases = queries.standing(session, Case.id.in_(case_ids))
     for case in cases:
         case.struck_at, case.state = clock.now(), domain.CaseState.CLOSED
-        note(subject=case, sentence=f"makulerade det inflyttade ärendet {case.number}")
+        _note(session, actor, case, "strike", f"makulerade det inflyttade ärendet {case.number}")
     for year in sorted({year for year, _ in _serials(session, cases)}):
         counters.fall_back(session, domain.series(year), partial(_highest, session, year))
 
@@ -539,87 +488,43 @@ def _highest(session: Session, year: int) -> int:
 
 
 def mark_case(
-    session: Session, *, actor: Actor | None, case_id: int, mark: domain.Confidentiality
-) -> Case:
-    """Mark a case as possibly confidential: a reminder, tried at every request (rule O3).
-
-    Raises:
-        DomainError: on ``provision``, ``authority`` or ``marked_on``.
-    """
-    found = queries.case(session, case_id)
-    _mark(session, actor, found, found, mark, f"ärendet {found.number}")
-    return found
-
-
-def mark_record(
     session: Session,
     *,
     actor: Actor | None,
     case_id: int,
-    serial: int,
     mark: domain.Confidentiality,
-) -> Record:
-    """Mark one record as possibly confidential (rule O3).
+    serial: int | None = None,
+) -> None:
+    """Mark a case, or its record with a serial, as possibly confidential (rule O3).
 
     Raises:
         DomainError: on ``provision``, ``authority`` or ``marked_on``.
     """
-    found = queries.record(session, case_id=case_id, serial=serial)
-    _mark(session, actor, found.case, found, mark, f"handlingen {found.case.number}-{serial}")
-    return found
-
-
-def _mark(
-    session: Session,
-    actor: Actor | None,
-    case: Case,
-    marked: Case | Record,
-    mark: domain.Confidentiality,
-    words: str,
-) -> None:
+    case, marked, words = _to_mark(session, case_id, serial)
     domain.check_confidentiality(mark, today=clock.today())
-    marked.confidentiality_provision = mark.provision.strip()
-    marked.confidentiality_authority = mark.authority.strip()
+    ground = {"provision": mark.provision.strip(), "authority": mark.authority.strip()}
+    marked.confidentiality_provision, marked.confidentiality_authority = ground.values()
     marked.confidentiality_marked_on = mark.marked_on
-    history.note(
-        session,
-        actor=actor,
-        action="registry.mark_confidential",
-        subject=case,
-        sentence=f"satte sekretessmarkering på {words}",
-        provision=mark.provision.strip(),
-        authority=mark.authority.strip(),
-        marked_on=mark.marked_on.isoformat(),
-    )
+    sentence, day = f"satte sekretessmarkering på {words}", mark.marked_on.isoformat()
+    _note(session, actor, case, "mark_confidential", sentence, **ground, marked_on=day)
 
 
-def unmark_case(session: Session, *, actor: Actor | None, case_id: int) -> Case:
-    """Take the confidentiality mark off a case; the log keeps it (rules O3, O4)."""
-    found = queries.case(session, case_id)
-    _unmark(session, actor, found, found, f"ärendet {found.number}")
-    return found
-
-
-def unmark_record(session: Session, *, actor: Actor | None, case_id: int, serial: int) -> Record:
-    """Take the confidentiality mark off a record; the log keeps it (rules O3, O4)."""
-    found = queries.record(session, case_id=case_id, serial=serial)
-    _unmark(session, actor, found.case, found, f"handlingen {found.case.number}-{serial}")
-    return found
-
-
-def _unmark(
-    session: Session, actor: Actor | None, case: Case, marked: Case | Record, words: str
+def unmark_case(
+    session: Session, *, actor: Actor | None, case_id: int, serial: int | None = None
 ) -> None:
-    if not marked.confidentiality_provision:
-        return
-    before = marked.confidentiality_provision
-    marked.confidentiality_provision = marked.confidentiality_authority = ""
-    marked.confidentiality_marked_on = None
-    history.note(
-        session,
-        actor=actor,
-        action="registry.unmark_confidential",
-        subject=case,
-        sentence=f"tog bort sekretessmarkeringen på {words}",
-        provision=before,
-    )
+    """Take the mark off a case, or its record with a serial; the log keeps it (rules O3, O4)."""
+    case, marked, words = _to_mark(session, case_id, serial)
+    if before := marked.confidentiality_provision:
+        marked.confidentiality_provision = marked.confidentiality_authority = ""
+        marked.confidentiality_marked_on = None
+        sentence = f"tog bort sekretessmarkeringen på {words}"
+        _note(session, actor, case, "unmark_confidential", sentence, provision=before)
+
+
+def _to_mark(session: Session, case_id: int, serial: int | None) -> tuple[Case, Case | Record, str]:
+    """Return the case, what bears the mark, and what the log calls that."""
+    if serial is None:
+        case = queries.case(session, case_id)
+        return case, case, f"ärendet {case.number}"
+    record = queries.record(session, case_id=case_id, serial=serial)
+    return record.case, record, f"handlingen {record.case.number}-{serial}"

@@ -3,7 +3,7 @@
 from flask import Flask
 
 from app.kernel import errors, menu, worker
-from app.reminders import domain, policies, routes, services
+from app.reminders import domain, routes, services
 from app.reminders.services import arriving
 
 
@@ -14,5 +14,5 @@ def init_app(app: Flask) -> None:
     worker.now_and_then.subscribe(services.send_due)
     worker.now_and_then.subscribe(arriving.mail_office)
     menu.add_place(
-        app, "Insatser", "Påminnelser", "reminders.index", order=33, needed=policies.SEND_REMINDERS
+        app, "Insatser", "Påminnelser", "reminders.index", order=33, needed=domain.SEND_REMINDERS
     )

@@ -3,8 +3,10 @@
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime, timedelta
 
+from app.kernel.actor import office, permission
 from app.kernel.occasion import working_day_from
 
+SEND_REMINDERS = permission("reminders.send", office)
 USUAL_DAYS = (-3, 2)
 """Days from the last day on which one is reminded: some before it, some after."""
 

@@ -5,10 +5,11 @@ from flask import Blueprint, flash, render_template, request
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentences
+from app.kernel.forms import Form
 from app.kernel.web import Answer, see_done, see_other
 from app.kernel.words import counted
 from app.reminders import queries, services
-from app.reminders.policies import SEND_REMINDERS
+from app.reminders.domain import SEND_REMINDERS
 from app.reminders.queries import Key
 
 SHOWN = 50
@@ -45,14 +46,11 @@ def _asked() -> list[Key]:
 @requires(SEND_REMINDERS)
 def send() -> Answer:
     """Remind of one thing or several now."""
-    try:
-        with db.transaction() as session:
-            number = services.send(session, actor=acting(), keys=_asked())
-    except DomainError as error:
-        flash(" ".join(sentences(error)), "error")
-        return see_other("reminders.index")
-    who = counted(number, "en person", "personer")
-    return see_done(f"Påminnelsen är skickad till {who}.", "reminders.index")
+    form = Form()
+    if number := form.makes(services.send, actor=acting(), keys=_asked()):
+        flash(f"Påminnelsen är skickad till {counted(number, 'en person', 'personer')}.", "success")
+    form.flash_refusals()
+    return see_other("reminders.index")
 
 
 @pages.post("/stoppa")

@@ -10,9 +10,9 @@ from sqlalchemy.orm import Session
 
 from app.kernel import db, lemmas
 from app.kernel.db import Base
-from app.search import queries
 from app.search.domain import Kind, Told, Weight
 from app.search.models import SearchEntry, SearchFilling, SearchWord
+from app.search.queries import sources
 
 _AT_ONCE, _IN_A_ROUND = 200, 2000  # things
 _PAUSE = 0.15  # seconds; who waits for SQLite looks ten times a second, and has no place in a queue
@@ -31,7 +31,7 @@ def index(session: Session, kind: Kind, ids: Collection[int]) -> None:
             .with_for_update()
         )
     }
-    says = queries.told(session, kind, ids)
+    says = sources.read(session, kind, ids)
     gone = [entry.id for subject_id, entry in entries.items() if subject_id not in says]
     if gone:
         session.execute(delete(SearchWord).where(SearchWord.entry_id.in_(gone)))
@@ -68,8 +68,7 @@ def _write(session: Session, wanted: dict[int, dict[str, int]]) -> None:
     before = {tuple(row) for row in session.execute(stored.where(SearchWord.entry_id.in_(wanted)))}
     after = {(key, word, weight) for key, words in wanted.items() for word, weight in words.items()}
     old, new = sorted(before - after), sorted(after - before)
-    for start in range(0, len(old), _AT_ONCE):
-        keys = [(key, word) for key, word, _ in old[start : start + _AT_ONCE]]
+    for keys in _at_once([(key, word) for key, word, _ in old]):
         session.execute(
             delete(SearchWord).where(tuple_(SearchWord.entry_id, SearchWord.word).in_(keys))
         )
@@ -108,7 +107,7 @@ def _fill(session: Session, kind: Kind) -> int:
         session.add(state)
     if state.whole:
         return 0
-    key: Any = queries.SOURCES[kind].table.__table__.c.id
+    key = db.table_of(sources.SOURCES[kind].table).c.id
     ids = session.scalars(
         select(key).where(key > state.reached).order_by(key).limit(_AT_ONCE)
     ).all()
@@ -139,7 +138,7 @@ def _index_touched(session: Session) -> None:
 
 
 def _subjects(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) -> list[int]:
-    own: Any = queries.SOURCES[kind].table.__table__.c.id
+    own = db.table_of(sources.SOURCES[kind].table).c.id
     by_column: dict[Any, set[int]] = defaultdict(set)
     for column, value in touched:
         by_column[column].add(value)
@@ -149,14 +148,14 @@ def _subjects(session: Session, kind: Kind, touched: Iterable[tuple[Any, int]]) 
     return sorted(found)
 
 
-def _at_once(ids: list[int]) -> Iterator[list[int]]:
+def _at_once(ids: list[Any]) -> Iterator[list[Any]]:
     return (ids[start : start + _AT_ONCE] for start in range(0, len(ids), _AT_ONCE))
 
 
 def _meant() -> dict[type[Base], list[tuple[Kind, str, Any]]]:
     """Return {model: [(kind, the row's attribute, the column on that kind's side)]}."""
     found: dict[type[Base], list[tuple[Kind, str, Any]]] = defaultdict(list)
-    for kind, source in queries.SOURCES.items():
+    for kind, source in sources.SOURCES.items():
         found[source.table].append((kind, "id", None))
         for model, (name, column) in source.parts.items():
             found[model].append((kind, name, column))

@@ -7,15 +7,14 @@ from flask import abort, flash, g, render_template, request, url_for
 
 from app.accounts import domain, queries
 from app.accounts.domain import Purpose
-from app.accounts.forms import AppCodeForm, AppPasswordForm, FactorForm, PasskeyForm, PasswordForm
-from app.accounts.routes.people import sender_name
-from app.accounts.routes.signing_in import as_json, go, pages
+from app.accounts.forms import AppCodeForm, AppPasswordForm, PasskeyForm, PasswordForm
+from app.accounts.routes import as_json, go, pages
 from app.accounts.services import factors, passkeys, sessions
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.forms import Form, StrongForm
+from app.kernel.web import BOTH, Answer, see_done, see_other
 
 
 @pages.get("/mitt-konto")
@@ -68,17 +67,12 @@ def _page(form: PasswordForm) -> Answer:
         }
         for row in queries.open_sessions(session, actor.user_id, now=clock.now())
     ]
-    words = [
-        word
-        for answer in queries.assignments(session, clock.today())
-        for word in answer.get(actor.person_id, [])
-    ]
     user = queries.user(session, actor.user_id)
     return form.rendered(
         "accounts/account.html",
         user=user,
         opened=opened,
-        assignments=words,
+        assignments=queries.assignment_words(session, clock.today()).get(actor.person_id, []),
         enrolled=queries.has_second_factor(session, user.id),
     )
 
@@ -92,29 +86,26 @@ _ASKED: dict[str, str] = {Purpose.SIGN: "[0-9a-f]{64}", Purpose.MANAGE: ""}
 @requires(domain.OWN_ACCOUNT)
 def second_factors() -> Answer:
     """Show what there is beside the password, and what can be added."""
-    session, actor = db.session(), acting()
-    user = queries.user(session, actor.user_id)
+    session = db.session()
     return render_template(
         "accounts/second_factors.html",
-        has=queries.second_factors(session, user.id),
+        has=queries.second_factors(session, acting().user_id),
         asked_at_login=queries.login_rule(session),
         limited=g.get("limited_login", False),
     )
 
 
-@pages.route(f"{_BASE}/kodapp/ny", methods=["GET", "POST"])
+@pages.route(f"{_BASE}/kodapp/ny", methods=BOTH)
 @requires(domain.OWN_ACCOUNT)
 def begin_totp() -> Answer:
     """Ask for the password, and make the secret of an authenticator app."""
     form = AppPasswordForm()
-    if form.validate_on_submit() and form.does(
-        factors.begin_totp, actor=acting(), password=form.password.data or ""
-    ):
+    if form.submits(factors.begin_totp):
         return see_other("accounts.confirm_totp", next=request.args.get("next"))
     return form.rendered("accounts/totp_begin.html")
 
 
-@pages.route(f"{_BASE}/kodapp", methods=["GET", "POST"])
+@pages.route(f"{_BASE}/kodapp", methods=BOTH)
 @requires(domain.OWN_ACCOUNT)
 def confirm_totp() -> Answer:
     """Show the secret as a picture and as text until a first code shows that the app has it."""
@@ -135,7 +126,7 @@ def _totp_page(form: AppCodeForm) -> Answer:
     session, actor = db.session(), acting()
     secret = factors.waiting_secret(session, actor=actor)
     email = queries.user(session, actor.user_id).email
-    address = domain.key_address(secret, issuer=sender_name(), email=email)
+    address = domain.key_address(secret, issuer=queries.sender_name(session), email=email)
     picture = segno.make(address, error="l").svg_data_uri(scale=5, border=3, light="#fff")
     return form.rendered(
         "accounts/totp_confirm.html",
@@ -156,34 +147,32 @@ def _added(told: str, codes: list[str]) -> Answer:
     return go(onward)
 
 
-@pages.route(f"{_BASE}/kodapp/ta-bort", methods=["GET", "POST"])
+@pages.route(f"{_BASE}/kodapp/ta-bort", methods=BOTH)
 @requires(domain.OWN_ACCOUNT)
 def remove_totp() -> Answer:
     """Ask for password and a factor, and remove the authenticator app."""
-    form = FactorForm()
-    if form.validate_on_submit() and form.does(factors.remove_totp, actor=acting(), **form.strong):
+    form = StrongForm()
+    if form.submits(factors.remove_totp):
         return see_done("Kodappen är borttagen.", "accounts.second_factors")
     return _factor_page(form, "totp")
 
 
-@pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=["GET", "POST"])
+@pages.route(f"{_BASE}/passnyckel/<int:passkey_id>/ta-bort", methods=BOTH)
 @requires(domain.OWN_ACCOUNT)
 def remove_passkey(passkey_id: int) -> Answer:
     """Ask for password and a factor, and remove one of one's passkeys."""
     found = factors.own_passkey(db.session(), acting(), passkey_id)
-    name, form = found.name, FactorForm()
-    if form.validate_on_submit() and form.does(
-        factors.remove_passkey, actor=acting(), passkey_id=passkey_id, **form.strong
-    ):
+    name, form = found.name, StrongForm()
+    if form.submits(factors.remove_passkey, passkey_id=passkey_id):
         return see_done(f"Passnyckeln {name} är borttagen.", "accounts.second_factors")
     return _factor_page(form, "passkey", name)
 
 
-@pages.route(f"{_BASE}/reservkoder", methods=["GET", "POST"])
+@pages.route(f"{_BASE}/reservkoder", methods=BOTH)
 @requires(domain.OWN_ACCOUNT)
 def renew_recovery_codes() -> Answer:
     """Ask for password and a factor, and show new recovery codes, this once."""
-    form = FactorForm()
+    form = StrongForm()
     if form.validate_on_submit() and (
         codes := form.makes(factors.renew_recovery_codes, actor=acting(), **form.strong)
     ):
@@ -191,26 +180,20 @@ def renew_recovery_codes() -> Answer:
     return _factor_page(form, "codes")
 
 
-def _factor_page(form: FactorForm, what: str, name: str = "") -> Answer:
+def _factor_page(form: StrongForm, what: str, name: str = "") -> Answer:
     has = queries.second_factors(db.session(), acting().user_id)
     if not has.enrolled:
         return see_other("accounts.second_factors")
     return form.rendered("accounts/factor_confirm.html", has=has, what=what, name=name)
 
 
-@pages.route(f"{_BASE}/passnyckel/ny", methods=["GET", "POST"])
+@pages.route(f"{_BASE}/passnyckel/ny", methods=BOTH)
 @requires(domain.OWN_ACCOUNT)
 def add_passkey() -> Answer:
     """Keep the passkey that the browser makes on the page; needs JavaScript."""
     form = PasskeyForm()
     if form.validate_on_submit() and (
-        codes := form.makes(
-            factors.add_passkey,
-            actor=acting(),
-            password=form.password.data or "",
-            name=form.name.data or "",
-            credential=form.credential.data or "",
-        )
+        codes := form.makes(factors.add_passkey, actor=acting(), **form.given)
     ):
         return _added("Passnyckeln är tillagd.", codes)
     return form.rendered("accounts/passkey_add.html")
@@ -232,27 +215,17 @@ def ask_passkey() -> Answer:
     if not re.fullmatch(_ASKED.get(purpose, "-"), bound_to):
         abort(400)
     with db.transaction() as session:
-        options = passkeys.begin_assertion(
-            session, actor=acting(), purpose=Purpose(purpose), bound_to=bound_to
-        )
+        options = passkeys.begin_assertion(session, acting().user_id, Purpose(purpose), bound_to)
     return as_json(options)
 
 
-@pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=["GET", "POST"])
+@pages.route("/forbundet/personer/<int:person_id>/aterstall-tvasteg", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def reset_second_factor(person_id: int) -> Answer:
     """Ask, and then take away a person's second factors."""
     found = queries.person(db.session(), person_id)
     form = Form()
-    if form.validate_on_submit() and form.does(
-        factors.reset_second_factor,
-        actor=acting(),
-        person_id=person_id,
-        association_name=sender_name(),
-    ):
-        return see_done(
-            f"Tvåstegsinloggningen för {found.name} är återställd.",
-            "accounts.person",
-            person_id=person_id,
-        )
+    if form.submits(factors.reset_second_factor, person_id=person_id):
+        told = f"Tvåstegsinloggningen för {found.name} är återställd."
+        return see_done(told, "accounts.person", person_id=person_id)
     return form.rendered("accounts/reset_factor.html", person=found)

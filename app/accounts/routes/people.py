@@ -1,21 +1,23 @@
 """The register of people, kept by the office."""
 
 from datetime import timedelta
+from typing import Any
 
 from flask import flash, render_template, request, url_for
 
 from app.accounts import domain, queries, services
 from app.accounts.forms import ForgottenForm, InviteAllForm, InviteForm, PersonForm
 from app.accounts.queries import LoginState
-from app.accounts.routes.signing_in import go, pages
-from app.kernel import clock, db, history, ui
+from app.accounts.routes import go, pages
+from app.accounts.services import PersonFacts
+from app.kernel import clock, db, history
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.forms import Form
-from app.kernel.settings import full_address, settings
-from app.kernel.web import Answer, see_done
+from app.kernel.settings import settings
+from app.kernel.web import BOTH, Answer, see_done
 
 _PEOPLE = "/forbundet/personer"
-_SOON = 90  # days in which a new board may take over
+_SOON = timedelta(days=90)  # in which a new board may take over
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 
 
@@ -24,7 +26,7 @@ _PERSON = f"{_PEOPLE}/<int:person_id>"
 def people() -> Answer:
     """List everybody, by Swedish alphabet."""
     session = db.session()
-    words = _assignments()
+    words = queries.assignment_words(session, clock.today())
     rows = [(row, words.get(row.id, [])) for row in queries.people(session)]
     may_manage = acting().may(domain.MANAGE_PEOPLE)
     return render_template("accounts/people.html", rows=rows, may_manage=may_manage)
@@ -40,29 +42,20 @@ def person(person_id: int) -> Answer:
     return render_template(
         "accounts/person.html",
         person=found,
-        assignments=_assignments().get(person_id, []),
+        assignments=queries.assignment_words(session, clock.today()).get(person_id, []),
         entries=history.events(session, entity),
         may_manage=acting().may(domain.MANAGE_PEOPLE),
         has_factor=bool(found.user_id and queries.has_second_factor(session, found.user_id)),
     )
 
 
-def _assignments(days_ahead: int = 0) -> dict[int, list[str]]:
-    """Return what each person is today, or on a later day, from those who know."""
-    words: dict[int, list[str]] = {}
-    for answer in queries.assignments(db.session(), clock.today() + timedelta(days=days_ahead)):
-        for person_id, found in answer.items():
-            words.setdefault(person_id, []).extend(found)
-    return words
-
-
-@pages.route(f"{_PEOPLE}/ny", methods=["GET", "POST"])
+@pages.route(f"{_PEOPLE}/ny", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def new_person() -> Answer:
     """Add a person to the register."""
     form = PersonForm()
     if form.validate_on_submit() and (
-        made := form.makes(services.create_person, actor=acting(), facts=form.to_facts())
+        made := form.makes(services.create_person, actor=acting(), facts=form.to(PersonFacts))
     ):
         told = f"{made.name} finns nu i personregistret."
         if back := domain.local_target(request.args.get("next"), ""):
@@ -72,21 +65,15 @@ def new_person() -> Answer:
     return form.rendered("accounts/person_form.html", person=None)
 
 
-@pages.route(f"{_PERSON}/andra", methods=["GET", "POST"])
+@pages.route(f"{_PERSON}/andra", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def edit_person(person_id: int) -> Answer:
     """Change what the register says about a person."""
     found = queries.person(db.session(), person_id)
     form = PersonForm(obj=found)
     if form.validate_on_submit():
-        followed = form.makes(
-            services.edit_person,
-            actor=acting(),
-            person_id=person_id,
-            version=form.version.data or 0,
-            facts=form.to_facts(),
-            association_name=sender_name(),
-        )
+        changed: dict[str, Any] = {"version": form.seen, "facts": form.to(PersonFacts)}
+        followed = form.makes(services.edit_person, actor=acting(), person_id=person_id, **changed)
         if followed is not None:
             letters = " Brev som inte kom fram kan skickas igen från Översikt." if followed else ""
             told = f"Uppgifterna är sparade.{letters}"
@@ -94,21 +81,14 @@ def edit_person(person_id: int) -> Answer:
     return form.rendered("accounts/person_form.html", person=found)
 
 
-@pages.route(f"{_PERSON}/bjud-in", methods=["GET", "POST"])
+@pages.route(f"{_PERSON}/bjud-in", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def invite(person_id: int) -> Answer:
     """Give a person a login; without a mail server the link is shown, this once."""
     found = queries.person(db.session(), person_id)
     form = InviteForm(data={"email": found.login_email or found.email})
     if form.validate_on_submit() and (
-        link := form.makes(
-            services.invite,
-            actor=acting(),
-            person_id=person_id,
-            email=form.email.data or "",
-            link_of=invitation_link,
-            association_name=sender_name(),
-        )
+        link := form.makes(services.invite, actor=acting(), person_id=person_id, **form.given)
     ):
         if not settings().smtp_host:
             return render_template("accounts/invited.html", person=found, link=link)
@@ -117,27 +97,21 @@ def invite(person_id: int) -> Answer:
     return form.rendered("accounts/invite.html", person=found)
 
 
-@pages.route(f"{_PEOPLE}/bjud-in", methods=["GET", "POST"])
+@pages.route(f"{_PEOPLE}/bjud-in", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def invite_all() -> Answer:
     """Invite everybody who has an assignment, or soon will, and cannot log in."""
-    words = _assignments(_SOON) | _assignments()
+    session, day = db.session(), clock.today()
+    words = queries.assignment_words(session, day + _SOON) | queries.assignment_words(session, day)
     without = {LoginState.NONE: "", LoginState.INVITED: ", har redan fått en inbjudan"}
-    found = [
-        one for one in queries.people(db.session()) if one.id in words and one.login in without
-    ]
+    found = [one for one in queries.people(session) if one.id in words and one.login in without]
     reached = [one for one in found if one.email]
     form = InviteAllForm(people=[str(one.id) for one in reached if one.login is LoginState.NONE])
     form.people.choices = {str(one.id): one.name for one in reached}
     back, links = domain.local_target(request.args.get("next"), url_for("accounts.people")), None
     if form.validate_on_submit():
-        links = form.makes(
-            services.invite_all,
-            actor=acting(),
-            person_ids=sorted({int(one) for one in form.people.data or ()}),
-            link_of=invitation_link,
-            association_name=sender_name(),
-        )
+        chosen = sorted({int(one) for one in form.people.data or ()})
+        links = form.makes(services.invite_all, actor=acting(), person_ids=chosen)
     if links and settings().smtp_host:
         to = f"{len(links)} personer" if links[1:] else links[0][0]
         flash(f"Inbjudan till {to} skickas nu.", "success")
@@ -151,55 +125,33 @@ def invite_all() -> Answer:
     )
 
 
-@pages.route("/logga-in/glomt-losenord", methods=["GET", "POST"])
+@pages.route("/logga-in/glomt-losenord", methods=BOTH)
 @requires(PUBLIC)
 def forgotten() -> Answer:
     """Ask for the address, and send a link to a new password if somebody logs in with it."""
     form = ForgottenForm()
-    if form.validate_on_submit() and form.does(
-        services.forgotten,
-        email=form.email.data or "",
-        link_of=invitation_link,
-        association_name=sender_name(),
-    ):
-        return form.rendered("accounts/forgotten.html", sent=form.email.data)
-    return form.rendered("accounts/forgotten.html", sent="")
+    sent = form.validate_on_submit() and form.does(services.forgotten, **form.given)
+    return form.rendered("accounts/forgotten.html", sent=form.email.data if sent else "")
 
 
-def invitation_link(token: str) -> str:
-    """Return the whole address of a one-time link."""
-    path = url_for("accounts.use_invitation", token=token)
-    return full_address(path)
-
-
-def sender_name() -> str:
-    """Return who the mail is from."""
-    association = next(iter(ui.association_of_page()), None)
-    return str(association.name) if association else "Klubba"
-
-
-@pages.route(f"{_PERSON}/stang-inloggningen", methods=["GET", "POST"])
+@pages.route(f"{_PERSON}/stang-inloggningen", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def close_user(person_id: int) -> Answer:
     """Ask, and then close a person's login."""
     found = queries.person(db.session(), person_id)
     form = Form()
-    if form.validate_on_submit() and form.does(
-        services.close_user, actor=acting(), person_id=person_id
-    ):
+    if form.submits(services.close_user, person_id=person_id):
         told = f"Inloggningen för {found.name} är stängd."
         return see_done(told, "accounts.person", person_id=person_id)
     return form.rendered("accounts/close_login.html", person=found)
 
 
-@pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
+@pages.route(f"{_PERSON}/ta-bort", methods=BOTH)
 @requires(domain.MANAGE_PEOPLE)
 def remove_person(person_id: int) -> Answer:
     """Ask, and then remove somebody who was added by mistake."""
     found = queries.person(db.session(), person_id)
     form = Form()
-    if form.validate_on_submit() and form.does(
-        services.remove_person, actor=acting(), person_id=person_id
-    ):
+    if form.submits(services.remove_person, person_id=person_id):
         return see_done(f"{found.name} är borttagen.", "accounts.people")
     return form.rendered("accounts/remove_person.html", person=found)

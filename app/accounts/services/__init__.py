@@ -55,13 +55,7 @@ def create_person(session: Session, *, actor: Actor | None, facts: PersonFacts) 
 
 
 def edit_person(
-    session: Session,
-    *,
-    actor: Actor,
-    person_id: int,
-    version: int,
-    facts: PersonFacts,
-    association_name: str,
+    session: Session, *, actor: Actor, person_id: int, version: int, facts: PersonFacts
 ) -> bool:
     """Change what the register says; a login follows the person's e-mail address.
 
@@ -79,8 +73,7 @@ def edit_person(
     if earlier is None:
         return False
     if person.user is not None:
-        before = _give_address(session, person.user, facts.email)
-        _queue_new_address(session, person.user, before, actor, association_name)
+        _give_address(session, actor, person.user, facts.email)
     sentence = f"ändrade uppgifterna om {facts.name}"
     note(session, actor, person, "edit_person", sentence, **earlier)
     left = earlier["before"].get("email", "")
@@ -94,26 +87,20 @@ def _check_name(facts: PersonFacts) -> None:
         raise DomainError("accounts.name_missing", field="family_name")
 
 
-def _give_address(session: Session, user: User, email: str) -> str:
-    """Let the login have the address, unless another login has it; return the former one."""
+def _give_address(session: Session, actor: Actor | None, user: User, email: str) -> None:
+    """Let the login have the address, unless another has it; who uses it hears at the former."""
     address = domain.fold_email(email)
     if not address:
         raise DomainError("accounts.email_missing", field="email")
-    other = queries.user_by_email(session, address)
+    with session.no_autoflush:  # a new login has no address yet
+        other = queries.user_by_email(session, address)
     if other is not None and other.id != user.id:
         raise DomainError("accounts.email_taken", field="email", name=other.person.name)
     before, user.email = user.email, address
-    return before
-
-
-def _queue_new_address(
-    session: Session, user: User, before: str, actor: Actor | None, association_name: str
-) -> None:
-    """Tell the one who uses a login, where letters came until now, that they go elsewhere."""
     if before in {"", user.email} or user.password_hash is None:
         return
     by = actor.name if actor else history.SYSTEM
-    notifications.send_moved(session, user, to=before, by=by, association_name=association_name)
+    notifications.send_moved(session, user, to=before, by=by)
     sentence = f"bytte adressen som {user.person.name} loggar in med"
     note(session, actor, user.person, "change_address", sentence, before=before)
 
@@ -124,8 +111,7 @@ def invite(
     actor: Actor | None,
     person_id: int,
     email: str,
-    link_of: Callable[[str], str],
-    association_name: str,
+    link_of: Callable[[str], str] = notifications.invitation_link,
 ) -> str:
     """Give a person a login by a one-time link in a mail; returns the link.
 
@@ -137,25 +123,18 @@ def invite(
     """
     person = queries.person_entity(session, person_id)
     again = person.user is not None and person.user.password_hash is not None
-    user = _login_for(session, person, email, actor, association_name)
+    user = _login_for(session, person, email, actor)
     token, invitation = _new_invitation(session, user)
     link = link_of(token)
     by = actor.name if actor else ""
-    notifications.send_invitation(
-        session, invitation, link=link, association_name=association_name, by=by
-    )
+    notifications.send_invitation(session, invitation, link=link, by=by)
     action = "invite_again" if again else "invite"
     note(session, actor, person, action, f"bjöd in {person.name} att logga in", email=user.email)
     return link
 
 
 def invite_all(
-    session: Session,
-    *,
-    actor: Actor,
-    person_ids: Sequence[int],
-    link_of: Callable[[str], str],
-    association_name: str,
+    session: Session, *, actor: Actor, person_ids: Sequence[int]
 ) -> list[tuple[str, str]]:
     """Invite several people at their own addresses, all or none; returns names and links.
 
@@ -165,30 +144,16 @@ def invite_all(
     links = []
     for person in (queries.person(session, one) for one in person_ids):
         email = person.login_email or person.email
-        other = queries.user_by_email(session, domain.fold_email(email))
+        other = queries.user_by_email(session, email)
         if other is not None and other.id != person.user_id:
             raise DomainError("accounts.address_shared", name=person.name, other=other.person.name)
-        link = invite(
-            session,
-            actor=actor,
-            person_id=person.id,
-            email=email,
-            link_of=link_of,
-            association_name=association_name,
-        )
-        links.append((person.name, link))
+        links.append((person.name, invite(session, actor=actor, person_id=person.id, email=email)))
     return links
 
 
-def _login_for(
-    session: Session, person: Person, email: str, actor: Actor | None, association_name: str
-) -> User:
-    user = person.user
-    if user is None:
-        user = User(person=person, email="", created_at=clock.now())
-    with session.no_autoflush:
-        before = _give_address(session, user, email)
-    _queue_new_address(session, user, before, actor, association_name)
+def _login_for(session: Session, person: Person, email: str, actor: Actor | None) -> User:
+    user = person.user or User(person=person, email="", created_at=clock.now())
+    _give_address(session, actor, user, email)
     if user.closed_at is not None:
         user.closed_at, user.password_hash = None, None
     if not person.email:
@@ -198,32 +163,21 @@ def _login_for(
     return user
 
 
-def forgotten(
-    session: Session, *, email: str, link_of: Callable[[str], str], association_name: str
-) -> None:
+def forgotten(session: Session, *, email: str) -> None:
     """Send a link to a new password, when the address is that of an open login.
 
     Nothing tells whoever asks whether it is. The second factors stay as they are.
     """
-    user = queries.user_by_email(session, domain.fold_email(email))
+    user = queries.user_by_email(session, email)
     if user is None or user.closed_at is not None:
         return
-    newest = max(
-        (one.created_at for one in queries.waiting_invitations(session, user.id)), default=None
-    )
-    if newest is not None and clock.now() - newest < domain.BETWEEN_LINKS:
+    waiting = queries.waiting_invitations(session, user.id)
+    if any(clock.now() - one.created_at < domain.BETWEEN_LINKS for one in waiting):
         return
     token, invitation = _new_invitation(session, user, domain.NEW_PASSWORD_LIFE)
-    notifications.send_forgotten(
-        session, invitation, link=link_of(token), association_name=association_name
-    )
-    note(
-        session,
-        None,
-        user.person,
-        "forgot_password",
-        f"skickade {user.person.name} en länk till ett nytt lösenord",
-    )
+    notifications.send_forgotten(session, invitation, token)
+    sentence = f"skickade {user.person.name} en länk till ett nytt lösenord"
+    note(session, None, user.person, "forgot_password", sentence)
 
 
 def _new_invitation(
@@ -284,7 +238,7 @@ def create_first_login(session: Session, *, facts: PersonFacts, password: str) -
         DomainError: no e-mail address (field ``email``) or a weak password.
     """
     person = create_person(session, actor=None, facts=facts)
-    user = _login_for(session, person, facts.email, None, "")
+    user = _login_for(session, person, facts.email, None)
     user.password_hash = strong.hash_new(password, person, user.email)
     return user
 

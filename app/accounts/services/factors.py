@@ -8,7 +8,7 @@ from app.accounts.domain import Purpose, clean_code
 from app.accounts.models import LoginSession, Passkey, RecoveryCode, Totp
 from app.accounts.services import passkeys, strong
 from app.accounts.services.sessions import note, revoke_all
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 
@@ -29,12 +29,14 @@ def begin_totp(session: Session, *, actor: Actor, password: str) -> None:
     session.flush()
 
 
+def _waiting_app(session: Session, actor: Actor) -> Totp:
+    found = queries.second_factors(session, actor.user_id)
+    return db.required(None if found.app_ready else found.totp)
+
+
 def waiting_secret(session: Session, *, actor: Actor) -> str:
     """Return the secret in base32 that waits for its first code; raises NotFound when none does."""
-    found = queries.second_factors(session, actor.user_id)
-    if found.totp is None or found.app_ready:
-        raise NotFound
-    return strong.shown(found.totp.secret)
+    return strong.shown(_waiting_app(session, actor).secret)
 
 
 def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
@@ -45,13 +47,11 @@ def confirm_totp(session: Session, *, actor: Actor, code: str) -> list[str]:
     Raises:
         DomainError: on ``code``, when it is not what the app shows.
     """
-    found = queries.second_factors(session, actor.user_id)
-    if found.totp is None or found.app_ready:
-        raise NotFound
-    strong.use_app_code(session, found.totp, clean_code(code))
-    found.totp.confirmed_at = clock.now()
+    totp = _waiting_app(session, actor)
+    strong.use_app_code(session, totp, clean_code(code))
+    totp.confirmed_at = clock.now()
     _log(session, actor, "add_totp", "lade till en kodapp för tvåstegsinloggning")
-    return _enrolled(session, actor, found.recovery_codes)
+    return _enrolled(session, actor)
 
 
 def add_passkey(
@@ -62,20 +62,20 @@ def add_passkey(
     Raises:
         DomainError: the password is wrong, or what :func:`passkeys.keep_passkey` raises.
     """
-    user = strong.confirm_password(session, actor=actor, password=password)
-    left = queries.second_factors(session, user.id).recovery_codes
+    strong.confirm_password(session, actor=actor, password=password)
     kept = passkeys.keep_passkey(session, actor=actor, name=name, credential=credential)
     _log(session, actor, "add_passkey", f"lade till passnyckeln {kept.name}")
-    return _enrolled(session, actor, left)
+    return _enrolled(session, actor)
 
 
-def _enrolled(session: Session, actor: Actor, left: int) -> list[str]:
+def _enrolled(session: Session, actor: Actor) -> list[str]:
     """Open what waited for a second factor, and give recovery codes to the one who has none."""
     session.execute(
         update(LoginSession)
         .where(LoginSession.user_id == actor.user_id, LoginSession.limited)
         .values(limited=False)
     )
+    left = queries.second_factors(session, actor.user_id).recovery_codes
     return [] if left else strong.new_recovery_codes(session, actor.user_id)
 
 
@@ -143,9 +143,7 @@ def renew_recovery_codes(session: Session, /, *, actor: Actor, **shown: str) -> 
     return strong.new_recovery_codes(session, user_id)
 
 
-def reset_second_factor(
-    session: Session, *, actor: Actor | None, person_id: int, association_name: str
-) -> None:
+def reset_second_factor(session: Session, *, actor: Actor | None, person_id: int) -> None:
     """Take away all of a person's second factors, after the office has met the person.
 
     ``actor`` is None at the command line, for the one who has nobody to ask. Every session of the
@@ -168,7 +166,7 @@ def reset_second_factor(
         session.execute(delete(model).where(model.user_id == user.id))
     revoke_all(session, user.id)
     by = actor.name if actor else "Den som sköter servern"
-    notifications.send_reset(session, user, by=by, association_name=association_name)
+    notifications.send_reset(session, user, by=by)
     sentence = f"återställde tvåstegsinloggningen för {person.name}"
     note(session, actor, person, "reset_second_factor", sentence)
 

@@ -68,7 +68,7 @@ def _described(passkeys: list[Passkey]) -> list[PublicKeyCredentialDescriptor]:
     return [PublicKeyCredentialDescriptor(id=base64url_to_bytes(p.credential_id)) for p in passkeys]
 
 
-def begin_assertion(session: Session, *, actor: Actor, purpose: Purpose, bound_to: str = "") -> str:
+def begin_assertion(session: Session, user_id: int, purpose: Purpose, bound_to: str = "") -> str:
     """Return, as JSON, what the browser's ``navigator.credentials.get`` is asked for.
 
     ``bound_to`` is the SHA-256 in hex of the bytes that are signed, when the purpose is
@@ -77,11 +77,6 @@ def begin_assertion(session: Session, *, actor: Actor, purpose: Purpose, bound_t
     Raises:
         DomainError: ``accounts.no_second_factor`` when the person has no passkey.
     """
-    return ask_user(session, actor.user_id, purpose, bound_to)
-
-
-def ask_user(session: Session, user_id: int, purpose: Purpose, bound_to: str = "") -> str:
-    """Do the same for somebody who is not signed in yet."""
     from webauthn import generate_authentication_options, options_to_json  # noqa: PLC0415
 
     found = list(queries.second_factors(session, user_id).passkeys)
@@ -164,26 +159,22 @@ def _take(
 ) -> bytes:
     """Use up the challenge that was asked for just this, and return what must have been signed."""
     now = clock.now()
-    found = session.scalar(
-        select(PasskeyChallenge).where(
+    nonce = session.scalar(
+        update(PasskeyChallenge)
+        .where(
             PasskeyChallenge.challenge == _asked_in(credential),
             PasskeyChallenge.user_id == user_id,
             PasskeyChallenge.purpose == purpose,
             PasskeyChallenge.bound_to == bound_to,
             PasskeyChallenge.created_at > now - CHALLENGE_LIFE,
+            PasskeyChallenge.used_at.is_(None),
         )
-    )
-    if found is None:
-        raise DomainError("accounts.passkey_lapsed")
-    used = session.scalar(
-        update(PasskeyChallenge)
-        .where(PasskeyChallenge.id == found.id, PasskeyChallenge.used_at.is_(None))
         .values(used_at=now)
-        .returning(PasskeyChallenge.id)
+        .returning(PasskeyChallenge.nonce)
     )
-    if used is None:
+    if nonce is None:
         raise DomainError("accounts.passkey_lapsed")
-    return challenge_of(bytes.fromhex(found.nonce), bound_to)
+    return challenge_of(bytes.fromhex(nonce), bound_to)
 
 
 def begin_registration(session: Session, *, actor: Actor) -> str:

@@ -27,8 +27,6 @@ class SignedInAs:
 
     token: str
     user_id: int
-    name: str
-    limited: bool = False  # has to add a second factor before anything else
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,7 +101,7 @@ def waiting_login(session: Session, token: str) -> PendingLogin:
 def begin_second_step(session: Session, *, token: str) -> str:
     """Return, as JSON, what the browser asks a passkey of the waiting login."""
     waiting = waiting_login(session, token)
-    return passkeys.ask_user(session, waiting.user_id, Purpose.LOGIN)
+    return passkeys.begin_assertion(session, waiting.user_id, Purpose.LOGIN)
 
 
 def finish_login(
@@ -137,14 +135,9 @@ def open_for(session: Session, user: User, *, user_agent: str, limited: bool = F
         limited=limited,
     )
     session.add(opened)
-    note(
-        session,
-        actor_of(user),
-        opened,
-        "login",
-        f"loggade in med {domain.device_words(user_agent)}",
-    )
-    return SignedInAs(token, user.id, user.person.name, limited)
+    sentence = f"loggade in med {domain.device_words(user_agent)}"
+    note(session, actor_of(user), opened, "login", sentence)
+    return SignedInAs(token, user.id)
 
 
 def actor_of(user: User) -> Actor:

@@ -41,12 +41,11 @@ hasher = PasswordHasher(time_cost=2, memory_cost=19 * 1024, parallelism=1)
 _NOBODY = hasher.hash("ingen har det här lösenordet")
 
 
-def hash_new(password: str, person: Person, email: str, *, field: str = "password") -> str:
+def hash_new(password: str, person: Person, email: str) -> str:
     """Return the hash of a password that somebody chooses; raises DomainError when it is weak."""
     own = (person.given_name, person.family_name, email)
-    weakness = domain.password_weakness(password, own)
-    if weakness:
-        raise DomainError(weakness, field=field)
+    if weakness := domain.password_weakness(password, own):
+        raise DomainError(weakness, field="password")
     return hasher.hash(password)
 
 
@@ -214,11 +213,6 @@ def use_recovery_code(session: Session, user_id: int, code: str) -> bool:
     return used is not None
 
 
-def could_be_recovery(code: str) -> bool:
-    """Say whether a cleaned code has the length of a recovery code."""
-    return len(code) == _RECOVERY_LENGTH and not domain.is_app_code(code)
-
-
 _GUESSES = {"accounts.wrong_code", "accounts.wrong_passkey"}
 
 
@@ -267,7 +261,7 @@ def confirm_strongly(
     if not queries.has_second_factor(session, actor.user_id):
         raise DomainError("accounts.no_second_factor")
     user = confirm_password(session, actor=actor, password=password)
-    if could_be_recovery(domain.clean_code(code)) and not assertion:
+    if len(domain.clean_code(code)) == _RECOVERY_LENGTH and not assertion:
         raise DomainError("accounts.recovery_only_login", field="code")
     how = second_factor(session, user, code, assertion, bound_to=bound_to)
     return domain.assurance(f"password_{how}", _help(session, user, domain.HELP_ACTIONS))

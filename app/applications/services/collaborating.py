@@ -82,14 +82,8 @@ def let_in(
         values = SeatValues(person_id=person.id, role=Role.APPLICANT, valid_from=today)
         add_seat(session, actor=actor, values=values)
     if newcomer:
-        found = association.find_association(session)
         people.invite(
-            session,
-            actor=actor,
-            person_id=person.id,
-            email=colleague.email,
-            link_of=link_of,
-            association_name=found.name if found else "Klubba",
+            session, actor=actor, person_id=person.id, email=colleague.email, link_of=link_of
         )
     return person
 

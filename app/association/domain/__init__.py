@@ -1,4 +1,4 @@
-"""What the charter and the rules of procedure decide, numbers and letterhead among it. Pure.
+"""What the charter and the rules of procedure decide, numbers, letterhead, and the refusals. Pure.
 
 People write ``{år}/{nummer:4}``; kept is ``{year}/{serial:04d}``, which is formatted as it stands.
 """
@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict, dataclass, fields, replace
+from dataclasses import dataclass, fields, replace
 from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any, Protocol
@@ -265,67 +265,6 @@ LOGIN_FACTOR_WORDS: Mapping[str, str] = {
     "office": "Fråga dem, och kräv att alla på kansliet har lagt till en",
 }
 
-# By heading: where each setting comes from, and the unit of a number.
-SETTINGS: Mapping[str, Mapping[str, tuple[str, str]]] = {
-    "Kallelse och dagordning": {
-        "summons_days": ("Arbetsordningen", "dagar före"),
-        "summons_reminder_days": ("Förbundets val", "dagar före"),
-        "papers_by_link": ("Förbundets val", ""),
-        "opening_items": ("Arbetsordningen", ""),
-        "closing_items": ("Arbetsordningen", ""),
-    },
-    "Beslut och paragrafer": {
-        "proposal_words": ("Arbetsordningen", ""),
-        "decision_words": ("Arbetsordningen", ""),
-        "decision_first": ("Arbetsordningen", ""),
-        "paragraph_pattern": ("Arbetsordningen", ""),
-        "qualified_majorities": ("Förbundsordningen", ""),
-        "per_capsulam": ("Arbetsordningen", ""),
-    },
-    "Justering och anslag": {
-        "attestation_days": ("5 kap. 69 § kommunallagen", "dagar efter"),
-        "attestation_reminder_days": ("Regel K7", "dagar efter"),
-        "minutes_kept_at": ("Förbundsordningen", ""),
-        "appeal_text": ("13 kap. kommunallagen", ""),
-        "appeal_court": ("Den förvaltningsrätt som förbundets säte hör till", ""),
-        "decisions_by_mail": ("Förbundets val", ""),
-        "board_shown_tolerance_hours": ("Regel K20", "timmar"),
-        "published_months": ("Förbundets val", "månader"),
-    },
-    "Sammanträdesplan": {
-        "application_days": ("Arbetsordningen", "dagar före"),
-        "group_days": ("Arbetsordningen", "dagar före"),
-    },
-    "Ansökningar": {
-        "arrivals_by_mail": ("Förbundets val", ""),
-        "move_percent": ("Delegationsordningen", "procent"),
-    },
-    "Rapporter": {
-        "report_days_before": ("Förbundets val", "dagar före"),
-        "report_days_after": ("Förbundets val", "dagar efter"),
-        "smallest_group": ("Förbundets val", "personer"),
-        "smallest_answers": ("Förbundets val", "svar"),
-    },
-    "Året": {
-        "interim_report": ("Förbundsordningen", ""),
-        "equity_percent": ("Förbundets val", "procent"),
-    },
-    "Diarium": {
-        "case_pattern": ("Diarieplanen", ""),
-    },
-    "Inloggning": {
-        "login_second_factor": ("Förbundets val", ""),
-    },
-    "Personuppgifter": {
-        "data_protection_contact": ("Artikel 13 i EU:s dataskyddsförordning", ""),
-        "data_protection_officer": ("Artikel 37 i EU:s dataskyddsförordning", ""),
-    },
-    "Styrelsen": {
-        "board_seats": ("Förbundsordningen", "platser"),
-        "term_years": ("Förbundsordningen", "år"),
-        "term_starts": ("Förbundsordningen", ""),
-    },
-}
 SETTING_NAMES = tuple(field.name for field in fields(Charter) if field.name != "paragraph_patterns")
 
 
@@ -337,78 +276,21 @@ def term_end(valid_from: date, charter: Charter) -> date:
     return date(year + charter.term_years, month, day) - timedelta(days=1)
 
 
-_PATTERNS = {
-    "paragraph_pattern": ("number", {"number", "year"}),
-    "case_pattern": ("serial", {"serial", "year"}),
-}
 IN_WORDS = {"number": "nummer", "serial": "nummer", "year": "år"}
-_RANGES = {
-    "summons_days": (0, 60),
-    "summons_reminder_days": (1, 30),
-    "application_days": (0, 180),
-    "group_days": (0, 180),
-    "move_percent": (0, 100),
-    "equity_percent": (0, 100),
-    "board_seats": (0, 99),
-    "term_years": (1, 10),
-    "attestation_days": (1, 60),
-    "attestation_reminder_days": (1, 60),
-    "board_shown_tolerance_hours": (1, 168),
-    "published_months": (0, 240),
-    "report_days_before": (0, 60),
-    "report_days_after": (0, 60),
-    "smallest_group": (3, 50),
-    "smallest_answers": (3, 50),
-}
 
 
-def check_charter(charter: Charter) -> None:
-    """Refuse settings that nothing could work with.
+def check_pattern(field: str, pattern: str, number: str = "number") -> None:
+    """Refuse a pattern that nothing could be written with; ``number`` is its word (rule NUM).
 
     Raises:
-        DomainError: naming the field: a number out of range, a pattern without its number, a
-            day that does not exist.
+        DomainError: on the field: ``association.pattern_needs``, ``…pattern_unreadable``.
     """
-    values = asdict(charter)
-    for name, (low, high) in _RANGES.items():
-        if not low <= values[name] <= high:
-            raise DomainError("association.out_of_range", field=name, low=low, high=high)
-    if charter.attestation_reminder_days > charter.attestation_days:
-        raise DomainError(
-            "association.reminder_after_deadline",
-            field="attestation_reminder_days",
-            high=charter.attestation_days,
-        )
-    for name, (needed, allowed) in _PATTERNS.items():
-        _check_pattern(name, values[name], needed, allowed)
-    _check_term_start(charter.term_starts)
-
-
-def check_paragraph_pattern(pattern: str) -> None:
-    """Refuse a pattern of § numbers that nothing could be written with (rule NUM).
-
-    Raises:
-        DomainError: on ``pattern``: ``association.pattern_needs``, ``…pattern_unreadable``.
-    """
-    _check_pattern("pattern", pattern, *_PATTERNS["paragraph_pattern"])
-
-
-def _check_pattern(field: str, pattern: str, needed: str, allowed: set[str]) -> None:
-    words = " eller ".join(f"{{{IN_WORDS[name]}}}" for name in sorted(allowed))
     names = fields_in(pattern)
-    if names is None or not names <= allowed:
-        raise DomainError("association.pattern_unreadable", field=field, allowed=words)
-    if needed not in names:
-        raise DomainError(
-            "association.pattern_needs", field=field, needed=f"{{{IN_WORDS[needed]}}}"
-        )
-
-
-def _check_term_start(text: str) -> None:
-    try:
-        date.fromisoformat(f"2001-{text}")  # no leap year: every year has the day
-    except ValueError:
-        raise DomainError("association.term_start_unreadable", field="term_starts") from None
+    if names is None or not names <= {number, "year"}:
+        allowed = "{nummer} eller {år}"
+        raise DomainError("association.pattern_unreadable", field=field, allowed=allowed)
+    if number not in names:
+        raise DomainError("association.pattern_needs", field=field, needed="{nummer}")
 
 
 def differing(charter: Charter) -> dict[str, Any]:
@@ -484,6 +366,71 @@ def letterhead(association: Letterhead) -> dict[str, str]:
         "orgnr": association.organisation_number,
     }
 
+
+SENTENCES = {
+    "association.exists": "Förbundet finns redan. Logga in för att ändra uppgifterna.",
+    "association.bad_organisation_number": (
+        "Organisationsnumret stämmer inte. Det har tio siffror, till exempel 222000-0000, "
+        "och den sista är en kontrollsiffra. Jämför med registreringsbeviset."
+    ),
+    "association.members_missing": "Skriv minst en medlem.",
+    "association.member_exists": "{name} finns redan bland medlemmarna.",
+    "association.body_exists": "Det finns redan ett organ som heter {name}.",
+    "association.one_board": "Förbundet har redan en styrelse. Ändra den i stället.",
+    "association.board_kept": "Styrelsen kan inte bli något annat eller upphöra.",
+    "association.notice_board_exists": "Det finns redan en anslagstavla som heter {name}.",
+    "association.seat_ends_before_start": (
+        "Uppdraget slutar innan det börjar. Välj ett slutdatum som är {valid_from} eller senare."
+    ),
+    "association.seat_needs_member": "Välj vilken medlem platsen hör till.",
+    "association.seat_overlaps": (
+        "{name} har redan en plats här som {role} under den tiden ({span}). "
+        "Ändra datumen eller den andra platsen."
+    ),
+    "association.chair_taken": (
+        "{name} är redan {role} under den tiden ({span}). Avsluta det uppdraget först."
+    ),
+    "association.role_not_here": "Den rollen finns inte i {body}. Välj en annan.",
+    "association.seat_used": (
+        "{name} har redan kallats, deltagit eller arbetat med stöd av uppdraget. Avsluta det med "
+        "en sista dag i stället."
+    ),
+    "association.nobody_left": (
+        "Då finns ingen förbundschef eller administratör kvar som kan sköta förbundet. "
+        "Lägg till en efterträdare först."
+    ),
+    "association.out_of_range": "Skriv ett tal från {low} till {high}.",
+    "association.reminder_after_deadline": (
+        "Påminnelsen kommer efter sista dagen. Skriv högst {high} dagar."
+    ),
+    "association.pattern_needs": "Mönstret ska innehålla {needed}, där numret skrivs.",
+    "association.pattern_unreadable": (
+        "Mönstret går inte att läsa. Inom klamrar får bara stå {allowed}."
+    ),
+    "association.pattern_exists": (
+        "{body} har redan ett mönster från {year}. Ta bort det först, eller välj ett annat år."
+    ),
+    "association.numbers_given": (
+        "{body} har redan numrerade paragrafer {year}, och nummer ändras aldrig. "
+        "Välj {first} eller ett senare år."
+    ),
+    "association.pattern_in_use": (
+        "{body} har redan numrerade paragrafer {year} enligt mönstret, och nummer ändras aldrig. "
+        "Lägg till ett nytt mönster från ett senare år i stället."
+    ),
+    "association.own_pattern_in_use": (
+        "{body} har redan numrerade paragrafer {year} enligt det förra mönstret, och nummer "
+        "ändras aldrig. Lägg till ett eget mönster för organet från ett senare år i stället."
+    ),
+    "association.year_out_of_range": "Skriv ett år från {low} till {high}.",
+    "association.term_start_unreadable": (
+        "Skriv månad och dag med fyra siffror, till exempel 04-01."
+    ),
+    "association.number_out_of_range": "Skriv ett nummer från 1 till {high}.",
+    "association.number_used": (
+        "{used} finns redan, och inget nummer ges två gånger. Skriv {least} eller högre."
+    ),
+}
 
 SEE_ASSOCIATION = permission("association.see", office, auditor)
 MANAGE_ASSOCIATION = permission("association.manage", office)

@@ -9,13 +9,6 @@ from app.kernel.errors import DomainError
 
 HIGHEST = 99_999
 
-SENTENCES = {
-    "association.number_out_of_range": "Skriv ett nummer från 1 till {high}.",
-    "association.number_used": (
-        "{used} finns redan, och inget nummer ges två gånger. Skriv {least} eller högre."
-    ),
-}
-
 
 class Numbered(StrEnum):
     """What gets numbers, as the page heads it."""

@@ -1,4 +1,352 @@
-"""Pages of the association: the whole, its parts, seats, and the set-up."""
+"""The association's own page, its set-up, and what it shows on the pages of others."""
 
-from app.association.routes import numbers, papers, parts
-from app.association.routes.whole import association_of_page, association_tasks, pages, set_up_first
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import date
+from typing import Any, TypeVar
+
+import flask
+from flask import Blueprint, g, render_template, request, url_for
+from sqlalchemy.exc import SQLAlchemyError
+from sqlalchemy.orm import Session
+
+from app.accounts.services import PersonFacts
+from app.association import domain, forms, queries, services
+from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, Charter, PartyType
+from app.association.domain.numbers import Numbered
+from app.association.domain.seats import Shortcoming, ending_soon, organisation_number, shortcomings
+from app.association.domain.settings import BY_HEADING
+from app.association.queries import PageHead
+from app.association.services import AssociationFacts
+from app.config import COMMAND
+from app.kernel import clock, db, history, starting
+from app.kernel.actor import Actor
+from app.kernel.authz import PUBLIC, acting, current_actor, requires
+from app.kernel.errors import DomainError, NotFound
+from app.kernel.forms import Form
+from app.kernel.hooks import PanelLink, Task
+from app.kernel.settings import settings as kernel_settings
+from app.kernel.web import BOTH, Answer, see_done, see_other
+from app.kernel.words import counted
+
+pages = Blueprint("association", __name__)
+
+
+@pages.get("/forbundet")
+@requires(SEE_ASSOCIATION)
+def index() -> Answer:
+    """Show the association: facts, members, bodies, office, notice boards, what is missing."""
+    session, day = db.session(), clock.today()
+    members = queries.members(session)
+    bodies = queries.bodies(session)
+    seats = queries.all_seats_at(session, day)
+    association = queries.get_association(session)
+    boards = queries.notice_boards(session, day)
+    return render_template(
+        "association/index.html",
+        facts=association,
+        members=members,
+        party_words=domain.PARTY_WORDS,
+        bodies=[(b, sum(seat.body_id == b.id for seat in seats)) for b in bodies],
+        body_words=domain.BODY_WORDS,
+        outside=[seat for seat in seats if seat.body_id is None],
+        boards=boards,
+        missing=_missing(session, seats, has_boards=bool(boards)),
+        entries=history.events(session, association),
+        may_manage=acting().may(MANAGE_ASSOCIATION),
+    )
+
+
+def _missing(
+    session: Session, seats: list[queries.SeatRow], *, has_boards: bool
+) -> list[PanelLink]:
+    """List what the rules say is missing today, each with its place (F1, F7, F9, F11)."""
+    board = queries.board(session)
+    places = {
+        "members": f"{url_for('association.index')}#medlemmar",
+        "board": url_for("association.body", body_id=board.id),
+        "term": f"{url_for('association.settings')}#term_starts",
+    }
+    seated = [seat for seat in seats if seat.body_id == board.id]
+    lines = [
+        (found.text, places[found.place]) for found in _shortcomings(session, seated, clock.today())
+    ]
+    if not queries.charter(session).data_protection_officer:
+        settings = f"{url_for('association.settings')}#data_protection_officer"
+        lines.append(("Dataskyddsombudets kontaktuppgifter saknas.", settings))
+    if not queries.charter(session).appeal_court:
+        court = f"{url_for('association.settings')}#appeal_court"
+        lines.append(("Förvaltningsrätten som beslut överklagas till saknas.", court))
+    if not has_boards:
+        lines.append(("Ingen anslagstavla är inlagd.", "#anslagstavlor"))
+    return [PanelLink(text, href, kind="warning") for text, href in lines]
+
+
+def _shortcomings(
+    session: Session, seats: Sequence[queries.SeatRow], day: date
+) -> list[Shortcoming]:
+    members = {m.id: (m.name, m.party_type) for m in queries.members(session, day)}
+    return shortcomings(members, seats, queries.charter(session), day)
+
+
+@pages.route("/forbundet/andra", methods=BOTH)
+@requires(MANAGE_ASSOCIATION)
+def edit() -> Answer:
+    """Change the association's facts."""
+    stored = queries.get_association(db.session())
+    form = forms.AssociationForm(obj=stored, version=stored.version_id)
+    if form.validate_on_submit() and form.does(
+        services.edit_association,
+        actor=acting(),
+        version=form.seen,
+        facts=form.to(AssociationFacts),
+    ):
+        return see_done("Förbundets uppgifter är sparade.", "association.index")
+    return form.rendered("association/edit.html")
+
+
+@pages.route("/forbundet/installningar", methods=BOTH)
+@requires(SEE_ASSOCIATION)
+def settings() -> Answer:
+    """Show what the charter and the rules of procedure decide; the office changes it."""
+    charter = queries.charter(db.session())
+    form = forms.SettingsForm(obj=domain.as_written(charter))
+    may_manage = acting().may(MANAGE_ASSOCIATION)
+    if (
+        may_manage
+        and form.validate_on_submit()
+        and form.does(services.change_settings, actor=acting(), charter=form.to_charter())
+    ):
+        return see_done("Inställningarna är sparade.", "association.settings")
+    return form.rendered(
+        "association/settings.html",
+        charter=domain.as_written(charter),
+        default=domain.as_written(Charter()),
+        changed=domain.differing(charter),
+        may_manage=may_manage,
+        groups=BY_HEADING,
+        words=domain.LOGIN_FACTOR_WORDS,
+    )
+
+
+_KEPT = "kom-igang"
+_KNOWN = "kom-igang-kod"  # in the signed cookie of whoever has written the code
+F = TypeVar("F", bound=Form)
+
+
+@dataclass(frozen=True, slots=True)
+class _Step:
+    """One page of the set-up; ``start`` is what the form holds the first time."""
+
+    name: str
+    label: str
+    form: type[Form]
+    start: dict[str, str]
+    check: Callable[[Any], None] = lambda _form: None
+
+
+def _check_number(form: forms.SetUpAssociationForm) -> None:
+    number = form.organisation_number
+    number.data = organisation_number(number.data or "")
+
+
+def _check_members(form: forms.SetUpMembersForm) -> None:
+    names = [name for name, _ in form.to_members()]
+    if not names:
+        raise DomainError("association.members_missing")
+    for name in names:
+        if names.count(name) > 1:
+            raise DomainError("association.member_exists", name=name)
+
+
+_STEPS = (
+    _Step("forbundet", "Förbundet", forms.SetUpAssociationForm, {}, _check_number),
+    _Step(
+        "medlemmar",
+        "Medlemmarna",
+        forms.SetUpMembersForm,
+        {"employment": "Arbetsförmedlingen", "insurance": "Försäkringskassan"},
+        _check_members,
+    ),
+    _Step("styrelsen", "Styrelsen", forms.SetUpBoardForm, {"board_name": "Styrelsen"}),
+    _Step("du", "Du själv", forms.SetUpDirectorForm, {}),
+)
+_BY_NAME = {step.name: step for step in _STEPS}
+
+
+def _only_when_empty() -> None:
+    if queries.find_association(db.session()) is not None:
+        raise NotFound
+
+
+def _may_set_up() -> bool:
+    """Say whether this is the one who runs the server, not the first who happened to come by."""
+    return not kernel_settings().production or _KNOWN in flask.session
+
+
+def _kept() -> dict[str, dict[str, Any]]:
+    kept: dict[str, dict[str, Any]] = flask.session.get(_KEPT, {})
+    return kept
+
+
+def _steps(current: str) -> list[dict[str, Any]]:
+    """Return the steps as the component ``stepper`` wants them."""
+    states = dict.fromkeys(_kept(), "done") | {current: "current"}
+    names = [(step.name, step.label) for step in _STEPS] + [("kontrollera", "Kontrollera")]
+    return [
+        {"label": label, "state": states.get(name, "coming"), "date": None, "note": None}
+        for name, label in names
+    ]
+
+
+def _next() -> Answer:
+    """Go to the first step that has not been answered, or to the check."""
+    left = next((step.name for step in _STEPS if step.name not in _kept()), None)
+    if left is None:
+        return see_other("association.set_up_check")
+    return see_other("association.set_up_step", name=left)
+
+
+@pages.route("/kom-igang", methods=BOTH)
+@requires(PUBLIC)
+def set_up() -> Answer:
+    """Tell what the set-up asks for; in production, ask for the code that the server prints."""
+    _only_when_empty()
+    if _may_set_up():
+        return render_template("association/set_up.html", started=bool(_kept()))
+    form = forms.SetUpCodeForm()
+    if form.validate_on_submit():
+        with form.refusals():
+            starting.check_set_up_code(kernel_settings().secret_key, form.code.data or "")
+        if not form.summary_errors:
+            flask.session[_KNOWN] = True
+            return _next()
+    return form.rendered("association/set_up_code.html", command=COMMAND)
+
+
+@pages.route("/kom-igang/<name>", methods=BOTH)
+@requires(PUBLIC)
+def set_up_step(name: str) -> Answer:
+    """Ask one thing, keep the answer and go on."""
+    _only_when_empty()
+    if not _may_set_up():
+        return see_other("association.set_up")
+    step = db.required(_BY_NAME.get(name))
+    form = step.form(data=_kept().get(name, step.start))
+    if form.validate_on_submit():
+        with form.refusals():
+            step.check(form)
+        if not form.summary_errors:
+            flask.session[_KEPT] = _kept() | {name: form.given}
+            return _next()
+    return form.rendered(f"association/set_up_{name}.html", steps=_steps(name), back=_back(step))
+
+
+def _back(step: _Step) -> str:
+    at = _STEPS.index(step)
+    if at == 0:
+        return url_for("association.set_up")
+    return url_for("association.set_up_step", name=_STEPS[at - 1].name)
+
+
+def _answered(form: type[F], name: str) -> F:
+    """Return a step's form filled with what was kept, for reading."""
+    return form(formdata=None, data=_kept()[name])
+
+
+@pages.route("/kom-igang/kontrollera", methods=BOTH)
+@requires(PUBLIC)
+def set_up_check() -> Answer:
+    """Show every answer, ask for a password, and make everything in one go."""
+    _only_when_empty()
+    if not _may_set_up():
+        return see_other("association.set_up")
+    if any(step.name not in _kept() for step in _STEPS):
+        return _next()
+    form = forms.SetUpPasswordForm()
+    if form.validate_on_submit() and form.does(_make, form):
+        flask.session.pop(_KEPT)
+        flask.session.pop(_KNOWN, None)
+        told = "Förbundet är upplagt. Logga in med din e-postadress och lösenordet."
+        return see_done(told, "accounts.login")
+    given = _whole_answer()
+    present = {party for _, party in given["members"]}
+    given["members"] = [(name, domain.PARTY_WORDS[party]) for name, party in given["members"]]
+    missing = [domain.MISSING_WORDS[party] for party in PartyType if party not in present]
+    steps = _steps("kontrollera")
+    return form.rendered(
+        "association/set_up_check.html", steps=steps, missing=missing, numbered=Numbered, **given
+    )
+
+
+def _whole_answer() -> dict[str, Any]:
+    """Return what every step has been answered with, as the services want it."""
+    return {
+        "facts": _answered(forms.SetUpAssociationForm, "forbundet").to(AssociationFacts),
+        "members": _answered(forms.SetUpMembersForm, "medlemmar").to_members(),
+        "board_name": _answered(forms.SetUpBoardForm, "styrelsen").board_name.data,
+        "next_numbers": _answered(forms.SetUpBoardForm, "styrelsen").to_numbers(),
+        "director": _answered(forms.SetUpDirectorForm, "du").to(PersonFacts, title="förbundschef"),
+    }
+
+
+def _make(session: Session, form: forms.SetUpPasswordForm) -> None:
+    if form.password.data != form.again.data:
+        raise DomainError("accounts.passwords_differ", field="again")
+    services.set_up(session, password=form.password.data or "", **_whole_answer())
+
+
+def _found() -> PageHead | None:
+    """Return the association; one statement per request."""
+    if "association" not in g:
+        g.association = queries.page_head(db.session())
+    found: PageHead | None = g.association
+    return found
+
+
+def association_of_page() -> PageHead | None:
+    """Return the association for the page's head; None when the database does not answer."""
+    try:
+        return _found()
+    except SQLAlchemyError:
+        # This may be the page that tells that the database is gone.
+        return None
+
+
+def set_up_first() -> Answer | None:
+    """Send whoever opens an empty installation to the set-up; nobody has a login before it."""
+    endpoint = request.endpoint or "static"
+    if request.method != "GET" or endpoint in {"static", "health"}:
+        return None
+    if endpoint.startswith("association.set_up") or current_actor() is not None:
+        return None
+    return None if _found() else see_other("association.set_up")
+
+
+def association_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
+    """Return what the office has to see to among members and seats (rules F1, F9, F11, F13)."""
+    if not actor.may(MANAGE_ASSOCIATION):
+        return []
+    board = queries.board(session)
+    seats = queries.seats_in(session, body_id=board.id)
+    ending = [
+        Task(
+            text=_ending_words(names),
+            href=url_for("association.body", body_id=board.id),
+            due=day,
+            rule="mandatperiodens slut",
+        )
+        for day, names in ending_soon(seats, today).items()
+    ]
+    sitting = [seat for seat in seats if seat.valid_from <= today <= (seat.valid_to or date.max)]
+    if lacking := _shortcomings(session, sitting, today):
+        words = counted(len(lacking), "En sak saknas", "saker saknas")
+        text = f"{words} bland medlemmar och platser i styrelsen"
+        ending.append(Task(text=text, href=url_for("association.index")))
+    return ending
+
+
+def _ending_words(names: list[str]) -> str:
+    if len(names) == 1:
+        return f"Låt utse någon efter {names[0]} i styrelsen"
+    return f"Låt utse {len(names)} nya i styrelsen, deras mandat går ut"

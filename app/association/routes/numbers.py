@@ -2,16 +2,16 @@
 
 from itertools import groupby
 
-from flask import request, url_for
+from flask import request
 
 from app.association import queries, services
 from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION
 from app.association.forms import NextNumbersForm
-from app.association.routes.whole import pages
+from app.association.routes import pages
 from app.kernel import clock, counters, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_done
+from app.kernel.web import Answer, see_done, year_tabs
 
 _PAGE = "/forbundet/nummer"
 
@@ -63,10 +63,7 @@ def _page(form: NextNumbersForm) -> Answer:
     return form.rendered(
         "association/next_numbers.html",
         year=year,
-        years=[
-            {"label": one, "href": url_for(".next_numbers", ar=one), "current": one == year}
-            for one in _years()
-        ],
+        years=year_tabs(_years(), year, ".next_numbers", "ar"),
         groups=[
             (heading, [(series, counters.read(session, series.counter)) for series in found])
             for heading, found in groupby(form.series, key=lambda series: series.numbered)

@@ -8,7 +8,7 @@ from flask import Response, request, url_for
 from app.association import domain, queries
 from app.association.domain import MANAGE_ASSOCIATION
 from app.association.forms import PapersForm
-from app.association.routes.whole import pages
+from app.association.routes import pages
 from app.documents import queries as files
 from app.documents import services as documents
 from app.documents.domain import DOCX, LETTERHEAD, LOGOTYPE
@@ -16,8 +16,8 @@ from app.documents.kinds import KALLELSE, KINDS, PROTOKOLL, DocumentKind
 from app.documents.pdf import drawing, office
 from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound, sentence
-from app.kernel.web import Answer, download, see_done
+from app.kernel.errors import sentence
+from app.kernel.web import BOTH, Answer, download, see_done
 
 _PAGE = "/forbundet/brevpapper"
 _ONE = f"{_PAGE}/<document>"
@@ -25,7 +25,7 @@ _WORDS = {LOGOTYPE: "Logotypen", LETTERHEAD: "Brevmallen"}
 _FROM_NOW = "Dokument som redan är gjorda ändras inte."
 
 
-@pages.route(_PAGE, methods=["GET", "POST"])
+@pages.route(_PAGE, methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def papers() -> Answer:
     """Show how the documents look; take a logotype or a letterhead, or take one away."""
@@ -61,7 +61,7 @@ def papers() -> Answer:
     )
 
 
-@pages.route(_ONE, methods=["GET", "POST"])
+@pages.route(_ONE, methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def paper(document: str) -> Answer:
     """Show one kind of document; take the office's own template of it, or go back to Klubba's."""
@@ -109,15 +109,11 @@ def paper_picture(document: str, sheet: int) -> Answer:
         picture = drawing.picture(office.to_look_at(_example(_kind(document))), sheet)
     except office.PdfUnavailable:
         picture = None
-    if picture is None:
-        raise NotFound
-    return Response(picture, mimetype="image/webp")
+    return Response(db.required(picture), mimetype="image/webp")
 
 
 def _kind(name: str) -> DocumentKind:
-    if name not in KINDS:
-        raise NotFound
-    return KINDS[name]
+    return db.required(KINDS.get(name))
 
 
 def _example(kind: DocumentKind) -> bytes:

@@ -7,41 +7,37 @@ from typing import Any
 from flask import Response, render_template, request, url_for
 
 from app.accounts import queries as accounts
+from app.accounts.services import PersonFacts
 from app.association import domain, forms, queries, services
 from app.association.domain import MANAGE_ASSOCIATION, SEE_ASSOCIATION, BodyKind
 from app.association.domain.seats import next_to_fill
 from app.association.models import Body, MemberOrganisation, NoticeBoard, Seat
-from app.association.routes.whole import pages
+from app.association.routes import pages
 from app.kernel import clock, db
 from app.kernel.actor import Role
 from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, sentences
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other, wants_json
+from app.kernel.web import BOTH, Answer, see_done, see_other, wants_json
 
 
-@pages.route("/forbundet/medlemmar/ny", methods=["GET", "POST"])
+@pages.route("/forbundet/medlemmar/ny", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def new_member() -> Answer:
     """Add a member organisation."""
     form = forms.MemberForm()
-    if form.validate_on_submit() and form.does(
-        services.add_member, actor=acting(), **forms.answers(form)
-    ):
+    if form.submits(services.add_member):
         told = f"{form.name.data} är nu medlem."
         return see_done(told, "association.index", _anchor="medlemmar")
     return form.rendered("association/member.html", stored=None)
 
 
-@pages.route("/forbundet/medlemmar/<int:member_id>", methods=["GET", "POST"])
+@pages.route("/forbundet/medlemmar/<int:member_id>", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def edit_member(member_id: int) -> Answer:
     """Change a member organisation, or note that it has left."""
     stored = queries.one(db.session(), MemberOrganisation, member_id)
     form = forms.MemberEditForm(obj=stored)
-    if form.validate_on_submit() and form.does(
-        services.edit_member, actor=acting(), member_id=member_id, **forms.answers(form)
-    ):
+    if form.submits(services.edit_member, member_id=member_id):
         return see_done("Medlemmen är sparad.", "association.index", _anchor="medlemmar")
     return form.rendered("association/member.html", stored=stored)
 
@@ -71,20 +67,20 @@ def _wanted_order(ids: list[int]) -> list[int]:
     return ids
 
 
-@pages.route("/forbundet/organ/ny", methods=["GET", "POST"])
+@pages.route("/forbundet/organ/ny", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def new_body() -> Answer:
     """Add a body."""
     form = forms.NewBodyForm(kind=BodyKind.PREPARATORY)
     if form.validate_on_submit() and (
-        made := form.makes(services.add_body, actor=acting(), **forms.answers(form))
+        made := form.makes(services.add_body, actor=acting(), **form.given)
     ):
         told = f"{made.name} finns nu. Lägg till dem som sitter där."
         return see_done(told, "association.body", body_id=made.id)
     return form.rendered("association/body_form.html", stored=None)
 
 
-@pages.route("/forbundet/organ/<int:body_id>/andra", methods=["GET", "POST"])
+@pages.route("/forbundet/organ/<int:body_id>/andra", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def edit_body(body_id: int) -> Answer:
     """Change a body, or note that it has ended; the board only gets another name."""
@@ -92,34 +88,30 @@ def edit_body(body_id: int) -> Answer:
     of_board = stored.kind is BodyKind.BOARD
     form = forms.BoardForm(obj=stored) if of_board else forms.BodyForm(obj=stored)
     if form.validate_on_submit():
-        values = {"kind": stored.kind, "ended_on": None} | forms.answers(form)
+        values = {"kind": stored.kind, "ended_on": None} | form.given
         if form.does(services.edit_body, actor=acting(), body_id=body_id, **values):
             told = "Styrelsen är sparad." if of_board else "Organet är sparat."
             return see_done(told, "association.body", body_id=body_id)
     return form.rendered("association/body_form.html", stored=stored)
 
 
-@pages.route("/forbundet/anslagstavlor/ny", methods=["GET", "POST"])
+@pages.route("/forbundet/anslagstavlor/ny", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def new_notice_board() -> Answer:
     """Add a board on which the association announces (rule F7)."""
     form = forms.NewNoticeBoardForm()
-    if form.validate_on_submit() and form.does(
-        services.add_notice_board, actor=acting(), **forms.answers(form)
-    ):
+    if form.submits(services.add_notice_board):
         return see_done("Anslagstavlan är tillagd.", "association.index", _anchor="anslagstavlor")
     return form.rendered("association/notice_board.html", stored=None)
 
 
-@pages.route("/forbundet/anslagstavlor/<int:board_id>", methods=["GET", "POST"])
+@pages.route("/forbundet/anslagstavlor/<int:board_id>", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def edit_notice_board(board_id: int) -> Answer:
     """Change a notice board, or note that it is used no longer."""
     stored = queries.one(db.session(), NoticeBoard, board_id)
     form = forms.NoticeBoardForm(obj=stored)
-    if form.validate_on_submit() and form.does(
-        services.edit_notice_board, actor=acting(), board_id=board_id, **forms.answers(form)
-    ):
+    if form.submits(services.edit_notice_board, board_id=board_id):
         return see_done("Anslagstavlan är sparad.", "association.index", _anchor="anslagstavlor")
     return form.rendered("association/notice_board.html", stored=stored)
 
@@ -190,14 +182,14 @@ def _seats_page(place: _Place, rows: list[queries.SeatRow]) -> str:
     )
 
 
-@pages.route("/forbundet/organ/<int:body_id>/platser/ny", methods=["GET", "POST"])
+@pages.route("/forbundet/organ/<int:body_id>/platser/ny", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def new_seat(body_id: int) -> Answer:
     """Give a person a seat in a body."""
     return _seat_page(_Place(queries.body(db.session(), body_id)))
 
 
-@pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=["GET", "POST"])
+@pages.route("/forbundet/organ/<int:body_id>/personer/ny", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def newcomer(body_id: int) -> Answer:
     """Add a person with a seat, and go on to the next; the seat that comes next is suggested."""
@@ -217,7 +209,7 @@ def newcomer(body_id: int) -> Answer:
         seat := form.makes(
             services.add_newcomer,
             actor=acting(),
-            facts=form.to_facts(),
+            facts=form.to(PersonFacts),
             values=form.to_values(body_id),
         )
     ):
@@ -229,14 +221,14 @@ def newcomer(body_id: int) -> Answer:
     return form.rendered("association/newcomer.html", place=place)
 
 
-@pages.route("/forbundet/kansli/ny", methods=["GET", "POST"])
+@pages.route("/forbundet/kansli/ny", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def new_assignment() -> Answer:
     """Give a person a role outside bodies."""
     return _seat_page(_Place(None))
 
 
-@pages.route("/forbundet/platser/<int:seat_id>", methods=["GET", "POST"])
+@pages.route("/forbundet/platser/<int:seat_id>", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def edit_seat(seat_id: int) -> Answer:
     """Change a seat, or end it by its last day."""
@@ -272,15 +264,13 @@ def _last_day(place: _Place) -> date | None:
     return max(days) if days else domain.term_end(day, queries.charter(db.session()))
 
 
-@pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=["GET", "POST"])
+@pages.route("/forbundet/platser/<int:seat_id>/ta-bort", methods=BOTH)
 @requires(MANAGE_ASSOCIATION)
 def remove_seat(seat_id: int) -> Answer:
     """Ask, and then remove a seat that was entered by mistake."""
     stored = queries.one(db.session(), Seat, seat_id)
     name, place, form = stored.person.name, _Place(stored.body), Form()
-    if form.validate_on_submit() and form.does(
-        services.remove_seat, actor=acting(), seat_id=seat_id
-    ):
+    if form.submits(services.remove_seat, seat_id=seat_id):
         return place.done(f"Platsen för {name} är borttagen.")
     return form.rendered("association/seat_remove.html", place=place, seat_id=seat_id, name=name)
 
@@ -320,14 +310,10 @@ def add_paragraph_pattern() -> Answer:
 @requires(MANAGE_ASSOCIATION)
 def remove_paragraph_pattern(pattern_id: int) -> Answer:
     """Remove a pattern that no number has been given by."""
-    try:
-        with db.transaction() as session:
-            services.remove_paragraph_pattern(session, actor=acting(), pattern_id=pattern_id)
-    except DomainError as error:
-        form = _form()
-        form.refusal_sentences += sentences(error)
-        return _numbering_page(form)
-    return see_done("Mönstret är borttaget.", "association.paragraph_patterns")
+    form = _form()
+    if form.does(services.remove_paragraph_pattern, actor=acting(), pattern_id=pattern_id):
+        return see_done("Mönstret är borttaget.", "association.paragraph_patterns")
+    return _numbering_page(form)
 
 
 def _form() -> forms.ParagraphPatternForm:
@@ -340,7 +326,7 @@ def _form() -> forms.ParagraphPatternForm:
 def _shown(form: forms.ParagraphPatternForm, pattern: str) -> str:
     """Return how a § would read, or nothing when the form says what is wrong with the pattern."""
     with form.refusals():
-        domain.check_paragraph_pattern(pattern)
+        domain.check_pattern("pattern", pattern)
     if form.summary_errors:
         return ""
     return domain.filled(pattern, _EXAMPLE, form.from_year.data or clock.today().year)

@@ -31,7 +31,7 @@ from datetime import date, datetime
 
 from sqlalchemy.orm import Session
 
-from app.association import queries as association
+from app.accounts.queries import sender_name
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -159,18 +159,13 @@ def queue_letter(
 ) -> list[str]:
     """Queue a letter once to each address, and return the names of those who get it."""
     people = {email.lower(): name for name, email in letter.people if email}
-    found = association.find_association(session)
+    sender = sender_name(session)
     for email, name in people.items():
         queue_mail(
             session,
             recipient=email,
             heading=letter.heading,
-            body=_FRAME.format(
-                name=name,
-                text=letter.text,
-                association=found.name if found else "Klubba",
-                why=letter.why,
-            ),
+            body=_FRAME.format(name=name, text=letter.text, association=sender, why=letter.why),
             subject_type=filed.__tablename__,
             subject_id=filed.id,
             attachments=attachments,

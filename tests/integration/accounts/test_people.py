@@ -115,7 +115,6 @@ def test_an_older_version_is_a_conflict_for_the_service_too(
             person_id=bo.id,
             version=0,
             facts=facts,
-            association_name="Förbundet",
         )
     assert conflict.value.version == bo.version_id
     assert ("family_name", "Efternamn", "Bergman", "Berg") in conflict.value.fields

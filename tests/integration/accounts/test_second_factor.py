@@ -111,7 +111,9 @@ class TestPasskeys:
         self, session: Session, actor: Actor, passkey: Authenticator, bound_to: str = A
     ) -> str:
         return passkey.get(
-            passkeys.begin_assertion(session, actor=actor, purpose=Purpose.SIGN, bound_to=bound_to)
+            passkeys.begin_assertion(
+                session, actor.user_id, purpose=Purpose.SIGN, bound_to=bound_to
+            )
         )
 
     def test_rule_att_an_answer_for_one_document_is_of_no_use_for_another(
@@ -141,7 +143,7 @@ class TestPasskeys:
     def test_an_answer_to_something_else_signs_nothing(
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
-        options = passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE)
+        options = passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.MANAGE)
         answer = passkey.get(options)
         refused("accounts.passkey_lapsed", lambda: confirm(db_session, actor, assertion=answer))
 
@@ -195,7 +197,7 @@ class TestPasskeys:
     def test_without_a_passkey_nothing_is_asked(self, db_session: Session, actor: Actor) -> None:
         refused(
             "accounts.no_second_factor",
-            lambda: passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE),
+            lambda: passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.MANAGE),
         )
 
     def test_a_passkey_needs_a_name_and_is_added_once(
@@ -210,5 +212,5 @@ class TestPasskeys:
         self, db_session: Session, actor: Actor, passkey: Authenticator
     ) -> None:
         with pytest.raises(IntegrityError):
-            passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.SIGN)
+            passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.SIGN)
         db_session.rollback()

@@ -222,7 +222,6 @@ class TestLoggingIn:
             person_id=asa.person_id,
             email=asa.email,
             link_of=lambda token: f"/inbjudan/{token}",
-            association_name="Klubba",
         )
         new = "åtta blå båtar gungar"
         chosen = client.post(link, data={"password": new, "again": new})
@@ -343,7 +342,6 @@ class TestTheOffice:
                     db_session,
                     actor=factory.actor_for(asa),
                     person_id=person_id,
-                    association_name="Klubba",
                 )
             assert error.value.code == code
 
@@ -351,7 +349,7 @@ class TestTheOffice:
 def test_old_questions_and_waiting_logins_are_tidied_away(
     client: HtmlClient, db_session: Session, actor: Actor, passkey: Authenticator, clock: Clock
 ) -> None:
-    passkeys.begin_assertion(db_session, actor=actor, purpose=Purpose.MANAGE)
+    passkeys.begin_assertion(db_session, actor.user_id, purpose=Purpose.MANAGE)
     log_in(client)
     clock.move(days=91)
     with db.committing(db_session):

@@ -131,7 +131,7 @@ class TestSubmit:
         assert refused.value.details["reasons"] == ["application.incomplete"]
         assert application.state is ApplicationState.DRAFT
         assert application.case_id is None
-        assert registry.open_cases(db_session) == []
+        assert list(registry.standing(db_session)) == []
         assert outbox() == []
 
     def test_rule_f5_the_office_may_overrule_that_two_party_types_are_needed(

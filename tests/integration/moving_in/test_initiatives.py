@@ -198,5 +198,5 @@ def test_an_initiative_and_the_register_share_a_case_however_its_number_is_writt
         assert counters.last(db_session, "case:2025") == 7
 
     (one,) = queries.every(db_session)
-    assert list(register.open_cases(db_session)) == [one.case]
+    assert list(register.standing(db_session)) == [one.case]
     assert one.case.heading == "Ansökan om Vägen"

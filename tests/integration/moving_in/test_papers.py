@@ -136,7 +136,7 @@ def test_rule_o3_a_secret_paragraph_stays_in_the_file_which_the_board_does_not_g
     assert reads_wages(member) == [True] * 3
     (minutes,) = earlier.of_year(db_session, 2025)
     mark = Confidentiality("39 kap. 2 § OSL", "Förbundet", date(2025, 3, 4))
-    registry.mark_record(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark)
+    registry.mark_case(db_session, actor=None, case_id=minutes.case_id, serial=1, mark=mark)
     assert (reads_wages(member), reads_wages(office)) == ([False] * 3, [True] * 3)
 
 

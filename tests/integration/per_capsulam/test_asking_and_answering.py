@@ -208,7 +208,7 @@ def test_rule_pc_a_passkey_answers_only_the_question_it_was_asked_about(
     other = draft(heading="En annan fråga")
     services.send(db_session, actor=director, decision_id=other.id, nobody_recused=True)
     options = passkeys.begin_assertion(
-        db_session, actor=actor, purpose=Purpose.SIGN, bound_to=asked.frozen_sha256
+        db_session, actor.user_id, purpose=Purpose.SIGN, bound_to=asked.frozen_sha256
     )
     assertion = key.get(options)
     refused("accounts.passkey_lapsed", lambda: say(user, other, assertion=assertion))

@@ -100,7 +100,7 @@ def test_rule_o9_two_who_open_cases_at_once_never_get_the_same_number(app, db_se
     for thread in threads:
         thread.join()
 
-    numbers = [found.number for found in queries.open_cases(db_session)]
+    numbers = [found.number for found in list(queries.standing(db_session))]
     assert sorted(numbers) == [f"2017/{n:04d}" for n in range(1, 41)]
 
 
@@ -190,7 +190,7 @@ def test_two_who_edit_the_same_case_are_both_told(db_session, actor, case):
 def test_a_case_is_closed_and_opened_again(db_session, actor, case):
     services.close_case(db_session, actor=actor, case_id=case.id)
     assert case.state is CaseState.CLOSED
-    assert queries.open_cases(db_session) == []
+    assert queries.cases(db_session, queries.CaseFilter(state=CaseState.OPEN)) == []
     register(db_session, actor, case)
     with pytest.raises(DomainError):
         services.close_case(db_session, actor=actor, case_id=case.id)
@@ -281,7 +281,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
     register(db_session, actor, case)
 
     services.mark_case(db_session, actor=actor, case_id=case.id, mark=MARK)
-    services.mark_record(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
+    services.mark_case(db_session, actor=actor, case_id=case.id, serial=1, mark=MARK)
     [row] = queries.records(db_session, case.id)
     assert (row.provision, row.authority, row.marked_on) == (
         "26 kap. 1 § OSL",
@@ -291,8 +291,8 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
     assert case.confidentiality_provision == "26 kap. 1 § OSL"
 
     services.unmark_case(db_session, actor=actor, case_id=case.id)
-    services.unmark_record(db_session, actor=actor, case_id=case.id, serial=1)
-    services.unmark_record(db_session, actor=actor, case_id=case.id, serial=1)
+    services.unmark_case(db_session, actor=actor, case_id=case.id, serial=1)
+    services.unmark_case(db_session, actor=actor, case_id=case.id, serial=1)
 
     assert case.confidentiality_marked_on is None
     number = case.number

@@ -15,9 +15,10 @@ from app.accounts.models import User
 from app.association.models import Body
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Actor
-from app.search import queries, routes, services
+from app.search import routes, services
 from app.search.domain import Kind, Told
 from app.search.models import SearchEntry, SearchWord
+from app.search.queries import sources
 from app.search.queries.readable import readable
 from tests.conftest import prepare, settings_for
 from tests.support import demonstration, people
@@ -41,9 +42,9 @@ def loaded(tmp_path, clock) -> Iterator[Flask]:
 
 
 def everything(session: Session) -> Iterator[tuple[Kind, Told]]:
-    for kind, source in queries.SOURCES.items():
+    for kind, source in sources.SOURCES.items():
         ids = session.scalars(select(source.table.__table__.c.id)).all()
-        for told in queries.told(session, kind, ids).values():
+        for told in sources.read(session, kind, ids).values():
             yield kind, told
 
 
@@ -52,7 +53,7 @@ def may_find(session: Session, actor: Actor | None) -> set[tuple[Kind, int]]:
     asked = readable(actor, bodies, kernel_clock.today())
     found = set()
     for kind, ids in asked.items():
-        every = select(queries.SOURCES[kind].table.__table__.c.id)
+        every = select(sources.SOURCES[kind].table.__table__.c.id)
         found |= {(kind, number) for number in session.scalars(every if ids is None else ids)}
     return found
 

@@ -10,12 +10,10 @@ import pytest
 
 from app.association.domain import (
     SETTING_NAMES,
-    SETTINGS,
     Charter,
     PartyType,
     as_kept,
     as_written,
-    check_charter,
     differing,
     term_end,
 )
@@ -26,6 +24,7 @@ from app.association.domain.seats import (
     organisation_number,
     shortcomings,
 )
+from app.association.domain.settings import BY_HEADING, SETTINGS, check_charter
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
 
@@ -154,7 +153,7 @@ def test_a_seat_that_ends_before_it_starts_is_refused_beside_its_last_day() -> N
 
 
 def sentence_of(error: DomainError) -> str:
-    from app.association.domain.seats import SENTENCES
+    from app.association.domain import SENTENCES
 
     return SENTENCES[error.code].format_map(error.details)
 
@@ -213,9 +212,9 @@ def test_a_wrong_check_digit_is_refused_beside_the_number(text: str) -> None:
 
 
 def test_every_setting_has_a_source() -> None:
-    shown = [name for settings in SETTINGS.values() for name in settings]
+    shown = [name for settings in BY_HEADING.values() for name in settings]
     assert sorted(shown) == sorted(SETTING_NAMES)
-    assert all(source for settings in SETTINGS.values() for source, _ in settings.values())
+    assert all(one.source for one in SETTINGS.values())
 
 
 def test_the_defaults_are_settings_that_work() -> None:

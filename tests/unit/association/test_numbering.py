@@ -7,7 +7,7 @@ import pytest
 from app.association.domain import (
     BodyPattern,
     Charter,
-    check_paragraph_pattern,
+    check_pattern,
     differing,
     filled,
     pattern_as_kept,
@@ -75,7 +75,7 @@ def test_rule_num_only_series_that_would_read_in_another_way_are_renumbered():
 def test_rule_num_what_is_accepted_as_a_pattern_leaves_no_braces_in_a_number(written):
     kept = pattern_as_kept(written)
     try:
-        check_paragraph_pattern(kept)
+        check_pattern("pattern", kept)
     except DomainError:
         return
     assert not set("{}") & set(filled(kept, "1", 2026))
@@ -116,6 +116,6 @@ def test_a_pattern_is_written_in_swedish():
 )
 def test_rule_num_a_pattern_that_cannot_be_written_with_is_refused(pattern):
     with pytest.raises(DomainError) as refusal:
-        check_paragraph_pattern(pattern)
+        check_pattern("pattern", pattern)
 
     assert refusal.value.field == "pattern"

@@ -24,6 +24,7 @@ from app.kernel import clock
 from app.kernel.db import Base
 from app.kernel.money import kronor
 from app.kernel.occasion import told_apart
+from app.kernel.words import capfirst
 from app.meetings.models import AgendaItem, Meeting, ProposalClause, Summons
 from app.minutes.domain.facts import WRITING_STATES
 from app.minutes.domain.terms import label
@@ -49,7 +50,7 @@ class Source(NamedTuple):
     parts: Mapping[type[Base], tuple[str, Any]] = {}
 
 
-def told(session: Session, kind: Kind, ids: Ids) -> dict[int, Told]:
+def read(session: Session, kind: Kind, ids: Ids) -> dict[int, Told]:
     """Return what the things of a kind say, by id; what there is no longer says nothing."""
     return {one.id: one for one in SOURCES[kind].told(session, ids)} if ids else {}
 
@@ -76,8 +77,7 @@ def _of_meeting(body: str, day: Any) -> str:
 def _meetings(session: Session, ids: Ids) -> Iterator[Told]:
     rows = select(Meeting, Body.name).join(Meeting.body).where(Meeting.id.in_(ids))
     for meeting, body in session.execute(rows):
-        heading = f"{whose(body)} sammanträde {meeting.day.isoformat()}{told_apart(meeting.day)}"
-        heading = heading[:1].upper() + heading[1:]
+        heading = _of_meeting(f"{capfirst(whose(body))} sammanträde", meeting.day)
         place = _texts(meeting.place, meeting.details)
         yield Told(meeting.id, heading, meeting.held_on, text=place, place=(meeting.day,))
 
@@ -107,7 +107,7 @@ def _earlier_meetings(session: Session, ids: Ids) -> Iterator[Told]:
     for one in session.scalars(select(EarlierMinutes).where(EarlierMinutes.id.in_(ids))):
         heading = f"{whose(one.body.name)} sammanträde {one.held_on.isoformat()}"
         text = _texts(one.place, *(person["name"] for person in one.attendance))
-        yield Told(one.id, heading[:1].upper() + heading[1:], one.held_on, text=text)
+        yield Told(one.id, capfirst(heading), one.held_on, text=text)
 
 
 def _earlier_paragraphs(session: Session, ids: Ids) -> Iterator[Told]:
@@ -207,7 +207,8 @@ def _applications(session: Session, ids: Ids) -> Iterator[Told]:
         .where(Submission.application_id.in_(ids))
         .group_by(Submission.application_id)
     )
-    sent = {one.application_id: one for one in session.scalars(_by_ids(Submission, newest))}
+    submissions = session.scalars(select(Submission).where(Submission.id.in_(newest)))
+    sent = {one.application_id: one for one in submissions}
     rows = (
         select(Application, Case.number).outerjoin(Application.case).where(Application.id.in_(ids))
     )
@@ -218,10 +219,6 @@ def _applications(session: Session, ids: Ids) -> Iterator[Told]:
         text = _texts(*answers, one.organisation_number, *sums)
         heading = one.name or "Ansökan utan namn"
         yield Told(one.id, heading, day, number or "", one.organisation, text)
-
-
-def _by_ids(table: type[Submission], ids: Select[int]) -> Select[Submission]:
-    return select(table).where(table.id.in_(ids))
 
 
 def _answers(sent: Submission) -> Iterator[str]:
