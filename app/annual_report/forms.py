@@ -22,17 +22,21 @@ def _several(label: str, *validators: Any, **more: Any) -> SelectMultipleField:
     )
 
 
-def upload(field: FileField) -> Upload:
-    """Return the file that was chosen."""
-    return Upload(field.data.filename or "", field.data.read())
+class _FileForm(Form):
+    """A form with the field ``file``."""
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in, with the file as the services want it."""
+        sent = self["file"].data
+        return super().given | {"file": Upload(sent.filename, sent.read()) if sent else None}
 
 
-class SectionForm(Form):
+class SectionForm(forms.VersionForm):
     """The heading and the prose of a section; it saves itself."""
 
     autosaved = True
 
-    version = forms.Version()
     heading = Text("Rubrik", "Skriv en rubrik.", limit=200)
     text = forms.RunningText("Text")
 
@@ -100,7 +104,7 @@ class SignForm(StrongForm):
     sha256 = HiddenField()
 
 
-class PaperForm(Form):
+class PaperForm(_FileForm):
     """Signatures on paper."""
 
     person_ids = _several(
@@ -161,11 +165,10 @@ def send_form(offered: Mapping[str, Recipient], ticked: Iterable[str]) -> SendFo
     for key, one in offered.items():
         rows[f"to_{key}"] = BooleanField(one.name, [_needed_when_ticked], default=key in ticked)
         rows[f"address_{key}"] = EmailAddress(f"E-postadress till {one.name}", default=one.address)
-    made: SendForm = type("SendRowsForm", (SendForm,), rows)()
-    return made
+    return SendForm.with_fields(rows)
 
 
-class AuditForm(Form):
+class AuditForm(_FileForm):
     """The revisionsberättelse."""
 
     day = Day("Berättelsens datum", "Ange den dag då revisionsberättelsen skrevs under.")
@@ -177,7 +180,7 @@ class AuditForm(Form):
     )
 
 
-class DischargeForm(Form):
+class DischargeForm(_FileForm):
     """One member's decision on ansvarsfrihet."""
 
     granted = RadioField(
@@ -196,7 +199,8 @@ class DischargeForm(Form):
         render_kw={"accept": ACCEPT},
     )
 
-    def answer(self) -> Answer:
-        """Return what was typed."""
-        extract = upload(self.file) if self.file.data else None
-        return Answer(self.day.data, self.granted.data == "yes", self.remark.data or "", extract)
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was typed as one answer."""
+        one = super().given
+        return {"answer": Answer(one["day"], one["granted"] == "yes", one["remark"], one["file"])}

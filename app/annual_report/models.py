@@ -64,9 +64,8 @@ class YearDocument(Base):
     audit_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     audited_on: Mapped[date | None]
     published_on: Mapped[date | None]
-    replaced_on: Mapped[
-        date | None
-    ]  # when a corrected one was begun; only the register has it then
+    # When a corrected one was begun; only the register has it then.
+    replaced_on: Mapped[date | None]
     replaces: Mapped[str] = mapped_column(default="")  # "§ 7 den 24 mars 2025" of the one before
 
     case: Mapped[Case | None] = relationship()

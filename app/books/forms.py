@@ -16,7 +16,7 @@ from app.books.domain.outcome import Place
 from app.books.models import Book
 from app.books.queries import PlaceNames
 from app.books.services import NEW_LINE, TYPED_WORDS, Period
-from app.kernel.forms import Day, Form, Money, Text, Version, Whole, chosen_id
+from app.kernel.forms import Day, Form, Money, Text, VersionForm, Whole, chosen_id
 
 _PLANNED = "budget:"
 _ANY = [Optional()]
@@ -45,13 +45,7 @@ class FileForm(Form):
     )
 
 
-class ActForm(Form):
-    """One act on a book, from a page that shows it as it is."""
-
-    version = Version()
-
-
-class PeriodForm(ActForm):
+class PeriodForm(VersionForm):
     """Whose books, which year and how far; what the file leaves no doubt of is not asked."""
 
     year_index = RadioField("Året i filen som ska användas", coerce=int)
@@ -91,12 +85,16 @@ class PeriodForm(ActForm):
         else:
             del self.dimension
 
-    def period(self) -> Period:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was answered."""
         index = self.year_index.data if "year_index" in self else 0
         ends_on: Any = self.book.ledger.years[index].ends_on if index else self.ends_on.data
         dimension = self.dimension.data if "dimension" in self else self.book.dimension
-        return Period(ends_on, Chart(self.chart.data), dimension, index)
+        return {
+            "version": self.seen,
+            "period": Period(ends_on, Chart(self.chart.data), dimension, index),
+        }
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,16 +114,18 @@ class PlaceRow:
         return bool(dimension_of(self.key))
 
 
-class PlacingForm(ActForm):
+class PlacingForm(VersionForm):
     """A line, and for costs an initiative, for every account and object; see ``placing_form``."""
 
     everywhere = BooleanField("Gör samma ändringar i förbundets andra inlästa filer", default=True)
     rows: list[PlaceRow]
     planned: Mapping[str, str]
 
-    def places(self) -> dict[str, Place]:
-        """Return what was chosen, by key."""
-        return {row.key: self._place(row) for row in self.rows if row.line.raw_data}
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was chosen."""
+        places = {row.key: self._place(row) for row in self.rows if row.line.raw_data}
+        return {"version": self.seen, "places": places, "everywhere": self.everywhere.data}
 
     def _place(self, row: PlaceRow) -> Place:
         line, chosen = row.line.data or None, (row.initiative and row.initiative.data) or ""
@@ -167,7 +167,7 @@ def placing_form(
                 choices={"": "Ingen"} | offered,
                 default=str(place.initiative_id or (place.planned and _PLANNED + place.planned)),
             )
-    form: PlacingForm = type("Placing", (PlacingForm,), fields)(version=book.version_id)
+    form = PlacingForm.with_fields(fields, version=book.version_id)
     form.planned = planned
     for field in form:
         field.flags.optional = False
@@ -220,11 +220,12 @@ class LineForm(NameForm):
     section = RadioField(
         "Står i",
         choices={one.value: f"Not {n}, {SECTION_WORDS[one].lower()}" for one, n in NOTES.items()},
-        default=Section.COST.value,
+        default=Section.COST,
+        coerce=Section,
     )
 
 
-class TypedYearForm(ActForm):
+class TypedYearForm(VersionForm):
     """Key figures of one year."""
 
     income = Money(TYPED_WORDS["income"], _NOT_NEGATIVE)
@@ -238,7 +239,9 @@ class TypedYearForm(ActForm):
         description="Personer vid årets slut, inte årsarbetare.",
     )
 
-    def figures(self) -> dict[str, int | None]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed; reports print costs with either sign."""
         found = {name: self[name].data for name in TYPED_WORDS if name in self}
-        return found | ({"cost": abs(cost)} if (cost := found.get("cost")) else {})
+        found |= {"cost": abs(cost)} if (cost := found.get("cost")) else {}
+        return {"version": self.seen, "figures": found}

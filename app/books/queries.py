@@ -2,12 +2,12 @@
 
 import re
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
 from functools import cache
 from itertools import product
-from typing import NamedTuple, Self
+from typing import Self
 
 from sqlalchemy import Select, func, literal, null, select, union_all
 from sqlalchemy.orm import Session
@@ -36,16 +36,13 @@ from app.kernel import db
 
 def lines(session: Session) -> dict[str, Line]:
     """Return every line by its key, in the order of print: the members' and the own ones too."""
-    return db.remembered(session, "book lines", lambda: _lines(session))
 
+    def added() -> Iterator[Line]:
+        for one in db.rows(session, _added_lines()):
+            own = one.section and Line(own_key(one.id), one.name, one.section)
+            yield own or member_line(one.id, one.name)
 
-def _lines(session: Session) -> dict[str, Line]:
-    return all_lines(
-        Line(own_key(one.id), one.name, one.section)
-        if one.section
-        else member_line(one.id, one.name)
-        for one in db.rows(session, _added_lines())
-    )
+    return db.remembered(session, "book lines", lambda: all_lines(added()))
 
 
 @db.prepared
@@ -74,14 +71,6 @@ class _Placed:
     outcomes: dict[bool, Outcome | None] = field(default_factory=dict)  # as read, by ``before``
 
 
-class _PlaceRow(NamedTuple):
-    book_id: int
-    key: str
-    line: str | None
-    initiative_id: int | None
-    planned: str
-
-
 @db.prepared
 def _used(*, first: date, last: date) -> Select[Book]:
     within = Book.ends_on.between(first, last)
@@ -102,7 +91,7 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
         found = db.ask(session, asked).scalars().all()
         places: dict[int, dict[str, Place]] = {one.id: {} for one in found}
         place = cache(Place)  # most accounts stand on the same few lines
-        for one in db.read(session, _PlaceRow, _placements(book_ids=[*places])):
+        for one in db.rows(session, _placements(book_ids=[*places])):
             places[one.book_id][one.key] = place(one.line, one.initiative_id, one.planned)
         for year in unread:
             own = (book for book in found if book.ends_on.year == year)
@@ -256,6 +245,11 @@ def earlier_places(session: Session, found: Book) -> dict[str, Place]:
     return places
 
 
+def line_of(direction: Direction | None) -> str:
+    """Return the key of the line that an initiative's costs stand on."""
+    return STRUCTURAL if direction is Direction.STRUCTURAL else INDIVIDUAL
+
+
 def suggestions(
     session: Session, found: Book, planned: Mapping[str, str] | None = None
 ) -> dict[str, Place]:
@@ -263,9 +257,7 @@ def suggestions(
     planned = planned or {}
     known, ledger, near = lines(session), found.ledger, _near(session, found)
     running = {one.id: one.name for one in near}
-    kinds = {
-        one.id: STRUCTURAL if one.direction is Direction.STRUCTURAL else INDIVIDUAL for one in near
-    }
+    kinds = {one.id: line_of(one.direction) for one in near}
     places = {}
     for key in found.new:
         is_cost = charts.section_of(ledger, found.chart, key) is Section.COST

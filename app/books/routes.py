@@ -28,10 +28,19 @@ from app.books.models import Book
 from app.documents.domain import MAX_UPLOAD
 from app.figures.domain.exhibits import Table
 from app.figures.services import as_workbook
-from app.kernel import clock, db, history, spreadsheets
+from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download, says_when_too_large, see_done, see_other
+from app.kernel.forms import VersionForm
+from app.kernel.web import (
+    BOTH,
+    Answer,
+    download,
+    download_xlsx,
+    says_when_too_large,
+    see_done,
+    see_other,
+)
 from app.kernel.words import capfirst, counted, day_words
 
 pages = Blueprint("books", __name__, url_prefix="/bokforing")
@@ -98,7 +107,7 @@ def _onwards(book: Book) -> Answer:
     return see_other(step, book_id=book.id)
 
 
-@pages.route(f"{_FILE}/period", methods=["GET", "POST"])
+@pages.route(f"{_FILE}/period", methods=BOTH)
 @requires(KEEP_BOOKS)
 def period(book_id: int) -> Answer:
     """Ask whether these are the association's books, and how far they reach."""
@@ -106,9 +115,7 @@ def period(book_id: int) -> Answer:
     if book.state not in WAITING:
         return see_other(".show", book_id=book_id)
     form = forms.PeriodForm(book)
-    if form.validate_on_submit() and form.does(
-        services.confirm, actor=acting(), book=book, version=_version(form), period=form.period()
-    ):
+    if form.submits(services.confirm, book=book):
         return _onwards(book)
     return form.rendered(
         "books/period.html",
@@ -118,11 +125,7 @@ def period(book_id: int) -> Answer:
     )
 
 
-def _version(form: forms.ActForm) -> int:
-    return form.version.data or 0
-
-
-@pages.route(f"{_FILE}/konton", methods=["GET", "POST"])
+@pages.route(f"{_FILE}/konton", methods=BOTH)
 @requires(KEEP_BOOKS)
 def place(book_id: int) -> Answer:
     """Ask where the new accounts and objects belong, and let the others be moved."""
@@ -138,14 +141,7 @@ def place(book_id: int) -> Answer:
         queries.initiatives_near(session, book),
         planned,
     )
-    if form.validate_on_submit() and form.does(
-        services.place,
-        actor=acting(),
-        book=book,
-        version=_version(form),
-        places=form.places(),
-        everywhere=form.everywhere.data,
-    ):
+    if form.submits(services.place, book=book):
         if left := len(book.unplaced):
             flash(f"Sparat. {counted(left, 'Ett konto', 'konton')} saknar ännu rad.", "warning")
         else:
@@ -167,7 +163,7 @@ def show(book_id: int) -> Answer:
     return render_template(
         "books/show.html",
         book=book,
-        form=forms.ActForm(version=book.version_id),
+        form=VersionForm(version=book.version_id),
         tables=[] if book.unplaced else showing.by_line(years, lines, lambda _year, _key: ""),
         former=former if former is not book else None,
         breaks=queries.breaks_of(session, book),
@@ -188,9 +184,9 @@ def original(book_id: int) -> Answer:
 
 
 def _did(act: Callable[..., Any], book_id: int) -> Book:
-    book, form = queries.book(db.session(), book_id), forms.ActForm()
+    book, form = queries.book(db.session(), book_id), VersionForm()
     with db.transaction() as session:
-        act(session, actor=acting(), book=book, version=_version(form))
+        act(session, actor=acting(), book=book, version=form.seen)
     return book
 
 
@@ -303,9 +299,7 @@ def workbook(year: int) -> Answer:
     found = db.required(next(iter(shown.years), None))
     title = f"Bokföring {period_words(found.ends_on)}"
     tables = [*_tables(shown, names), showing.every_account(found, names.initiatives)]
-    return download(
-        as_workbook(title, tables), filename=f"{title}.xlsx", media_type=spreadsheets.XLSX
-    )
+    return download_xlsx(as_workbook(title, tables), title)
 
 
 @pages.get(f"{_YEAR}/rader/<key>")
@@ -360,31 +354,24 @@ def _behind(
 _OVERVIEW = 5  # years
 
 
-@pages.route("/egna-rader", methods=["GET", "POST"])
+@pages.route("/egna-rader", methods=BOTH)
 @requires(KEEP_BOOKS)
 def own_lines() -> Answer:
     """List the association's own lines, and add one."""
     form = forms.LineForm()
-    if form.validate_on_submit() and form.does(
-        services.add_line,
-        actor=acting(),
-        name=form.name.data or "",
-        section=Section(form.section.data),
-    ):
+    if form.submits(services.add_line):
         return see_done("Raden är tillagd. Nu kan konton placeras på den.", ".own_lines")
     rows = queries.own_lines(db.session())
     return form.rendered("books/own_lines.html", rows=rows, notes=NOTES, sections=SECTION_WORDS)
 
 
-@pages.route("/egna-rader/<int:line_id>", methods=["GET", "POST"])
+@pages.route("/egna-rader/<int:line_id>", methods=BOTH)
 @requires(KEEP_BOOKS)
 def own_line(line_id: int) -> Answer:
     """Give an own line another name."""
     row = queries.own_line(db.session(), line_id)
     form = forms.NameForm(obj=row)
-    if form.validate_on_submit() and form.does(
-        services.rename_line, actor=acting(), row=row, name=form.name.data or ""
-    ):
+    if form.submits(services.rename_line, row=row):
         return see_done("Namnet är sparat.", ".own_lines")
     return form.rendered("books/own_line.html", row=row)
 
@@ -411,27 +398,19 @@ def key_figures() -> Answer:
     )
 
 
-@pages.route("/nyckeltal/<int:year>", methods=["GET", "POST"])
+@pages.route("/nyckeltal/<int:year>", methods=BOTH)
 @requires(KEEP_BOOKS)
 def type_year(year: int) -> Answer:
     """Type a year's key figures; of a year with books only the employees."""
     if not FIRST_YEAR <= year <= clock.today().year:
         raise NotFound
     session = db.session()
-    row, booked = (
-        queries.typed_year(session, year),
-        queries.key_figures(session, [year])[year].booked,
-    )
+    row = queries.typed_year(session, year)
+    booked = queries.key_figures(session, [year])[year].booked
     form = forms.TypedYearForm(obj=row, version=row.version_id if row else 0)
     for name in services.TYPED_WORDS.keys() - {"staff"} if booked else ():
         del form[name]
-    if form.validate_on_submit() and form.does(
-        services.type_year,
-        actor=acting(),
-        year=year,
-        version=form.version.data or 0,
-        figures=form.figures(),
-    ):
+    if form.submits(services.type_year, year=year):
         return see_done(f"Nyckeltalen för {year} är sparade.", ".key_figures")
     events = history.events(session, row) if row else ()
     return form.rendered("books/type_year.html", year=year, booked=booked, events=events)

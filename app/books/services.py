@@ -73,10 +73,7 @@ def _lock(session: Session, book: Book | None = None, version: int = 0) -> None:
 
 
 def _advance(session: Session, actor: Actor, book: Book, event: BookEvent, did: str) -> None:
-    unplaced = len(book.unplaced)
-    history.advance(
-        session, actor=actor, subject=book, machine=BOOK, event=event, facts=unplaced, sentence=did
-    )
+    history.Stepping(BOOK)(session, actor, book, event, did, len(book.unplaced))
 
 
 def add(session: Session, *, actor: Actor, brought: Brought) -> Book:

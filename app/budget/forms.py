@@ -1,7 +1,7 @@
 """Forms of the budget, the contributions and samråd; most get their fields from rows or members."""
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 from werkzeug.datastructures import MultiDict
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
@@ -22,35 +22,17 @@ from app.kernel.forms import (
     Money,
     Text,
     ValidationError,
-    Version,
+    VersionForm,
     chosen_id,
 )
 
-F = TypeVar("F", bound=Form)
 Sent: TypeAlias = "MultiDict[str, str] | None"
 _MESSAGE, _VIEW = 2000, 10_000  # characters
 _NAME = 120
 _TWICE = "Raden ”{row}” finns redan. Skriv beloppen där, eller välj ett annat namn."
 
 
-def _with(kind: type[F], fields: Mapping[str, Field], *args: Any, **data: Any) -> F:
-    """Return a form with more fields than its class has."""
-    made: type[F] = type(kind.__name__, (kind,), dict(fields))
-    return made(*args, **data)
-
-
-class ActForm(Form):
-    """Something done to what the page showed."""
-
-    version = Version()
-
-    @property
-    def seen(self) -> int:
-        """Return the version that the page showed."""
-        return self.version.data or 0
-
-
-class BudgetForm(ActForm):
+class BudgetForm(VersionForm):
     """The amounts of a draft: its rows, and some empty ones to name."""
 
     comment = LongText(
@@ -180,7 +162,7 @@ def budget_form(
         fields |= {
             f"new-{number}-{at}": _cell(f"Ny rad {number + 1}, {year + at}") for at in plan.YEARS
         }
-    form = _with(BudgetForm, fields, sent, **data)
+    form = BudgetForm.with_fields(fields, sent, **data)
     form.items, form.lines, form.extra, form.planned = list(amounts), lines, extra, planned
     return form
 
@@ -202,20 +184,20 @@ class ForecastForm(Form):
     )
 
 
-class ProposeForm(ActForm):
+class ProposeForm(VersionForm):
     """Which meeting decides."""
 
     meeting = RadioField("Sammanträde", [InputRequired("Välj ett sammanträde.")], coerce=chosen_id)
 
 
-class DecisionForm(ActForm):
+class DecisionForm(VersionForm):
     """A decision that was taken outside Klubba."""
 
     day = Day("Beslutsdag", "Ange dagen då styrelsen beslutade.")
     reference = Text("Paragraf", "Skriv var budgeten beslutades, till exempel § 45.", limit=_NAME)
 
 
-class KeyForm(ActForm):
+class KeyForm(VersionForm):
     """A year's total, and the key of those who share a part."""
 
     total = Money(
@@ -250,12 +232,10 @@ def key_form(members: Sequence[Member], typed: Mapping[int, str], **data: Any) -
         )
         for one in members
     }
-    form = _with(KeyForm, fields, **data)
-    form.members = members
-    return form
+    return KeyForm.with_fields(fields | {"members": members}, **data)
 
 
-class RequestForm(ActForm):
+class RequestForm(VersionForm):
     """What is asked of each member, by when and to which account."""
 
     due_on = Day("Sista dag att betala", "Ange sista dag att betala.")
@@ -282,17 +262,17 @@ def request_form(
     for one in standings:
         fields[f"ore-{one.member_id}"] = Money("Belopp", default=one.part(parts) or None)
         fields[f"email-{one.member_id}"] = EmailAddress("E-post", default=emails.get(one.member_id))
-    return _with(RequestForm, fields, **data)
+    return RequestForm.with_fields(fields, **data)
 
 
-class ReceiveForm(ActForm):
+class ReceiveForm(VersionForm):
     """Money that has come."""
 
     ore = Money("Inbetalt belopp", [InputRequired("Skriv hur mycket som har kommit in.")])
     day = Day("Betalningsdag", "Ange dagen då pengarna kom in.")
 
 
-class DecidedForm(ActForm):
+class DecidedForm(VersionForm):
     """What a member has decided itself."""
 
     decided = Money("Beslutat belopp", [InputRequired("Skriv vad medlemmen bidrar med.")])
@@ -309,21 +289,29 @@ class SendOutForm(Form):
         limit=_MESSAGE,
         description="Till exempel tid och plats, om ni också träffas.",
     )
+    members: Sequence[Member]
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in, with the addresses by the members' ids."""
+        found = super().given
+        emails = {one.id: found.pop(f"email-{one.id}") for one in self.members}
+        return found | {"emails": emails}
 
 
 def send_out_form(members: Iterable[Member], emails: Mapping[int, str], **data: Any) -> SendOutForm:
     """Return the form with an address for each member."""
     fields = {f"email-{m.id}": EmailAddress(m.name, default=emails.get(m.id)) for m in members}
-    return _with(SendOutForm, fields, **data)
+    return SendOutForm.with_fields(fields | {"members": members}, **data)
 
 
-class AddressForm(ActForm):
+class AddressForm(VersionForm):
     """Where a reminder or a new link goes."""
 
     email = EmailAddress("E-post", "Skriv adressen som mejlet ska gå till.")
 
 
-class AnswerForm(ActForm):
+class AnswerForm(VersionForm):
     """A member's view, by its link."""
 
     stance = RadioField(

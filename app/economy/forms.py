@@ -10,13 +10,13 @@ from app.economy.documents import ASSURANCE
 from app.economy.domain import GIROS, Asked, account_number
 from app.economy.domain.account import Key, Line
 from app.kernel.errors import DomainError, sentence
-from app.kernel.forms import Day, Form, LongText, Money, Text, ValidationError, Version
+from app.kernel.forms import Day, Form, LongText, Money, Text, ValidationError, VersionForm
 
 _NOTE = 1000  # characters
 _MAILED = "Huvudmannen får läsa det du skriver."
 
 
-class StepForm(Form):
+class StepForm(VersionForm):
     """Something done to what the page showed; its other fields are called as the service's."""
 
     class Meta(Form.Meta):
@@ -24,13 +24,11 @@ class StepForm(Form):
 
         csrf = False
 
-    version = Version()
-
     @property
     def given(self) -> dict[str, Any]:
         """Return what was filled in, as the service takes it."""
         own = {name: self[name].data for name in ("note", "day", "confirmed") if name in self}
-        return {"version": self.version.data or 0, **own}
+        return {"version": self.seen, **own}
 
 
 class SendForm(StepForm):
@@ -115,8 +113,8 @@ L = TypeVar("L", bound=LinesForm)
 def with_lines(kind: type[L], lines: Sequence[Line], amounts: Mapping[Key, int], **data: Any) -> L:
     """Return a form of a kind with a field for each line."""
     fields = {one.key.field: Money(str(one.key)) for one in lines}
-    made: type[L] = type(kind.__name__, (kind,), {**fields, "lines": lines})
-    return made(data=data | {key.field: ore or None for key, ore in amounts.items()})
+    data |= {key.field: ore or None for key, ore in amounts.items()}
+    return kind.with_fields({**fields, "lines": lines}, data=data)
 
 
 class RequestForm(LinesForm, _GiroForm):

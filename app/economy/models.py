@@ -263,6 +263,9 @@ class RepaymentClaim(Base):
         return 0 if self.struck_on else max(self.ore + back, 0)
 
 
+Strikable = Payment | LineChange | RepaymentClaim  # what the office enters itself
+
+
 class Settlement(Base):
     """The office has closed the money against a final report; a corrected one needs a new."""
 

@@ -14,7 +14,7 @@ from app.economy.domain import NEXT_STEP, STEP_WORDS, RequestState
 from app.economy.models import Payment, PaymentRequest, RepaymentClaim
 from app.kernel.finding import without_numbers
 from app.kernel.money import kronor
-from app.kernel.settings import settings
+from app.kernel.settings import full_address
 from app.kernel.words import day_words
 from app.reminders.services import Awaited, Letter, queue_letter
 from app.reports import queries as reports
@@ -30,16 +30,12 @@ def _money_page(found: Initiative) -> str:
     return f"/insatser/{found.id}/pengar"
 
 
-def _link(place: str) -> str:
-    return settings().base_url.rstrip("/") + place
-
-
 def _to_owner(session: Session, found: Initiative, heading: str, text: str, place: str) -> Letter:
     name = without_numbers(found.name)
     return Letter(
         people=reports.recipients(session, found),
         heading=f"{heading}: {name}",
-        text=f"{text}\n\nLäs mer här: {_link(place)}",
+        text=f"{text}\n\nLäs mer här: {full_address(place)}",
         why=f"du företräder insatsen {name.rstrip('.')}",
     )
 
@@ -70,7 +66,7 @@ def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> 
         heading=f"{verb} rekvisition {row.number}: {name}",
         text=(
             f"{without_numbers(row.payee)} rekvirerar {kronor(row.ore)}.{checked}\n\n"
-            f"{verb} den här: {_link(row.place)}"
+            f"{verb} den här: {full_address(row.place)}"
         ),
         why="varje utbetalning granskas och attesteras av två olika personer",
     )
@@ -88,7 +84,7 @@ def ask_to_strike(session: Session, row: Payment, wish: str) -> None:
     letter = Letter(
         people=[(one.name, one.email) for one in queries.second_persons(session, row)],
         heading=f"Ta ställning till en strykning: {without_numbers(found.name)}",
-        text=f"{wish}. Skäl: {row.doubt}\n\nTa ställning här: {_link(place)}",
+        text=f"{wish}. Skäl: {row.doubt}\n\nTa ställning här: {full_address(place)}",
         why="en betalning stryks av två olika personer",
     )
     queue_letter(session, letter, found)

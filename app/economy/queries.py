@@ -18,26 +18,19 @@ from app.applications.queries import changing, deciding
 from app.association import queries as association
 from app.association.queries import SeatRow
 from app.documents.models import FileVersion
-from app.economy import domain
+from app.economy import domain, models
 from app.economy.domain import Hands, PaymentKind, RequestState
 from app.economy.domain import account as rules
 from app.economy.domain.account import Account, Due, Key, Line, Part
-from app.economy.models import (
-    LineChange,
-    Payment,
-    PaymentList,
-    PaymentPart,
-    PaymentRequest,
-    RepaymentClaim,
-    Settlement,
-)
+from app.economy.models import LineChange, Payment, PaymentList, PaymentPart, PaymentRequest
 from app.figures import queries as figures
 from app.followup import queries as followup
 from app.followup.domain import OVER
 from app.followup.models import Initiative, InitiativeExtension
-from app.kernel import clock
-from app.kernel.errors import DomainError, NotFound
+from app.kernel import clock, db
+from app.kernel.errors import DomainError
 from app.kernel.history import AuditEntry
+from app.kernel.money import summed
 from app.kernel.words import day_words
 from app.registry.models import Record, RecordFile
 from app.reports import queries as reports
@@ -109,9 +102,7 @@ def _decided_lines(session: Session, changes: Sequence[int]) -> Counter[tuple[in
 
 def _cut(sums: Mapping[Key, Counter[str]], decided: Counter[tuple[int, Key]]) -> None:
     """Count what unsigned changes take; an advance that only is to change lines is not owed."""
-    raised: Counter[int] = Counter()
-    for (_, key), ore in (+decided).items():
-        raised[key.year] += ore
+    raised = summed((key.year, ore) for (_, key), ore in (+decided).items())
     for (_, key), ore in (-decided).items():
         if line := sums.get(key):  # a cut that names no line is felt in its year
             unpaid = line["agreed"] + line["moved"] - line["released"] - line["paid"]
@@ -287,9 +278,7 @@ def requests(session: Session, found: Initiative) -> Sequence[PaymentRequest]:
 def request(session: Session, found: Initiative, number: int) -> PaymentRequest:
     """Return one request; raises NotFound."""
     row = session.scalar(select(PaymentRequest).filter_by(initiative_id=found.id, number=number))
-    if row is None:
-        raise NotFound
-    return row
+    return db.required(row)
 
 
 def open_request(session: Session, found: Initiative) -> PaymentRequest | None:
@@ -439,9 +428,7 @@ def paid_by_case(session: Session, case_id: int) -> Sequence[Payment]:
 def payment_list(session: Session, number: int) -> PaymentList:
     """Return one list; raises NotFound."""
     row = session.scalar(select(PaymentList).filter_by(number=number))
-    if row is None:
-        raise NotFound
-    return row
+    return db.required(row)
 
 
 def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
@@ -455,23 +442,23 @@ def payment_lists(session: Session, year: int) -> Sequence[PaymentList]:
     ).all()
 
 
-def claims(session: Session, found: Initiative | None = None) -> list[RepaymentClaim]:
+def claims(session: Session, found: Initiative | None = None) -> list[models.RepaymentClaim]:
     """Return what is claimed back and has not come, of one initiative or of all."""
-    rows = select(RepaymentClaim).filter_by(struck_on=None).order_by(RepaymentClaim.id)
+    rows = (
+        select(models.RepaymentClaim).filter_by(struck_on=None).order_by(models.RepaymentClaim.id)
+    )
     rows = rows.filter_by(initiative_id=found.id) if found else rows
     return [one for one in session.scalars(rows) if one.outstanding]
 
 
-def strikable(
-    session: Session, found: Initiative
-) -> dict[tuple[str, int], Payment | LineChange | RepaymentClaim]:
+def strikable(session: Session, found: Initiative) -> dict[tuple[str, int], models.Strikable]:
     """Return the office's own entries that count, by what their addresses call them."""
     entered = {PaymentKind.EARLIER, PaymentKind.REPAID}
     signed_for = followup.moves_signed_until(found)
     changes = [
         one for one in line_changes(session, found) if not one.target or one.made_on > signed_for
     ]
-    every: dict[tuple[str, int], Payment | LineChange | RepaymentClaim] = {
+    every: dict[tuple[str, int], models.Strikable] = {
         **{("betalning", one.id): one for one in payments(session, found) if one.kind in entered},
         **{("andring", one.id): one for one in changes},
         **{("aterkrav", one.id): one for one in claims(session, found)},
@@ -481,7 +468,7 @@ def strikable(
 
 def own_giro(session: Session) -> str:
     """Return the account that the association named in its latest claim."""
-    latest = select(RepaymentClaim.giro).order_by(RepaymentClaim.id.desc()).limit(1)
+    latest = select(models.RepaymentClaim.giro).order_by(models.RepaymentClaim.id.desc()).limit(1)
     return session.scalar(latest) or ""
 
 
@@ -496,7 +483,7 @@ def ending(session: Session) -> list[tuple[Initiative, int, bool]]:
     Each comes with that report's version, and whether it is settled.
     """
     later = aliased(ReportVersion)
-    settled = exists().where(Settlement.report_version_id == ReportVersion.id)
+    settled = exists().where(models.Settlement.report_version_id == ReportVersion.id)
     rows = session.execute(
         select(Initiative, ReportVersion.id, settled)
         .join(ProgressReport, ProgressReport.initiative_id == Initiative.id)

@@ -7,8 +7,7 @@ from app.figures.domain import Choice, Listing
 from app.figures.forms import BreakdownForm
 from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_done
+from app.kernel.web import BOTH, Answer, see_done
 
 pages = Blueprint("figures", __name__, url_prefix="/indelningar")
 _NEW = {"ny-orsak": Listing.REASON, "ny-remittent": Listing.REFERRER}
@@ -28,14 +27,12 @@ def index() -> Answer:
     )
 
 
-@pages.route("/<key>", methods=["GET", "POST"])
+@pages.route("/<key>", methods=BOTH)
 @requires(domain.EDIT_BREAKDOWNS)
 def edit(key: str) -> Answer:
     """Add or change a breakdown."""
     known = {one.key: one for one in queries.choices(db.session())}
-    found = Choice("", _NEW[key], "") if key in _NEW else known.get(key)
-    if found is None:
-        raise NotFound
+    found = Choice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
     form = BreakdownForm(obj=found)
     if found.listing is Listing.REFERRER:
         del form.common

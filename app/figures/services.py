@@ -28,6 +28,9 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 
+_note = history.Noting("breakdown")
+
+
 def save_batch(
     session: Session,
     *,
@@ -78,14 +81,8 @@ def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
     for name, value in asdict(choice).items():
         setattr(row, name, value)
     session.add(row)
-    history.note(
-        session,
-        actor=actor,
-        action="breakdown.saved",
-        subject=row,
-        sentence=f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar",
-        before=asdict(before) if before else {},
-    )
+    did = f"{'ändrade' if before else 'lade till'} {choice.name} i rapporternas indelningar"
+    _note(session, actor, row, "saved", did, before=asdict(before) if before else {})
     return choice
 
 

@@ -28,8 +28,5 @@ def init_app(app: Flask) -> None:
         "followup.index",
         order=31,
         needed=domain.SEE_INITIATIVES,
-        covers=(
-            "followup.",
-            "reports.",
-        ),
+        covers=("followup.", "reports."),
     )

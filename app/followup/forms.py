@@ -1,9 +1,11 @@
 """What the office adds to an initiative that was moved in."""
 
+from typing import Any
+
 import wtforms
 from wtforms import FieldList, FormField, RadioField
 
-from app.applications.domain import DIRECTION_WORDS
+from app.applications.domain import DIRECTION_WORDS, Direction
 from app.kernel.finding import personal_numbers
 from app.kernel.forms import Form, Text
 
@@ -35,6 +37,7 @@ class DescriptionForm(Form):
     goals = FieldList(FormField(GoalForm), min_entries=_ROWS, max_entries=_ROWS)
 
     @property
-    def stated(self) -> list[dict[str, str]]:
-        """Return the rows that say something."""
-        return [row for row in self.goals.data if row["goal"]]
+    def given(self) -> dict[str, Any]:
+        """Return the direction, and the rows that say something."""
+        goals = [row for row in self.goals.data if row["goal"]]
+        return {"direction": Direction(self.direction.data), "goals": goals}

@@ -55,9 +55,7 @@ def initiative(session: Session, initiative_id: int) -> Initiative:
             selectinload(Initiative.extensions).joinedload(InitiativeExtension.application),
         ],
     )
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(found)
 
 
 def initiatives(session: Session, actor: Actor, *, everything: bool) -> Sequence[Initiative]:
@@ -87,7 +85,7 @@ def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
     return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own)))
 
 
-def _parts() -> Subquery:
+def signed_applications() -> Subquery:
     """Return each initiative with each of its signed applications."""
     return (
         select(Initiative.application_id, Initiative.id.label("initiative_id"))
@@ -101,7 +99,7 @@ def _sides() -> Subquery:
 
     Other short changes only borrow the persons, so that one who leaves is taken away once.
     """
-    parts = _parts()
+    parts = signed_applications()
     taken_over = (
         select(InitiativeExtension.initiative_id, func.max(Application.id).label("since"))
         .join(Application, Application.id == InitiativeExtension.application_id)
@@ -182,7 +180,7 @@ def granted_in(session: Session, case_id: int) -> int | None:
 
 def open_initiatives(session: Session) -> dict[int, Initiative]:
     """Return the initiative of each application, but none with a confidential case (rule O2)."""
-    parts = _parts()
+    parts = signed_applications()
     rows = session.execute(
         select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
         .join(Application, Application.id == parts.c.application_id)
@@ -338,14 +336,9 @@ def grants(session: Session, found: Initiative) -> list[GrantRow]:
             .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
         )
     }
-    first = GrantRow(
-        found.application,
-        agreements[found.agreement_id],
-        found.application.granted_ore or 0,
-        found.application.ends_on,
-    )
+    first = found.application
     return [
-        first,
+        GrantRow(first, agreements[found.agreement_id], first.granted_ore or 0, first.ends_on),
         *(
             GrantRow(one.application, agreements[one.agreement_id], one.granted_ore, one.ends_on)
             for one in found.extensions

@@ -9,21 +9,21 @@ from flask import Blueprint, render_template, request, url_for
 from markupsafe import Markup
 from sqlalchemy.orm import Session
 
-from app.applications.domain import Direction, applicants_word
+from app.applications.domain import applicants_word
 from app.applications.queries import applications, changing
 from app.applications.queries import granted as granted_queries
 from app.followup import domain, queries, services
 from app.followup.domain import InitiativeEvent, InitiativePanel, InitiativeState
 from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor, auditor, board, office
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.finding import without_numbers
 from app.kernel.hooks import PanelLink, in_order
 from app.kernel.money import kronor
-from app.kernel.web import Answer, see_done
+from app.kernel.web import BOTH, Answer, see_done
 from app.registry.domain import CasePanel, DecisionCited
 from app.registry.services import decisions_published, places_of
 
@@ -111,7 +111,9 @@ def public_initiative(initiative_id: int) -> Answer:
     if not grants or not all(one.open for one in grants):  # what is moved in is not published
         raise NotFound
     cited = {DecisionCited(one.record_id, one.paragraph_label) for one in grants}
-    panels = [_money(session, found), *filter(None, services.public_panels(session, found))]
+    by_year = queries.granted_by_year(session, found)
+    money = InitiativePanel(20, "followup/_money.html", {"by_year": by_year})
+    panels = [money, *filter(None, services.public_panels(session, found))]
     return render_template(
         "followup/public.html",
         initiative=found,
@@ -161,11 +163,6 @@ def _change_link(application: Application) -> PanelLink:
     )
 
 
-def _money(session: Session, found: Initiative) -> InitiativePanel:
-    by_year = queries.granted_by_year(session, found)
-    return InitiativePanel(20, "followup/_money.html", {"by_year": by_year})
-
-
 def _rendered(found: Initiative, panels: Iterable[InitiativePanel]) -> list[Markup]:
     """Return the panels in their order; of two with the same order the later one is shown."""
     placed = {panel.order: panel for panel in panels}
@@ -202,29 +199,16 @@ def initiative_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     return CasePanel("Insats", (link,)) if link else CasePanel()
 
 
-def _steps(found: Initiative) -> list[dict[str, object]]:
+def _steps(found: Initiative) -> list[dict[str, str]]:
     order = [one for one in InitiativeState if one is not InitiativeState.CANCELLED]
     if found.state is InitiativeState.CANCELLED:
-        return [
-            {
-                "label": domain.STATE_WORDS[state],
-                "state": "skipped" if place else "done",
-                "date": "",
-            }
-            for place, state in enumerate(order)
-        ]
-    at = order.index(found.state)
+        first, *rest = ({"label": domain.STATE_WORDS[one], "date": ""} for one in order)
+        return [first | {"state": "done"}, *(one | {"state": "skipped"} for one in rest)]
     words = domain.STATE_WORDS | ({InitiativeState.AGREED: "Beviljad"} if found.moved_in else {})
     agreed_on = found.application.decided_on if found.moved_in else found.agreement_signed_on
     days = (agreed_on, found.starts_on, found.ends_on)
-    return [
-        {
-            "label": words[state],
-            "state": "done" if place < at else "current" if place == at else "coming",
-            "date": day.isoformat() if day else "",
-        }
-        for place, (state, day) in enumerate(zip(order, days, strict=True))
-    ]
+    dates = {words[one]: str(day or "") for one, day in zip(order, days, strict=True)}
+    return ui.stepper(dates, order.index(found.state))
 
 
 def _reasons(found: Initiative) -> list[str]:
@@ -235,19 +219,13 @@ def _reasons(found: Initiative) -> list[str]:
     return domain.INITIATIVE_MACHINE.reasons(found.state, InitiativeEvent.START, facts)
 
 
-@pages.route("/<int:initiative_id>/mal", methods=["GET", "POST"])
+@pages.route("/<int:initiative_id>/mal", methods=BOTH)
 @requires(domain.HANDLE_INITIATIVE)
 def describe(initiative_id: int) -> Answer:
     """Ask for what an office's list seldom says of an initiative: its direction and its goals."""
     found = queries.initiative_for(db.session(), acting(), initiative_id, domain.HANDLE_INITIATIVE)
     form = DescriptionForm(data={"direction": found.direction, "goals": found.goals})
-    if form.validate_on_submit() and form.does(
-        services.describe,
-        actor=acting(),
-        initiative_id=found.id,
-        direction=Direction(form.direction.data),
-        goals=form.stated,
-    ):
+    if form.submits(services.describe, initiative_id=found.id):
         return see_done("Uppgifterna är sparade.", "followup.initiative", initiative_id=found.id)
     still = services.can_be_described(db.session(), found)
     return form.rendered("followup/describe.html", initiative=found, still=still)
@@ -262,9 +240,7 @@ def step(initiative_id: int) -> Answer:
         "start": (services.start, "Insatsen har börjat."),
         "end": (services.end, "Insatsen är avslutad."),
     }
-    act, told = steps.get(request.form.get("do", ""), (None, ""))
-    if act is None:
-        raise NotFound
+    act, told = db.required(steps.get(request.form.get("do", "")))
     if act is services.end and "fragat" not in request.form:
         return render_template("followup/end.html", initiative=found, today=clock.today())
     with db.transaction() as session:

@@ -37,6 +37,10 @@ reports_begun: Hook[[Session, Initiative], bool] = Hook("followup.reports_begun"
 """Answers whether anybody has begun to report against the initiative's goals."""
 
 
+_note = history.Noting("initiative")
+_advance = history.Stepping(domain.INITIATIVE_MACHINE)
+
+
 def begin_or_extend(session: Session, actor: Actor, signed: SignedAgreement) -> None:
     """Let a signed agreement begin an initiative, or add to the one that it goes on from (AGR).
 
@@ -81,13 +85,8 @@ def _begin(
         state=InitiativeState.AGREED,
     )
     session.add(made)
-    history.note(
-        session,
-        actor=actor,
-        action="initiative.begun",
-        subject=made,
-        sentence=f"lade upp insatsen: överenskommelsen undertecknades {signed.signed_on}",
-    )
+    did = f"lade upp insatsen: överenskommelsen undertecknades {signed.signed_on}"
+    _note(session, actor, made, "begun", did)
 
 
 def _goals(session: Session, application: Application) -> list[Any]:
@@ -123,16 +122,9 @@ def _extend(
     )
     found.ends_on, found.goals = ends_on, _goals(session, application)
     found.granted_ore += granted
-    history.note(
-        session,
-        actor=actor,
-        action="initiative.extended",
-        subject=found,
-        sentence=(
-            f"förde in beslutet i {application.paragraph_label} om "
-            f"{application.kind_words.lower()}: {kronor(found.granted_ore)} till och med {ends_on}"
-        ),
-    )
+    did = f"förde in beslutet i {application.paragraph_label} om {application.kind_words.lower()}"
+    now = f"{kronor(found.granted_ore)} till och med {ends_on}"
+    _note(session, actor, found, "extended", f"{did}: {now}")
     if application.topic is Topic.CANCEL:
         _step(session, actor, found.id, InitiativeEvent.CANCEL, "ställde in insatsen")
     session.flush()
@@ -151,10 +143,8 @@ def move_in(
     session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
 ) -> Initiative:
     """Keep an initiative that was granted before the move; ended once its final report was due."""
-    agreement, today = (
-        moving_in.carry(session, actor=actor, grant=grant, case_id=case_id),
-        clock.today(),
-    )
+    agreement = moving_in.carry(session, actor=actor, grant=grant, case_id=case_id)
+    today = clock.today()
     state = InitiativeState.AGREED if today < grant.starts_on else InitiativeState.RUNNING
     made = Initiative(
         moved_in=True,
@@ -176,18 +166,14 @@ def move_in(
     session.flush()
     # In the case's log: a row that is taken back may leave its id to another.
     sentence = f"flyttade in insatsen {grant.name}, {kronor(made.granted_ore)}"
-    history.note(
-        session, actor=actor, action="initiative.moved_in", subject=made.case, sentence=sentence
-    )
+    _note(session, actor, made.case, "moved_in", sentence)
     return made
 
 
 def move_out(session: Session, *, actor: Actor | None, found: Initiative) -> None:
     """Remove an initiative that was moved in; the database refuses when anything points at it."""
     carrier, sentence = found.application, f"tog tillbaka inflyttningen av insatsen {found.name}"
-    history.note(
-        session, actor=actor, action="initiative.moved_out", subject=found.case, sentence=sentence
-    )
+    _note(session, actor, found.case, "moved_out", sentence)
     session.delete(found)
     session.flush()
     moving_in.drop(session, carrier)
@@ -217,9 +203,7 @@ def describe(
         session, actor=actor, carrier=found.application, direction=direction, goals=goals
     )
     sentence = "angav insatsens inriktning och mål"
-    history.note(
-        session, actor=actor, action="initiative.described", subject=found, sentence=sentence
-    )
+    _note(session, actor, found, "described", sentence)
 
 
 def start(session: Session, *, actor: Actor, initiative_id: int) -> Initiative:
@@ -244,15 +228,7 @@ def _step(
     session: Session, actor: Actor, initiative_id: int, event: InitiativeEvent, sentence: str
 ) -> Initiative:
     found = queries.initiative(session, initiative_id)
-    history.advance(
-        session,
-        actor=actor,
-        subject=found,
-        machine=domain.INITIATIVE_MACHINE,
-        event=event,
-        facts=facts(session, found),
-        sentence=sentence,
-    )
+    _advance(session, actor, found, event, sentence, facts(session, found))
     return found
 
 

@@ -18,7 +18,7 @@ from app.kernel.notation import keys_for
 from app.kernel.spreadsheets import Ore, Row
 from app.kernel.words import day_words, listed
 from app.reports.domain.checking import remarks
-from app.reports.domain.results import COLUMNS, Line
+from app.reports.domain.results import COLUMNS, NOT_PERSONS, Line
 from app.reports.domain.sheet import Sheet
 from app.reports.queries import Schedule
 from app.reports.queries.results import Situation
@@ -44,7 +44,6 @@ _FIELDS = {
     "pagaende": "ongoing",
 }
 PARTICIPANTS = {field: COLUMNS[name] for field, name in _FIELDS.items()}
-_NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
 _LONGEST_NAME = 80
 
 
@@ -144,10 +143,8 @@ def _money(sheet: Sheet) -> Context:
         amounts = {"beviljat": granted, "anvant": used, "kvar": granted - used}
         return {"rad": label, **{name: kronor(ore) for name, ore in amounts.items()}}
 
-    granted, used = (
-        sum(one.ore for one in sheet.lines.values()),
-        domain.total(sheet.counts, Measure.USED),
-    )
+    granted = sum(one.ore for one in sheet.lines.values())
+    used = domain.total(sheet.counts, Measure.USED)
     said = []
     if question := sheet.questions.get("forecast"):
         said.append(f"{question.label}: {kronor(sheet.count('forecast'))}.")
@@ -210,7 +207,7 @@ def situation_context(
     results, standings = found.results, found.standings
     attended = sum(one.attended for one in standings)
     notes = [
-        _NOT_PERSONS if len(results.lines) > 1 else "",
+        NOT_PERSONS if len(results.lines) > 1 else "",
         *(
             f"{one.initiative.name} har dessutom {number(volume)} som bara räknas som antal."
             for one in standings

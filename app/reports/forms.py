@@ -5,16 +5,24 @@ from typing import Any
 from wtforms import HiddenField, RadioField, SelectField
 from wtforms.validators import Optional
 
-from app.kernel.forms import Form, LongText, Money, Text, ValidationError, Version, Whole
+from app.kernel.forms import (
+    Form,
+    LongText,
+    Money,
+    Text,
+    ValidationError,
+    Version,
+    VersionForm,
+    Whole,
+)
 from app.reports.domain.sheet import Question, Sheet, Sort, marks
 
 _MOST = 100_000
 
 
-class ActForm(Form):
+class ActForm(VersionForm):
     """Something done with a report as it was read."""
 
-    version = Version()
     reason = LongText("Skäl", limit=2_000)
 
     def asks(self, label: str) -> None:
@@ -90,9 +98,8 @@ def shown_as(version: int, seen: set[str]) -> str:
 def report_form(sheet: Sheet, version: int) -> ReportForm:
     """Return the form of a report, filled with what is stored."""
     fields = {name: _field(question) for name, question in sheet.questions.items()}
-    form: ReportForm = type("Report", (ReportForm,), fields)(
-        data={**sheet.answers, "version": version, "shown": shown_as(version, marks(sheet.answers))}
-    )
+    own = {"version": version, "shown": shown_as(version, marks(sheet.answers))}
+    form = ReportForm.with_fields(fields, data={**sheet.answers, **own})
     for name, question in sheet.questions.items():
         form[name].flags.optional = name in {*sheet.texts, "attended"} and not question.required
     return form

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 from app.documents.models import FileVersion
 from app.figures.models import FigureBatch
 from app.kernel.append_only import append_only, stay_once_set
-from app.kernel.db import Base, in_enum
+from app.kernel.db import Base, in_enum, part
 from app.reports.domain import Period, ReportState
 
 
@@ -45,9 +45,7 @@ class ProgressReport(Base):
     @property
     def period(self) -> Period:
         """Return its days as they were last saved."""
-        return Period(
-            self.number, self.starts_on, self.ends_on, self.due_on, self.final, self.state
-        )
+        return part(Period, self)
 
 
 class ReportVersion(Base):

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from app.followup.models import Initiative
 
 _note = history.Noting("report")
+_step = history.Stepping(REPORT_MACHINE)
 
 
 def _open(session: Session, initiative: Initiative, number: int) -> tuple[Schedule, Sheet]:
@@ -59,20 +60,6 @@ def _as_read(own: Schedule, number: int, version: int) -> ProgressReport:
     if row is None or row.version_id != version:
         raise DomainError("report.changed")
     return row
-
-
-def _step(
-    session: Session, actor: Actor, row: ProgressReport, event: ReportEvent, sentence: str
-) -> None:
-    history.advance(
-        session,
-        actor=actor,
-        subject=row,
-        machine=REPORT_MACHINE,
-        event=event,
-        facts=None,
-        sentence=sentence,
-    )
 
 
 def _refuse_numbers(text: str, field: str) -> None:

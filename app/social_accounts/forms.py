@@ -7,7 +7,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import RadioField, SelectField
 from wtforms.validators import InputRequired, Optional
 
-from app.kernel.forms import Form, LongText, RunningText, Text, Version, Whole, chosen_id
+from app.kernel.forms import Form, LongText, RunningText, Text, VersionForm, Whole, chosen_id
 from app.social_accounts.domain import gender, goals
 from app.social_accounts.domain.examples import PARTS
 from app.social_accounts.domain.goals import Aim, Bound, Yardstick
@@ -23,10 +23,9 @@ def _grouped(yardsticks: Mapping[str, Yardstick]) -> dict[str, Any]:
     return found
 
 
-class Placed(Form):
+class Placed(VersionForm):
     """Something with a place in a list; what is new comes last."""
 
-    version = Version()
     place = SelectField("Plats i ordningen", coerce=chosen_id, validate_choice=False)
 
     def among(self, rows: Sequence[object], row: object) -> None:
@@ -37,11 +36,6 @@ class Placed(Form):
         self.place.choices = {str(n): str(n) for n in range(1, len(rows) + 1)}
         self.place.data = self.place.data or rows.index(row) + 1
 
-    @property
-    def chosen_place(self) -> int | None:
-        """Return the place, where one was asked for."""
-        return self.place.data if "place" in self else None
-
 
 class StartForm(Form):
     """What a year begins with."""
@@ -49,10 +43,9 @@ class StartForm(Form):
     start = RadioField("Börja med", [InputRequired("Välj vad året ska börja med.")])
 
 
-class IntroForm(Form):
+class IntroForm(VersionForm):
     """The introduction of the socialt bokslut."""
 
-    version = Version()
     text = RunningText("Inledning", limit=_PROSE)
 
 
@@ -101,10 +94,9 @@ class GoalForm(Placed):
         return goals.aim(self.text.data or "", by, Bound(self.bound.data), self.target.data)
 
 
-class ResultForm(Form):
+class ResultForm(VersionForm):
     """How a goal came out."""
 
-    version = Version()
     result: Any = Text("Resultat", limit=120)
     comment = LongText(
         "Kommentar",
@@ -121,10 +113,9 @@ class YesForm(ResultForm):
     )
 
 
-class MeasureForm(Form):
+class MeasureForm(VersionForm):
     """A measure of the gender index."""
 
-    version = Version()
     name = Text("Mått", "Skriv vad som jämförs.", limit=160, description="Till exempel: Styrelsen.")
     source = SelectField(
         "Vad som jämförs",
@@ -149,9 +140,11 @@ class MeasureForm(Form):
         return right
 
     @property
-    def numbers(self) -> dict[str, int | None]:
-        """Return the numbers as they were typed."""
-        return {name: self[name].data for name in gender.NUMBERS}
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in, with the numbers together."""
+        found = super().given
+        numbers = {name: found.pop(name) for name in gender.NUMBERS}
+        return found | {"numbers": numbers}
 
 
 class ReopenForm(Form):
@@ -160,10 +153,9 @@ class ReopenForm(Form):
     reason = Text("Varför året öppnas", "Skriv varför året öppnas igen.", limit=200)
 
 
-class ExampleForm(Form):
+class ExampleForm(VersionForm):
     """A good example."""
 
-    version = Version()
     heading = Text(PARTS["heading"], "Skriv en rubrik.", limit=120)
     situation = LongText(PARTS["situation"], "Skriv hur läget var.", limit=2000)
     together = LongText(PARTS["together"], "Skriv vad parterna gjorde tillsammans.", limit=2000)
@@ -175,10 +167,9 @@ class ExampleForm(Form):
         return {name: self[name].data or "" for name in PARTS}
 
 
-class AnswerForm(Form):
+class AnswerForm(VersionForm):
     """The second person's answer."""
 
-    version = Version()
     recognisable = RadioField(
         "Kan någon kännas igen?",
         [InputRequired("Svara ja eller nej.")],

@@ -142,22 +142,23 @@ def _periods(session: Session, year: int) -> dict[date, Outcome]:
     )
 
 
+def _own(session: Session, year: int) -> list[Outcome]:
+    return [one for one in _periods(session, year).values() if one.year == year]
+
+
 def booked(session: Session, year: int) -> Outcome | None:
     """Return the books that a year's tables are made of, as far as they go."""
-    return next(
-        (one for one in reversed(_periods(session, year).values()) if one.year == year), None
-    )
+    return next(reversed(_own(session, year)), None)
 
 
 def part_years(session: Session, year: int) -> list[date]:
     """Return the last days of the books that a delårsrapport can be made of, in order."""
-    every = _periods(session, year).items()
-    return [day for day, one in every if one.year == year and not one.whole_year]
+    return [one.ends_on for one in _own(session, year) if not one.whole_year]
 
 
 def _books(session: Session, year: int, until: date | None, *, whole: bool) -> Books | None:
     every = _periods(session, year)
-    own = [one for one in every.values() if one.year == year and one.whole_year is whole]
+    own = [one for one in _own(session, year) if one.whole_year is whole]
     own = [one for one in own if one.ends_on == until] or own
     if not own:
         return None
@@ -169,7 +170,7 @@ def _books(session: Session, year: int, until: date | None, *, whole: bool) -> B
 def ending_on(session: Session, year: int, day: str) -> Books | None:
     """Return the books of a year that end on a day, written as in an address; else the latest."""
     every = _periods(session, year)
-    own = {str(last): one for last, one in every.items() if last.year == year}
+    own = {str(one.ends_on): one for one in _own(session, year)}
     found = own.get(day) or booked(session, year)
     return Books(found, every.get(date(year - 1, 12, 31)), books.lines(session)) if found else None
 
@@ -310,9 +311,8 @@ def _plan(session: Session, year: int) -> domain.Statements:
         ore = years[0].operations(plan.lines)
         if left := equity(session, plan):
             exhibits["budget"] += (left.words,)
-            lacks += (
-                [domain.Lack(left.warning, f"/budget/{year}", stops=False)] if left.warning else []
-            )
+            if left.warning:
+                lacks.append(domain.Lack(left.warning, f"/budget/{year}", stops=False))
     else:
         lacks.append(domain.Lack(f"Det finns ingen budget för {year}.", f"/budget/{year}"))
     if contributions := budget.contributions_table(session, year):

@@ -3,21 +3,16 @@
 from flask import Blueprint, render_template, request
 
 from app.budget.queries import known_year
-from app.figures.domain.exhibits import Chapter, tables_in
+from app.figures.domain.exhibits import tables_in
 from app.figures.services import as_workbook
 from app.kernel import db
 from app.kernel.authz import requires
 from app.kernel.errors import NotFound
-from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download
+from app.kernel.web import Answer, download_xlsx
 from app.statements import queries
-from app.statements.domain import HEADINGS, SEE_STATEMENTS, Kind, Statements, operations
+from app.statements.domain import SEE_STATEMENTS, Kind, Statements, operations
 
 pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
-
-
-def _chapters(found: Statements) -> dict[str, Chapter]:
-    return {key: Chapter(HEADINGS[key], parts) for key, parts in found.exhibits.items()}
 
 
 def _title(found: Statements) -> str:
@@ -30,7 +25,7 @@ def year(year: int) -> Answer:
     """Show the tables as the books are today, and "Stämmer det?"."""
     found = queries.closing(db.session(), known_year(year))
     return render_template(
-        "statements/year.html", found=found, title=_title(found), chapters=_chapters(found)
+        "statements/year.html", found=found, title=_title(found), chapters=found.chapters
     )
 
 
@@ -49,9 +44,9 @@ def workbook(year: int) -> Answer:
     """Give the tables, or those under one heading, with a sheet for each."""
     found = queries.closing(db.session(), known_year(year))
     wanted = request.args.get("del")
-    chapters = [one for key, one in _chapters(found).items() if wanted in {None, key}]
+    chapters = [one for key, one in found.chapters.items() if wanted in {None, key}]
     tables = list(tables_in(chapters))
     if not tables:
         raise NotFound("Det finns inga tabeller att hämta.")
     title = f"{chapters[0].heading} {year}" if wanted else _title(found)
-    return download(as_workbook(title, tables), filename=f"{title}.xlsx", media_type=XLSX)
+    return download_xlsx(as_workbook(title, tables), title)

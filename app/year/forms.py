@@ -10,6 +10,12 @@ from app.year.domain.exports import Value
 
 _LABEL = "Eget värde"
 _HELP = "Lämna tomt för att använda det som Klubba har."
+_NONE_BELOW = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
+_FIELDS = {
+    Kind.MONEY: Money(_LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"),
+    Kind.COUNT: Whole(_LABEL, [Optional(), _NONE_BELOW], description=_HELP),
+    Kind.TEXT: Text(_LABEL, limit=1000, description=_HELP),
+}
 
 
 class OwnForm(Form):
@@ -18,30 +24,13 @@ class OwnForm(Form):
     own: Any
 
     @property
-    def kept(self) -> str | None:
+    def given(self) -> dict[str, Any]:
         """Return it as it is stored."""
-        return None if self.own.data in {None, ""} else str(self.own.data)
-
-
-class _MoneyForm(OwnForm):
-    own = Money(_LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}")
-
-
-class _CountForm(OwnForm):
-    own = Whole(
-        _LABEL,
-        [Optional(), NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")],
-        description=_HELP,
-    )
-
-
-class _TextForm(OwnForm):
-    own = Text(_LABEL, limit=1000, description=_HELP)
+        return {"own": None if self.own.data in {None, ""} else str(self.own.data)}
 
 
 def own_form(value: Value) -> OwnForm:
     """Return the form that suits a value, filled with the office's own."""
-    if value.field.kind is Kind.TEXT:
-        return _TextForm(own=value.kept.own)
-    kind = _MoneyForm if value.field.kind is Kind.MONEY else _CountForm
-    return kind(own=None if value.kept.own is None else int(value.kept.own))
+    kind, own = value.field.kind, value.kept.own
+    shown = own if own is None or kind is Kind.TEXT else int(own)
+    return OwnForm.with_fields({"own": _FIELDS[kind]}, own=shown)

@@ -15,7 +15,7 @@ from app.year.queries import exports as queries
 _note = history.Noting("export")
 
 
-def _held(session: Session, name: str) -> ExportTool:
+def _locked(session: Session, name: str) -> ExportTool:
     """Return the tool's row; others who write about the tool wait until the commit."""
     counters.locked(session, f"export.{name}")
     row = queries.tool_row(session, name)
@@ -40,7 +40,7 @@ def tick(
     Raises:
         DomainError: ``export.changed`` when it no longer reads so.
     """
-    tool, value = _held(session, name), queries.value(session, name, year, key)
+    tool, value = _locked(session, name), queries.value(session, name, year, key)
     if carried is not None and (not carried or carried != value.text):
         raise DomainError("export.changed")
     if carried != value.kept.carried:
@@ -53,7 +53,7 @@ def set_own(
     session: Session, *, actor: Actor, name: str, year: int, key: str, own: str | None
 ) -> None:
     """Put the office's own value in the place of Klubba's; None goes back to Klubba's."""
-    tool, value = _held(session, name), queries.value(session, name, year, key)
+    tool, value = _locked(session, name), queries.value(session, name, year, key)
     if own != value.kept.own:
         _row(session, name, year, key).own = own
         did = "tog bort det egna värdet" if own is None else "skrev ett eget värde"
@@ -67,7 +67,7 @@ def arrange(session: Session, *, actor: Actor, name: str, keys: Sequence[str]) -
     Raises:
         DomainError: ``export.order`` when the keys are not just those.
     """
-    tool = _held(session, name)
+    tool = _locked(session, name)
     before = siblings(TOOLS[name], queries.layout(session, name), next(iter(keys), ""))
     if not before or sorted(keys) != sorted(before):
         raise DomainError("export.order")
@@ -78,7 +78,7 @@ def arrange(session: Session, *, actor: Actor, name: str, keys: Sequence[str]) -
 
 def set_unit(session: Session, *, actor: Actor, name: str, thousands: bool) -> None:
     """Let amounts be given in kronor, or in thousands of them."""
-    tool = _held(session, name)
+    tool = _locked(session, name)
     if tool.thousands != thousands:
         tool.thousands, unit = thousands, "tusental kronor" if thousands else "kronor"
         _note(session, actor, tool, "unit", f"valde {unit} för {TOOLS[name].title}")

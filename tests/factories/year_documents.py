@@ -107,7 +107,7 @@ def on_paper(session: Session, world: World, found: YearDocument, part: slice) -
     """Let some of those who are awaited sign on paper."""
     who = [one.person_id for one in queries.awaited(session, found)[part]]
     at = {"actor": office(world), "document_id": found.id}
-    signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), scan=SCAN)
+    signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), file=SCAN)
 
 
 def signed(session: Session, world: World) -> YearDocument:

@@ -57,13 +57,9 @@ STATE_WORDS = {
     DocumentState.AUDITED: "Reviderad",
     DocumentState.CLOSED: "Avslutad",
 }
-STATE_MARKS = {
+STATE_MARKS = dict.fromkeys(DocumentState, "done") | {
     DocumentState.DRAFTING: "draft",
     DocumentState.PROPOSED: "locked",
-    DocumentState.ADOPTED: "done",
-    DocumentState.SIGNED: "done",
-    DocumentState.AUDITED: "done",
-    DocumentState.CLOSED: "done",
 }
 
 
@@ -117,20 +113,15 @@ DOCUMENT_MACHINE: Machine[DocumentState, DocumentEvent, None] = Machine(
 
 def proposal(kind: Kind, year: int) -> tuple[str, ...]:
     """Return the att-satser that the board is proposed; the first is the one that adopts."""
-    return {
-        Kind.PLAN: (
+    if kind is Kind.PLAN:
+        return (
             f"fastställa verksamhetsplan och budget för {year}",
             "skicka verksamhetsplanen och budgeten till medlemmarna",
-        ),
-        Kind.INTERIM: (
-            f"fastställa delårsrapporten för {year}",
-            "överlämna delårsrapporten till revisorerna och medlemmarna",
-        ),
-        Kind.ANNUAL: (
-            f"fastställa årsredovisningen för {year}",
-            "överlämna årsredovisningen till revisorerna och medlemmarna",
-        ),
-    }[kind]
+        )
+    return (
+        f"fastställa {THE_KIND[kind]} för {year}",
+        f"överlämna {THE_KIND[kind]} till revisorerna och medlemmarna",
+    )
 
 
 def background(kind: Kind, year: int) -> str:

@@ -3,8 +3,11 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
+from typing import TypeVar
 
 from app.statements.domain import HEADINGS, Kind
+
+T = TypeVar("T")
 
 GOALS = "goals"  # the table of the association's own goals
 
@@ -165,7 +168,7 @@ ANNEXES = {  # a first document has the first of them
 }
 
 
-def moved(order: Sequence[int], one: int, steps: int) -> list[int]:
+def moved(order: Sequence[T], one: T, steps: int) -> list[T]:
     """Return the order with one of it moved; never past an end."""
     others = [other for other in order if other != one]
     others.insert(max(0, order.index(one) + steps), one)

@@ -25,14 +25,14 @@ from app.annual_report.domain.journey import Stage
 from app.annual_report.models import YearDocument
 from app.annual_report.services.writing import begin
 from app.association import queries as association
-from app.documents.domain import media_type_of
+from app.documents.domain import DOCX
 from app.figures.domain.exhibits import tables_in
 from app.figures.services import as_word, as_workbook
-from app.kernel import clock, db, history, outbox, spreadsheets, ui, web
+from app.kernel import clock, db, history, outbox, ui, web
 from app.kernel.actor import Actor, Permission, auditor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
 from app.kernel.words import listed
 from app.meetings.queries.by_link import can_log_in
 from app.registry.domain import CasePanel, DecisionCited
@@ -45,21 +45,15 @@ if TYPE_CHECKING:
 
 pages = Blueprint("annual_report", __name__)
 
-BOTH = ["GET", "POST"]
 YEAR = "<int(min=2000, max=2100):year>"
 NAME = f"<any({', '.join(domain.KIND_PATHS.values())}):name>"
 ONE = f"/aret/{YEAR}/{NAME}"
-_KINDS = {name: kind for kind, name in domain.KIND_PATHS.items()}
-
-
-def kind_of(name: str) -> Kind:
-    """Return the kind of document that an address names."""
-    return _KINDS[name]
+KINDS = {name: kind for kind, name in domain.KIND_PATHS.items()}
 
 
 def load(year: int, name: str, needed: Permission) -> YearDocument:
     """Return the document of an address, for somebody who may do this with it."""
-    found = db.required(queries.find(db.session(), kind_of(name), year))
+    found = db.required(queries.find(db.session(), KINDS[name], year))
     authorize(needed, found)
     return found
 
@@ -112,7 +106,7 @@ def index() -> Answer:
 @requires(READ_DOCUMENT)
 def document(year: int, name: str) -> Answer:
     """Show how far a document has come and what is next; one that is not there is begun."""
-    session, actor, kind = db.session(), acting(), kind_of(name)
+    session, actor, kind = db.session(), acting(), KINDS[name]
     if request.method == "POST":
         authorize(WRITE_DOCUMENT, kind)
         with db.transaction():
@@ -150,14 +144,7 @@ def _steps(found: YearDocument, current: Stage | None) -> list[dict[str, str]]:
         Stage.SIGN: found.signed_on,
         Stage.AUDIT: found.audited_on,
     }
-    return [
-        {
-            "label": stage.value,
-            "date": ui.day_and_month(days.get(stage)),
-            "state": "done" if at < now else "current" if at == now else "coming",
-        }
-        for at, stage in enumerate(every)
-    ]
+    return ui.stepper({one.value: ui.day_and_month(days.get(one)) for one in every}, now)
 
 
 def flaw_lines(found: YearDocument, flaws: list[Flaw]) -> list[dict[str, str]]:
@@ -252,8 +239,7 @@ def word(year: int, name: str) -> Answer:
     if found.state is not DocumentState.DRAFTING:
         return web.download_stored(db.required(found.final or found.frozen))
     content = as_word(session, services.paper_of(session, found))
-    filename = f"{found.title}, utkast.docx"
-    return web.download(content, filename=filename, media_type=media_type_of(filename, content))
+    return web.download(content, filename=f"{found.title}, utkast.docx", media_type=DOCX)
 
 
 @pages.get(f"{ONE}/tabeller.xlsx")
@@ -263,7 +249,7 @@ def workbook(year: int, name: str) -> Answer:
     found = load(year, name, READ_DOCUMENT)
     paper = services.paper_of(db.session(), found)
     content = as_workbook(found.title, tables_in((*paper.chapters, *paper.annexes)))
-    return web.download(content, filename=f"{found.title}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(content, found.title)
 
 
 @pages.get(f"{ONE}/filer/<int:file_id>")

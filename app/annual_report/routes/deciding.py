@@ -13,23 +13,23 @@ from app.annual_report.domain import (
     Kind,
 )
 from app.annual_report.models import YearDocument
-from app.annual_report.routes import BOTH, ONE, done, flaw_lines, load, only_in, pages
+from app.annual_report.routes import ONE, done, flaw_lines, load, only_in, pages
 from app.annual_report.services import adopting, sending, signing, writing
-from app.annual_report.services.adopting import meetings_ahead
 from app.annual_report.services.sending import Recipient
 from app.budget import queries as budget
+from app.budget.queries import board_meetings
 from app.kernel import db, ui, web
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer
+from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
 from app.release import queries as release
 
 _RENEWED = " Bilagan på dagordningen är utbytt. Har kallelsen gått får styrelsen ett mejl om det."
 
 
-def _in(year: int, name: str, state: DocumentState) -> YearDocument:
-    return only_in(load(year, name, WRITE_DOCUMENT), state)
+def _in(year: int, name: str, *states: DocumentState) -> YearDocument:
+    return only_in(load(year, name, WRITE_DOCUMENT), *states)
 
 
 @pages.route(f"{ONE}/las", methods=BOTH)
@@ -37,12 +37,7 @@ def _in(year: int, name: str, state: DocumentState) -> YearDocument:
 def freeze(year: int, name: str) -> Answer:
     """Show what is left to do, and freeze the document."""
     found, form = _in(year, name, DocumentState.DRAFTING), forms.FreezeForm()
-    if form.validate_on_submit() and form.does(
-        adopting.freeze,
-        actor=acting(),
-        document_id=found.id,
-        release_reason=form.release_reason.data or "",
-    ):
+    if form.submits(adopting.freeze, document_id=found.id):
         renewed = _RENEWED if found.meeting_on else ""
         return done(f"Dokumentet är låst.{renewed}", found)
     draft = services.draft_of(db.session(), found)
@@ -72,12 +67,10 @@ def reopen(year: int, name: str) -> Answer:
 @requires(WRITE_DOCUMENT)
 def place(year: int, name: str) -> Answer:
     """Put the proposal on the agenda of a meeting of the board."""
-    found, ahead = _in(year, name, DocumentState.PROPOSED), meetings_ahead(db.session())
+    found, ahead = _in(year, name, DocumentState.PROPOSED), board_meetings(db.session())
     form = forms.PlaceForm(data={"meeting_id": ahead[0].meeting_id if ahead else None})
     form.meeting_id.choices = {str(one.meeting_id): ui.swedish_date(one.held_on) for one in ahead}
-    if form.validate_on_submit() and form.does(
-        adopting.place, actor=acting(), document_id=found.id, meeting_id=form.meeting_id.data
-    ):
+    if form.submits(adopting.place, document_id=found.id):
         return done(f"Ärendet står på dagordningen den {ui.long_date(found.meeting_on)}.", found)
     told = "Kallelsen är skickad. Ledamöterna ser ärendet när du skickar en ny."
     summoned = {str(one.meeting_id): told for one in ahead if one.summoned}
@@ -93,9 +86,7 @@ def decision(year: int, name: str) -> Answer:
     if came is None:
         return web.see_other("annual_report.document", year=year, name=name)
     adopts = form.adopts.data == "yes"
-    if form.validate_on_submit() and form.does(
-        adopting.state_decision, actor=acting(), document_id=found.id, adopts=adopts
-    ):
+    if form.submits(adopting.state_decision, document_id=found.id, adopts=adopts):
         return done("Dokumentet är fastställt." if adopts else "Dokumentet är upplåst.", found)
     return form.rendered("annual_report/decision.html", found=found, came=came)
 
@@ -114,13 +105,7 @@ def sign(year: int, name: str) -> Answer:
     if not me:
         return web.see_other("annual_report.document", year=year, name=name)
     form = forms.SignForm(data={"sha256": db.required(found.frozen).sha256})
-    if form.validate_on_submit() and form.does(
-        signing.sign,
-        actor=actor,
-        document_id=found.id,
-        sha256=form.sha256.data or "",
-        **form.strong,
-    ):
+    if form.submits(signing.sign, document_id=found.id):
         return _after_signing(found, "Du har skrivit under.")
     return form.rendered(
         "annual_report/sign.html",
@@ -142,14 +127,7 @@ def on_paper(year: int, name: str) -> Answer:
     """Note signatures on paper."""
     found, form = _in(year, name, DocumentState.ADOPTED), forms.PaperForm()
     form.person_ids.choices = _names(found)
-    if form.validate_on_submit() and form.does(
-        signing.sign_on_paper,
-        actor=acting(),
-        document_id=found.id,
-        person_ids=form.person_ids.data or (),
-        day=form.day.data,
-        scan=forms.upload(form.file),
-    ):
+    if form.submits(signing.sign_on_paper, document_id=found.id):
         return _after_signing(found, "Underskrifterna är införda.")
     return form.rendered("annual_report/on_paper.html", found=found)
 
@@ -160,13 +138,7 @@ def excuse(year: int, name: str) -> Answer:
     """Note that a regular does not sign."""
     found, form = _in(year, name, DocumentState.ADOPTED), forms.ExcuseForm()
     form.person_id.choices = _names(found)
-    if form.validate_on_submit() and form.does(
-        signing.excuse,
-        actor=acting(),
-        document_id=found.id,
-        person_id=form.person_id.data,
-        reason=form.reason.data or "",
-    ):
+    if form.submits(signing.excuse, document_id=found.id):
         return _after_signing(found, "Anteckningen är sparad.")
     return form.rendered("annual_report/excuse.html", found=found)
 
@@ -186,13 +158,8 @@ def take_back(year: int, name: str, signature_id: int) -> Answer:
 def correct(year: int, name: str) -> Answer:
     """Ask why, then begin a corrected version of an adopted document."""
     decided = DocumentState.ADOPTED, DocumentState.SIGNED, DocumentState.AUDITED
-    found, form = only_in(load(year, name, WRITE_DOCUMENT), *decided), forms.CorrectionForm()
-    if form.validate_on_submit() and form.does(
-        writing.begin_correction,
-        actor=acting(),
-        document_id=found.id,
-        reason=form.reason.data or "",
-    ):
+    found, form = _in(year, name, *decided), forms.CorrectionForm()
+    if form.submits(writing.begin_correction, document_id=found.id):
         return done("En rättad version är påbörjad.", found)
     return form.rendered("annual_report/correct.html", found=found)
 
@@ -249,13 +216,7 @@ def audit(year: int, name: str) -> Answer:
     """Hand in the revisionsberättelse."""
     found = only_in(load(year, name, HAND_IN_AUDIT), DocumentState.SIGNED, *_AUDITED)
     form = forms.AuditForm()
-    if form.validate_on_submit() and form.does(
-        sending.take_audit,
-        actor=acting(),
-        document_id=found.id,
-        day=form.day.data,
-        file=forms.upload(form.file),
-    ):
+    if form.submits(sending.take_audit, document_id=found.id):
         return done("Revisionsberättelsen är lämnad och registrerad.", found)
     return form.rendered("annual_report/audit.html", found=found)
 
@@ -277,21 +238,17 @@ def discharges(year: int, name: str) -> Answer:
 @requires(WRITE_DOCUMENT)
 def discharge(year: int, name: str, member_id: int) -> Answer:
     """Note, correct or take back one member's decision."""
-    found = only_in(load(year, name, WRITE_DOCUMENT), *_AUDITED)
+    found = _in(year, name, *_AUDITED)
     rows = queries.discharges(db.session(), year)
     row = db.required(next((one for one in rows if one.member_id == member_id), None))
     granted = {True: "yes", False: "no", None: None}[row.granted]
-    form = forms.DischargeForm(
-        data={"granted": granted, "day": row.decided_on, "remark": row.remark}
-    )
+    form = forms.DischargeForm(granted=granted, day=row.decided_on, remark=row.remark)
     at = {"document_id": found.id, "member_id": member_id}
     if request.form.get("do") == "remove":
         with db.transaction() as session:
             sending.remove_discharge(session, actor=acting(), **at)
         return done(f"Beslutet från {row.name} är borttaget.", found, "discharges")
-    if form.validate_on_submit() and form.does(
-        sending.note_discharge, actor=acting(), answer=form.answer(), **at
-    ):
+    if form.submits(sending.note_discharge, **at):
         return done(f"Beslutet från {row.name} är infört.", found, "discharges")
     return form.rendered("annual_report/discharge.html", found=found, row=row)
 
@@ -317,7 +274,7 @@ def public() -> Answer:
 @requires(PUBLIC)
 def public_file(year: int, name: str) -> Answer:
     """Give a published document, as the sealed PDF once there is one."""
-    found = queries.find(db.session(), routes.kind_of(name), year)
+    found = queries.find(db.session(), routes.KINDS[name], year)
     if found is None or found.published_on is None:
         raise NotFound
     return web.download_stored(queries.best_file(db.session(), found))

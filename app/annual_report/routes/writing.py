@@ -6,13 +6,13 @@ from app.annual_report import forms, queries, services
 from app.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
 from app.annual_report.domain.composing import Draft, Written
 from app.annual_report.models import YearDocument
-from app.annual_report.routes import BOTH, ONE, done, load, only_in, pages, section_state
+from app.annual_report.routes import ONE, done, load, only_in, pages, section_state
 from app.annual_report.services import writing
 from app.figures.domain import prose
 from app.kernel import db, history, web
 from app.kernel.authz import acting, requires
 from app.kernel.forms import chosen_id
-from app.kernel.web import Answer
+from app.kernel.web import BOTH, Answer
 
 _SECTION = f"{ONE}/avsnitt/<int:section_id>"
 
@@ -28,7 +28,7 @@ def _written(found: YearDocument, section_id: int) -> tuple[Draft, Written]:
     return draft, next(one for one in draft.sections if one.id == section_id)
 
 
-def _told(draft: Draft, written: Written) -> dict[str, str]:
+def _remarks(draft: Draft, written: Written) -> dict[str, str]:
     """Return what the page says about a text, and says anew at every save."""
     found = prose.remarks(f"{written.heading}\n{written.text}", draft.computed.fields)
     return {
@@ -44,20 +44,13 @@ def section(year: int, name: str, section_id: int) -> Answer:
     found = _draft(year, name)
     row = queries.section(found, section_id)
     form = forms.SectionForm(obj=row, data={"version": row.version_id})
-    act = request.form.get("do", "")
-    if form.validate_on_submit() and form.does(
-        writing.write,
-        actor=acting(),
-        document_id=found.id,
-        section_id=section_id,
-        version=form.version.data or 0,
-        heading=form.heading.data or "",
-        text=form.text.data or "",
-        read_through=act == "next",
-    ):
+    go_on = request.form.get("do") == "next"
+    if form.submits(writing.write, document_id=found.id, section_id=section_id, read_through=go_on):
         if web.wants_json():
-            return web.saved(form, version=row.version_id, told=_told(*_written(found, section_id)))
-        return _saved(found, section_id, go_on=act == "next")
+            return web.saved(
+                form, version=row.version_id, told=_remarks(*_written(found, section_id))
+            )
+        return _saved(found, section_id, go_on=go_on)
     if form.summary_errors and web.wants_json():
         return web.unsaved(form)
     draft, written = _written(found, section_id)
@@ -69,7 +62,7 @@ def section(year: int, name: str, section_id: int) -> Answer:
         written=written,
         usual=usual,
         chapter=draft.chapter(written),
-        told=_told(draft, written),
+        told=_remarks(draft, written),
         fields=list(draft.computed.fields.values()),
         others=[(one, *section_state(draft, one)) for one in draft.sections],
         entries=history.events(db.session(), row),
@@ -94,14 +87,7 @@ def new_section(year: int, name: str) -> Answer:
     form = forms.NewSectionForm(data={"after_id": found.sections[-1].id})
     form.after_id.choices = {str(one.id): one.heading for one in found.sections}
     if form.validate_on_submit() and (
-        made := form.makes(
-            writing.add_section,
-            actor=acting(),
-            document_id=found.id,
-            heading=form.heading.data or "",
-            level=form.level.data,
-            after_id=form.after_id.data,
-        )
+        made := form.makes(writing.add_section, actor=acting(), document_id=found.id, **form.given)
     ):
         return done("Avsnittet är tillagt.", found, "section", section_id=made.id)
     return form.rendered("annual_report/new_section.html", found=found)
@@ -167,12 +153,7 @@ def annexes(year: int, name: str) -> Answer:
     form.annexes.choices = {
         one.value: outline.ANNEX_WORDS[one] for one in outline.ANNEXES[found.kind]
     }
-    if form.validate_on_submit() and form.does(
-        writing.choose_annexes,
-        actor=acting(),
-        document_id=found.id,
-        annexes=form.annexes.data or (),
-    ):
+    if form.submits(writing.choose_annexes, document_id=found.id, annexes=form.annexes.data or ()):
         return done("Bilagorna är valda.", found)
     return form.rendered("annual_report/annexes.html", found=found)
 
@@ -193,13 +174,7 @@ def checks(year: int, name: str) -> Answer:
     """Show the failed checks, each with where it is mended and a note to explain it in."""
     found = _draft(year, name)
     form = forms.ExplainForm()
-    if form.validate_on_submit() and form.does(
-        writing.explain,
-        actor=acting(),
-        document_id=found.id,
-        key=form.key.data or "",
-        text=form.text.data or "",
-    ):
+    if form.submits(writing.explain, document_id=found.id):
         told = "Förklaringen är sparad." if form.text.data else "Avvikelsen har ingen förklaring."
         return done(told, found, "checks")
     rows = []

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, queries
-from app.annual_report.domain import DOCUMENT_MACHINE, DocumentEvent, DocumentState, Kind
+from app.annual_report.domain import DOCUMENT_MACHINE, DocumentState, Kind
 from app.annual_report.domain.composing import Draft, Written
 from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex
 from app.annual_report.models import YearDocument
@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 note = history.Noting("year_document")
+advance = history.Stepping(DOCUMENT_MACHINE)
 
 
 def locked_in(session: Session, document_id: int, state: DocumentState) -> YearDocument:
@@ -48,27 +49,6 @@ def locked_in(session: Session, document_id: int, state: DocumentState) -> YearD
     if state is DocumentState.DRAFTING:
         raise DomainError("year_document.frozen")
     raise DomainError("year_document.not_proposed")
-
-
-def advance(
-    session: Session,
-    actor: Actor | None,
-    found: YearDocument,
-    event: DocumentEvent,
-    sentence: str,
-    **details: Any,
-) -> None:
-    """Take a document one step further."""
-    history.advance(
-        session,
-        actor=actor,
-        subject=found,
-        machine=DOCUMENT_MACHINE,
-        event=event,
-        facts=None,
-        sentence=sentence,
-        **details,
-    )
 
 
 def check_day(day: date, first: date) -> None:
@@ -138,10 +118,7 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
     chosen = [one for one in ANNEXES[found.kind] if annexes and one in found.annexes]
     return Draft(
-        [
-            Written(one.id, one.key, one.heading, one.level, one.text, one.from_year)
-            for one in found.sections
-        ],
+        [db.part(Written, one) for one in found.sections],
         computed,
         goals,
         {one: _annex(session, one, computed) for one in chosen},

@@ -12,6 +12,7 @@ from app.annual_report.domain import DocumentEvent, DocumentState, Kind, Meaning
 from app.annual_report.models import YearDocument
 from app.annual_report.services import advance, draft_of, locked_in, note, signing
 from app.association import queries as association
+from app.budget.queries import board_meetings
 from app.budget.services import adopting as budget
 from app.figures.domain import keeping
 from app.figures.services import keep_as_word
@@ -22,7 +23,7 @@ from app.kernel.words import day_words
 from app.meetings import queries as meetings
 from app.meetings.services.annexes import add_stored, edit_annex
 from app.registry import services as registry
-from app.registry.domain import AgendaMatter, DecisionRecorded, MeetingAhead, Paper
+from app.registry.domain import AgendaMatter, DecisionRecorded, Paper
 from app.release import services as release
 from app.reminders.services import queue_letter
 
@@ -62,7 +63,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
 
 def _renew_annex(session: Session, actor: Actor, found: YearDocument) -> None:
     """Change the file of an item that is there already, and leave what is written in it."""
-    for ahead in meetings_ahead(session):
+    for ahead in board_meetings(session):
         at = {"meeting_id": ahead.meeting_id, "case_id": db.required(found.case_id)}
         if item := meetings.item_about(session, **at):
             _exchange(session, actor, found, item, summoned=ahead.summoned)
@@ -110,13 +111,6 @@ def _reopen(
     advance(session, actor, found, DocumentEvent.REOPEN, sentence, sent_back=sent_back)
 
 
-def meetings_ahead(session: Session) -> list[MeetingAhead]:
-    """Return the board's meetings whose agenda can still be written, the nearest first."""
-    board = association.board(session).name
-    answers = registry.meetings_ahead(session, clock.today())
-    return [one for answer in answers for one in answer if one.body_name == board]
-
-
 def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) -> None:
     """Put a proposal on the agenda of a meeting of the board, and off any other.
 
@@ -124,7 +118,7 @@ def place(session: Session, *, actor: Actor, document_id: int, meeting_id: int) 
         DomainError: ``year_document.not_proposed``; ``.no_meeting`` on ``meeting_id``.
     """
     found = locked_in(session, document_id, DocumentState.PROPOSED)
-    meeting = next((one for one in meetings_ahead(session) if one.meeting_id == meeting_id), None)
+    meeting = next((one for one in board_meetings(session) if one.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("year_document.no_meeting", field="meeting_id")
     matter = _matter(session, found)

@@ -79,7 +79,7 @@ def sign_on_paper(
     document_id: int,
     person_ids: Collection[int],
     day: date,
-    scan: Upload,
+    file: Upload,
 ) -> None:
     """Note who has signed on paper, and register the scanned page.
 
@@ -88,11 +88,11 @@ def sign_on_paper(
     """
     found, chosen = _awaited(session, document_id, person_ids)
     check_day(day, db.required(found.adopted_on))
-    if check_upload(scan.filename, scan.content) not in _SCANS:
+    if check_upload(file.filename, file.content) not in _SCANS:
         raise DomainError("year_document.not_scan", field="file")
     names = listed(one.name for one in chosen)
     what = f"Underskrifter på papper, {found.title.lower()}"
-    stored = take_in(session, actor, found, scan, what=what, sender=names)
+    stored = take_in(session, actor, found, file, what=what, sender=names)
     for who in chosen:
         _add(found, who, Way.PAPER, actor.name, day, stored.id)
     note(session, actor, found, "signed_on_paper", f"förde in underskrift på papper av {names}")

@@ -1,6 +1,6 @@
 """Beginning a document of the year, or a corrected one, and writing it."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from datetime import timedelta
 
 from sqlalchemy import update
@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.annual_report import domain, notifications, queries
 from app.annual_report.domain import DocumentState, Kind, outline
+from app.annual_report.domain.outline import Usual
 from app.annual_report.models import YearDocument, YearSection
 from app.annual_report.services import draft_of, locked_in, note
 from app.kernel import clock, db, editing, history
@@ -41,7 +42,7 @@ def begin(session: Session, *, actor: Actor, kind: Kind, year: int) -> YearDocum
         annexes=list(earlier.annexes if earlier else outline.ANNEXES[kind][:1]),
         explanations={},
         clauses=[],
-        sections=_carried_over(earlier) if earlier else _usual(kind),
+        sections=_carried_over(earlier, year) if earlier else _sections(outline.OUTLINES[kind]),
     )
     try:
         with session.begin_nested():
@@ -73,25 +74,22 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
     note(session, actor, found, "period_chosen", f"valde perioden till den {day_words(day)}")
 
 
-def _usual(kind: Kind) -> list[YearSection]:
+def _sections(rows: Iterable[Usual | YearSection]) -> list[YearSection]:
+    """Return new sections with the headings of some others."""
     return [
-        YearSection(position=position, key=one.key, heading=one.heading, level=one.level)
-        for position, one in enumerate(outline.OUTLINES[kind])
+        YearSection(position=at, key=one.key, heading=one.heading, level=one.level)
+        for at, one in enumerate(rows)
     ]
 
 
-def _carried_over(earlier: YearDocument) -> list[YearSection]:
-    return [
-        YearSection(
-            position=position,
-            key=one.key,
-            heading=one.heading,
-            level=one.level,
-            text=one.text,
-            from_year=(one.from_year or earlier.year) if one.text else None,
-        )
-        for position, one in enumerate(earlier.sections)
-    ]
+def _carried_over(earlier: YearDocument, year: int) -> list[YearSection]:
+    """Return the same with their texts; those of another year say which they are from."""
+    made = _sections(earlier.sections)
+    for new, old in zip(made, earlier.sections, strict=True):
+        new.text = old.text
+        if old.text and earlier.year != year:
+            new.from_year = old.from_year or earlier.year
+    return made
 
 
 def discard(session: Session, *, actor: Actor, document_id: int) -> None:
@@ -286,12 +284,7 @@ def begin_correction(
         explanations=dict(old.explanations),
         clauses=[],
         replaces=domain.decided_in(old.paragraph_label, old.adopted_on),
-        sections=[
-            YearSection(
-                position=at, key=one.key, heading=one.heading, level=one.level, text=one.text
-            )
-            for at, one in enumerate(old.sections)
-        ],
+        sections=_carried_over(old, old.year),
     )
     session.add(made)
     sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"

@@ -1,7 +1,6 @@
 """A saldolista from a spreadsheet: one row for each account, under a row of headings. Pure."""
 
 import re
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -15,6 +14,7 @@ from app.books.domain.ledger import Balances, Ledger, is_balance, object_key
 from app.books.domain.outcome import is_year_end
 from app.kernel import reading, texts
 from app.kernel.errors import DomainError
+from app.kernel.money import summed
 from app.kernel.words import listed
 
 Rows = Sequence[Sequence[str]]
@@ -272,9 +272,7 @@ def _days(text: str) -> Iterator[date]:
 def _fill(ledger: Ledger, entries: list[_Entry]) -> None:
     own, last = ledger.years.setdefault(0, Balances()), Balances()
     seen: dict[tuple[str, str], int] = {}
-    parted: Counter[str] = Counter()
-    for one in entries:
-        parted[one.account] += one.closing if one.apart.strip("|") else 0
+    parted = summed((one.account, one.closing if one.apart.strip("|") else 0) for one in entries)
     for one in entries:
         if (first := seen.setdefault((one.account, one.apart), one.row)) != one.row:
             raise DomainError("books.twice", account=one.account, first=first, row=one.row)

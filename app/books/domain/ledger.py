@@ -46,15 +46,6 @@ class Balances:
         parted = {account: 0 for amounts in self.parts.values() for account in amounts}
         return parted | {key: ore for key, ore in (self.closing | self.results).items() if ore}
 
-    def stored(self) -> dict[str, Any]:
-        """Return it as JSON holds it."""
-        return _with_days_written(asdict(self))
-
-    @classmethod
-    def restored(cls, stored: dict[str, Any]) -> Self:
-        """Return what ``stored`` was made of."""
-        return cls(**_with_days_read(stored))
-
 
 @dataclass(slots=True)
 class Ledger:
@@ -112,13 +103,15 @@ class Ledger:
 
     def stored(self) -> dict[str, Any]:
         """Return it as JSON holds it."""
-        years = {str(index): one.stored() for index, one in self.years.items()}
+        years = {str(index): _with_days_written(asdict(one)) for index, one in self.years.items()}
         return _with_days_written(asdict(self)) | {"years": years}
 
     @classmethod
     def restored(cls, stored: dict[str, Any]) -> Self:
         """Return what ``stored`` was made of."""
-        years = {int(index): Balances.restored(one) for index, one in stored["years"].items()}
+        years = {
+            int(index): Balances(**_with_days_read(one)) for index, one in stored["years"].items()
+        }
         return cls(**_with_days_read(stored) | {"years": years})
 
 

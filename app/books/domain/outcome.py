@@ -5,22 +5,26 @@ Nothing is rounded here; a sum is rounded from its öre by ``whole_kronor``.
 """
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from app.books.domain.ledger import Balances, dimension_of
 from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, Line, Section
+from app.kernel.money import kronor, summed
 from app.kernel.words import day_words
-
-K = TypeVar("K")
 
 
 def whole_kronor(ore: int) -> int:
     """Return the kronor that are printed: half a krona goes away from nothing."""
     return (abs(ore) + 50) // 100 * (-1 if ore < 0 else 1)
+
+
+def rounded(ore: int) -> str:
+    """Write öre as the whole kronor of a sentence."""
+    return kronor(whole_kronor(ore) * 100)
 
 
 def is_year_end(day: date) -> bool:
@@ -56,6 +60,16 @@ class Post(NamedTuple):
     initiative_id: int | None = None
     object_name: str = ""
 
+    @property
+    def account_words(self) -> str:
+        """Return "4010 Insatser"."""
+        return f"{self.account} {self.name}".strip()
+
+    @property
+    def called(self) -> str:
+        """Return the same with its object."""
+        return ", ".join(filter(None, (self.account_words, self.object_name)))
+
 
 @dataclass(frozen=True)
 class Outcome:
@@ -76,8 +90,8 @@ class Outcome:
     @cached_property
     def lines(self) -> dict[str, int]:
         """Return öre by the key of the line; those of equity are without the year's result."""
-        found = _summed((one.line.key, one.ore) for one in self.posts)
-        return found | {EQUITY_BROUGHT: found.get(EQUITY_BROUGHT, 0) + self.unmoved}
+        booked = ((one.line.key, one.ore) for one in self.posts)
+        return dict(summed([*booked, (EQUITY_BROUGHT, self.unmoved)]))
 
     @property
     def unmoved(self) -> int:
@@ -85,33 +99,30 @@ class Outcome:
 
         Programs move a result to equity at once, next year or never; assets less debts is certain.
         """
-        return self.equity - self.result - self._booked(Section.EQUITY)
+        return self.equity - self.result - self._booked[Section.EQUITY]
 
     def total(self, section: Section) -> int:
         """Return the sum of a section; that of equity holds the year's result."""
-        return self.equity if section is Section.EQUITY else self._booked(section)
-
-    def _booked(self, section: Section) -> int:
-        return self._sections.get(section, 0)
+        return self.equity if section is Section.EQUITY else self._booked[section]
 
     @cached_property
-    def _sections(self) -> dict[Section, int]:
-        return _summed((one.line.section, one.ore) for one in self.posts)
+    def _booked(self) -> Counter[Section]:
+        return summed((one.line.section, one.ore) for one in self.posts)
 
     @property
     def result(self) -> int:
         """Return årets resultat: less than nothing for a loss."""
-        return -sum(section.sign * self._booked(section) for section in RESULTS)
+        return -sum(section.sign * self._booked[section] for section in RESULTS)
 
     @property
     def assets(self) -> int:
         """Return summa tillgångar."""
-        return sum(map(self._booked, ASSETS))
+        return sum(self._booked[one] for one in ASSETS)
 
     @property
     def equity(self) -> int:
         """Return eget kapital, with the year's result."""
-        return self.assets - sum(map(self._booked, DEBTS))
+        return self.assets - sum(self._booked[one] for one in DEBTS)
 
     @property
     def costs(self) -> list[Post]:
@@ -121,20 +132,13 @@ class Outcome:
     @cached_property
     def initiatives(self) -> dict[int, int]:
         """Return the costs that are booked on each initiative, by its id (rule PAID)."""
-        return _summed((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
+        return summed((one.initiative_id, one.ore) for one in self.costs if one.initiative_id)
 
     @property
     def other_objects(self) -> dict[str, int]:
         """Return the costs of objects that are no initiative in Klubba, by their names."""
         apart = [one for one in self.costs if one.object_name and not one.initiative_id]
-        return _summed((one.object_name, one.ore) for one in apart)
-
-
-def _summed(amounts: Iterable[tuple[K, int]]) -> dict[K, int]:
-    found: Counter[K] = Counter()
-    for key, ore in amounts:
-        found[key] += ore
-    return dict(found)
+        return summed((one.object_name, one.ore) for one in apart)
 
 
 @dataclass(frozen=True, slots=True)

@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from app.books.domain.lines import ASSETS, DEBTS, NOTES, RESULTS, SECTION_WORDS, Line, Section
 from app.books.domain.outcome import Outcome, Post, period_words, whole_kronor
 from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
+from app.figures.domain.showing import number
 from app.kernel.money import kronor
 
 # The path of the accounts behind a line, a section or an initiative in one of the outcomes.
@@ -15,9 +16,9 @@ ROUNDED = "Hela kronor. Summorna är räknade i ören och kan skilja en krona fr
 _RESULT = "Årets resultat"
 
 
-def printed(ore: int, href: str = "") -> Cell:
-    """Return öre as the whole kronor that a table prints."""
-    return Cell(kronor(100 * whole_kronor(ore), unit=False), ore, Unit.ORE, href)
+def printed(ore: int | None, href: str = "") -> Cell:
+    """Return öre as a table prints them: whole kronor, and a dash for what is not known."""
+    return Cell("–") if ore is None else Cell(number(whole_kronor(ore)), ore, Unit.ORE, href)
 
 
 def exact(ore: int) -> str:
@@ -25,8 +26,9 @@ def exact(ore: int) -> str:
     return kronor(ore, unit=False) + ("" if ore % 100 else ",00")
 
 
-def _whole(ore: int) -> Cell:
-    return Cell(exact(ore), ore, Unit.ORE)
+def to_the_ore(ore: int | None, href: str = "") -> Cell:
+    """Return öre as whoever checks the accounts wants them."""
+    return Cell("–") if ore is None else Cell(exact(ore), ore, Unit.ORE, href if ore else "")
 
 
 def _columns(first: str, years: Sequence[Outcome]) -> tuple[str, ...]:
@@ -110,8 +112,7 @@ def accounts(
     for year, found in zip(years, amounts, strict=True):
         for post in filter(wanted, year.posts):
             key = f"{post.account} {post.object_name}"
-            name = f"{post.account} {post.name}".strip()
-            names.setdefault(key, ", ".join(filter(None, (name, post.object_name))))
+            names.setdefault(key, post.called)
             found[key] += post.ore
     names = dict(sorted(names.items()))
     if equity and any(one.unmoved for one in years):
@@ -120,9 +121,10 @@ def accounts(
             found[""] = year.unmoved
 
     rows = [
-        Row(key, name, tuple(_whole(one[key]) for one in amounts)) for key, name in names.items()
+        Row(key, name, tuple(to_the_ore(one[key]) for one in amounts))
+        for key, name in names.items()
     ]
-    rows.append(Row("sum", "Summa", tuple(_whole(one.total()) for one in amounts), Weight.SUM))
+    rows.append(Row("sum", "Summa", tuple(to_the_ore(one.total()) for one in amounts), Weight.SUM))
     return Table("accounts", caption, _columns("Konto", years), tuple(rows))
 
 
@@ -131,12 +133,12 @@ def every_account(year: Outcome, initiatives: Mapping[int, str]) -> Table:
     rows = (
         Row(
             post.account,
-            f"{post.account} {post.name}".strip(),
+            post.account_words,
             (
                 Cell(post.object_name),
                 Cell(post.line.name),
                 Cell(initiatives.get(post.initiative_id or 0, "")),
-                _whole(post.ore * post.line.section.sign),
+                to_the_ore(post.ore * post.line.section.sign),
             ),
         )
         for post in year.posts

@@ -1,8 +1,5 @@
 """What the parts of the budget have in common, who may do what, and the refusals. Pure."""
 
-from app.books.domain.outcome import whole_kronor
-from app.figures.domain.exhibits import Cell, Unit
-from app.figures.domain.showing import number
 from app.kernel.actor import auditor, board, office, permission
 
 SEE_BUDGET = permission("budget.see", office, board, auditor)
@@ -11,11 +8,6 @@ HANDLE_BUDGET = permission("budget.handle", office)
 
 FIRST_YEAR = 2004  # the law on coordination is from 2003
 YEARS_AHEAD = 3
-
-
-def amount(ore: int | None, href: str = "") -> Cell:
-    """Return öre as a table prints them: whole kronor, and a dash for what is not known."""
-    return Cell("–") if ore is None else Cell(number(whole_kronor(ore)), ore, Unit.ORE, href)
 
 
 SENTENCES = {

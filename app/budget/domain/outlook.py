@@ -10,12 +10,13 @@ from datetime import date
 from enum import StrEnum
 
 from app.books.domain.lines import RESULTS, Line, Section
-from app.books.domain.outcome import whole_kronor
-from app.budget.domain import amount, plan
+from app.books.domain.outcome import rounded
+from app.books.domain.showing import printed
+from app.budget.domain import plan
 from app.budget.domain.plan import Group, Item
 from app.figures.domain.exhibits import Cell, Row, Table, Weight
 from app.figures.domain.showing import percent
-from app.kernel.money import HARD_SPACE, kronor
+from app.kernel.money import HARD_SPACE
 from app.kernel.words import day_words
 
 
@@ -221,18 +222,6 @@ class Outlook:
         others = self.unbudgeted
         return [(one, name) for one in alone for name in others if plan.are_alike(one.label, name)]
 
-    def by_line(self, column: Column = Column.FORECAST) -> dict[str, int]:
-        """Return a column by the key of the line."""
-        found: dict[str, int] = {}
-        for one in self.entries:
-            found[one.line.key] = found.get(one.line.key, 0) + (one.sum(column) or 0)
-        return found
-
-    def by_initiative(self, column: Column = Column.FORECAST) -> dict[int, int]:
-        """Return a column by the initiative's id."""
-        own = ((one.item.initiative_id, one.sum(column) or 0) for one in self.entries)
-        return {initiative_id: ore for initiative_id, ore in own if initiative_id}
-
     def total(self, section: Section, column: Column = Column.FORECAST) -> int:
         """Return a column's sum for a row of the resultaträkning."""
         return sum(one.sum(column) or 0 for one in self.entries if one.line.section is section)
@@ -274,7 +263,7 @@ class Outlook:
                     Cell(COLUMN_WORDS[column]),
                     Cell(one.text),
                     Cell(str(one.day or "")),
-                    amount(one.ore),
+                    printed(one.ore),
                 ),
             )
             for entry in self.entries
@@ -291,7 +280,7 @@ class Outlook:
                 row.label,
                 ()
                 if row.weight is Weight.HEADING
-                else tuple(amount(row.sum(one), href(row.key, one)) for one in COLUMN_WORDS),
+                else tuple(printed(row.sum(one), href(row.key, one)) for one in COLUMN_WORDS),
                 row.weight,
             )
             for row in self.rows
@@ -341,16 +330,12 @@ def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, Line], da
         return ""
     off = abs(expected - outcome)
     way = f"{percent(off, abs(outcome))}{HARD_SPACE}% för {'hög' if expected > outcome else 'låg'}"
-    verdict = f"Prognosen var {_kronor(off)} eller {way}." if off else "Prognosen stämde."
+    verdict = f"Prognosen var {rounded(off)} eller {way}." if off else "Prognosen stämde."
     return (
         f"Räknat på det som var känt den {day_words(day)} blir prognosen för {what} det året "
-        f"{_kronor(expected)}. {came} blev {_kronor(outcome)}. {verdict}"
+        f"{rounded(expected)}. {came} blev {rounded(outcome)}. {verdict}"
     )
 
 
 def _cell(found: Outlook, key: str, column: Column) -> int | None:
     return next((one.sum(column) for one in found.rows if one.key == key), None)
-
-
-def _kronor(ore: int) -> str:
-    return kronor(whole_kronor(ore) * 100)

@@ -8,16 +8,8 @@ from itertools import dropwhile
 
 from app.books.domain import charts, outcome
 from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Line, Section
-from app.budget.domain.plan import (
-    FRAME_LINES,
-    LUMP,
-    MOST_ROWS,
-    YEARS,
-    Item,
-    Plan,
-    are_alike,
-    folded,
-)
+from app.budget.domain import plan
+from app.budget.domain.plan import FRAME_LINES, LUMP, MOST_ROWS, YEARS, Item, Plan, folded
 from app.kernel import reading
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
@@ -206,7 +198,9 @@ def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> 
         interest = "fin_cost" if "kostnad" in name else "fin_income"
         return Item(interest if "ränt" in name else other)
     near = [
-        one for one in items if one.name and one.line in FRAME_LINES and are_alike(name, one.name)
+        one
+        for one in items
+        if one.name and one.line in FRAME_LINES and plan.are_alike(name, one.name)
     ]
     if len(near) == 1 and not _INCOME.search(row.under):
         return near[0]
@@ -224,13 +218,13 @@ def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> 
     return Item(line) if line else None
 
 
-def apart(stated: str, plan: Plan) -> str:
+def apart(stated: str, budget: Plan) -> str:
     """Say so when a budget has not the result that its pasted table stated, in either sign."""
-    if not re.fullmatch(r"-?\d{1,15}", stated) or abs(int(stated)) == abs(plan.result()):
+    if not re.fullmatch(r"-?\d{1,15}", stated) or abs(int(stated)) == abs(budget.result()):
         return ""
     return (
-        f"Tabellen från Excel hade resultatet {kronor(int(stated))} för {plan.year}, men budgeten "
-        f"ger {kronor(plan.result())}. Se efter att varje rad hör till rätt sida."
+        f"Tabellen från Excel hade resultatet {kronor(int(stated))} för {budget.year}, men "
+        f"budgeten ger {kronor(budget.result())}. Se efter att varje rad hör till rätt sida."
     )
 
 

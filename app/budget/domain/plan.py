@@ -10,11 +10,11 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple, TypeVar
 
-from app.books.domain.lines import INDIVIDUAL, RESULTS, STATE, STRUCTURAL, Line, Section
-from app.budget.domain import amount
+from app.books.domain.lines import INDIVIDUAL, RESULTS, STATE, STRUCTURAL, Line, Section, is_member
+from app.books.domain.showing import printed
 from app.figures.domain.exhibits import Row, Table, Weight
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 
 K = TypeVar("K")
 YEARS = range(3)  # the year of the budget, and its two plan years
@@ -70,7 +70,7 @@ def shown_sign(line: Line) -> int:
 
 def is_contribution(line: str) -> bool:
     """Say whether members' contributions stand on a line."""
-    return line in {STATE, LUMP} or line.startswith("member-")
+    return line in {STATE, LUMP} or is_member(line)
 
 
 def budgeted(lines: Mapping[str, Line]) -> dict[str, Line]:
@@ -209,11 +209,7 @@ class Plan:
         return ((item, years[at]) for item, years in self.amounts.items() if at in YEARS)
 
     def _summed(self, year: int | None, key: Callable[[Item], K | None]) -> dict[K, int]:
-        found: dict[K, int] = {}
-        for item, ore in self._of(year):
-            if ore and (name := key(item)):
-                found[name] = found.get(name, 0) + ore
-        return found
+        return summed((name, ore) for item, ore in self._of(year) if ore and (name := key(item)))
 
     def by_line(self, year: int | None = None) -> dict[str, int]:
         """Return öre by the key of the line, in its own year or in a plan year."""
@@ -303,7 +299,7 @@ class Plan:
 
 
 def _row(key: str, label: str, years: Iterable[int], weight: Weight = Weight.PLAIN) -> Row:
-    return Row(key, label, tuple(map(amount, years)), weight)
+    return Row(key, label, tuple(map(printed, years)), weight)
 
 
 def rolled(before: Plan, year: int) -> dict[Item, tuple[int, ...]]:
@@ -341,7 +337,7 @@ def with_granted(amounts: Amounts, granted: Amounts) -> dict[Item, tuple[int, ..
 def with_contributions(amounts: Amounts, paid: Mapping[str, int]) -> dict[Item, tuple[int, ...]]:
     """Put the members' contributions on their lines; plan years follow unless they differ."""
     found = dict(amounts)
-    theirs = {*(one for one in amounts if is_contribution(one.line)), *map(Item, paid)}
+    theirs = [*(one for one in amounts if is_contribution(one.line)), *map(Item, paid)]
     had = [[amounts.get(one, NOTHING)[at] for one in theirs] for at in YEARS]
     follows = [one == had[0] or not any(one) for one in had]
     for item in theirs if paid else ():

@@ -11,7 +11,7 @@ from enum import StrEnum
 
 from app.association.domain import PartyType
 from app.books.domain.lines import STATE, member_key
-from app.budget.domain import amount
+from app.books.domain.showing import printed
 from app.figures.domain.exhibits import Cell, Row, Table, Weight
 from app.figures.domain.showing import number
 from app.kernel import reading
@@ -221,10 +221,10 @@ def table(year: int, standings: Sequence[Standing], *, money: bool = True) -> Ta
     shown = len(columns) - 2 if money else 1
     values = [(one.decided, one.requested, one.received, one.to_receive) for one in standings]
     rows = [
-        Row(f"member-{one.member_id}", one.name, (Cell(one.share), *map(amount, own[:shown])))
+        Row(f"member-{one.member_id}", one.name, (Cell(one.share), *map(printed, own[:shown])))
         for one, own in zip(standings, values, strict=True)
     ]
-    sums = [amount(sum(own[at] for own in values)) for at in range(shown)]
+    sums = [printed(sum(own[at] for own in values)) for at in range(shown)]
     rows.append(Row("total", "Summa", (Cell(""), *sums), Weight.SUM))
     remark = " ".join(
         f"{one.name} har beslutat om ett annat belopp än nyckelns {kronor(one.by_key)}."

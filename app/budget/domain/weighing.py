@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from itertools import accumulate
 
 from app.books.domain.lines import Section
-from app.books.domain.outcome import whole_kronor
-from app.budget.domain import amount
+from app.books.domain.outcome import rounded, whole_kronor
+from app.books.domain.showing import printed
 from app.budget.domain.outlook import Column, Outlook
 from app.budget.domain.plan import NOTHING, Amounts, Plan, in_order
 from app.figures.domain.exhibits import Row, Table, Weight
@@ -45,13 +45,13 @@ def overspent(found: Outlook) -> Iterator[str]:
 def changes(before: Plan, now: Plan) -> Table:
     """Return the rows that a version changes in its own year, and what becomes of the result."""
     rows = [
-        Row(item.key, item.label(now.lines), tuple(map(amount, (old, new, new - old))))
+        Row(item.key, item.label(now.lines), tuple(map(printed, (old, new, new - old))))
         for item in in_order({*before.amounts, *now.amounts}, now.lines)
         if (old := before.amounts.get(item, NOTHING)[0])
         != (new := now.amounts.get(item, NOTHING)[0])
     ]
     results = before.result(), now.result(), now.result() - before.result()
-    rows.append(Row("resultat", "Resultat", tuple(map(amount, results)), Weight.SUM))
+    rows.append(Row("resultat", "Resultat", tuple(map(printed, results)), Weight.SUM))
     columns = ("Post", f"Version {before.number}", f"Version {now.number}", "Ändring")
     return Table("revision", f"Det här ändras för {now.year}, kronor", columns, tuple(rows))
 
@@ -76,7 +76,7 @@ class Equity:
         verb = "beräknas enligt prognosen vara" if self.expected else "är"
         after = listed(f"{kronor(ore)} efter {year}" for year, ore in self._closing.items())
         return (
-            f"Det egna kapitalet {verb} {kronor(whole_kronor(self.opening) * 100)} när "
+            f"Det egna kapitalet {verb} {rounded(self.opening)} när "
             f"{self.plan.year} börjar. Med budgeten och planen blir det {after}."
         )
 

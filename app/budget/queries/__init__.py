@@ -18,23 +18,15 @@ from app.association.models import MemberOrganisation
 from app.books import queries as books
 from app.books.domain.lines import Line
 from app.books.models import Book
+from app.budget import models
 from app.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
 from app.budget.domain.plan import BudgetState, Item, Plan
 from app.budget.domain.sharing import EntryKind, Member, Standing
-from app.budget.models import (
-    Budget,
-    BudgetLine,
-    BudgetYear,
-    Consultation,
-    Contribution,
-    ContributionEntry,
-    ContributionYear,
-    MemberView,
-    OwnForecast,
-)
+from app.budget.models import Budget, BudgetYear, Consultation, Contribution, ContributionYear
 from app.figures.domain.exhibits import Chapter, Table
 from app.kernel import clock, db
 from app.kernel.errors import NotFound
+from app.kernel.money import summed
 from app.registry.domain import MeetingAhead
 from app.registry.services import meetings_ahead
 
@@ -148,9 +140,10 @@ def adopted_words(session: Session, year: int) -> str:
 
 def line_used(session: Session, key: str) -> str:
     """Return which budget has a line of the books, so that it is not removed; or nothing."""
-    planned = select(Budget.year).join(BudgetLine).where(BudgetLine.line == key)
+    planned = select(Budget.year).join(models.BudgetLine).where(models.BudgetLine.line == key)
     year = min(
-        session.scalars(union(planned, select(OwnForecast.year).filter_by(line=key))), default=0
+        session.scalars(union(planned, select(models.OwnForecast.year).filter_by(line=key))),
+        default=0,
     )
     return f"budgeten för {year}" if year else ""
 
@@ -161,8 +154,8 @@ def planned(session: Session, year: int) -> dict[str, str]:
     return {one.name: one.line for one in (found.amounts if found else ()) if one.is_planned}
 
 
-def meetings(session: Session) -> list[MeetingAhead]:
-    """Return the board's meetings whose agenda can still be written."""
+def board_meetings(session: Session) -> list[MeetingAhead]:
+    """Return the board's meetings whose agenda can still be written, the nearest first."""
     board = association.board(session).name
     ahead = meetings_ahead(session, clock.today())
     return [one for answer in ahead for one in answer if one.body_name == board]
@@ -184,7 +177,7 @@ def waiting(session: Session, today: date) -> list[Waiting]:
 
 @db.prepared
 def _waiting(*, today: date) -> db.Statement:
-    entry, heard = ContributionEntry, Budget.heard["reference"].as_string()
+    entry, heard = models.ContributionEntry, Budget.heard["reference"].as_string()
     owed = case(
         (entry.kind == EntryKind.RECEIVED, -entry.ore), (entry.due_on < today, entry.ore), else_=0
     )
@@ -252,6 +245,11 @@ def contributions(session: Session, year: int) -> list[Standing]:
     return standings(contribution_year(session, year))
 
 
+def decided_by_line(session: Session, year: int) -> dict[str, int]:
+    """Return what the members have decided to give, by the key of the line."""
+    return summed((one.line, one.decided) for one in contributions(session, year))
+
+
 def contributions_table(session: Session, year: int) -> Table | None:
     """Return what each member is to pay, for a document."""
     found = contributions(session, year)
@@ -261,7 +259,7 @@ def contributions_table(session: Session, year: int) -> Table | None:
 def addresses(session: Session, *, money: bool = False) -> dict[int, str]:
     """Return where each member was last written to, by its id; first about the same matter."""
     found: dict[int, str] = {}
-    for kind in (MemberView, Contribution) if money else (Contribution, MemberView):
+    for kind in (models.MemberView, Contribution) if money else (Contribution, models.MemberView):
         asked = select(kind.member_id, kind.email).where(kind.email != "").order_by(kind.id)
         found |= {row.member_id: row.email for row in session.execute(asked)}
     return found
@@ -279,14 +277,14 @@ def consulted_plan(session: Session, found: Consultation) -> Plan:
     return Plan(row.id, row.year, row.number, BudgetState.DRAFT, "", None, amounts, lines)
 
 
-def view(found: Consultation, member_id: int) -> MemberView:
+def view(found: Consultation, member_id: int) -> models.MemberView:
     """Return one member's place in a samråd; raises NotFound."""
     return db.required(next((one for one in found.views if one.member_id == member_id), None))
 
 
-def view_by_link(session: Session, token: str) -> MemberView:
+def view_by_link(session: Session, token: str) -> models.MemberView:
     """Return the place that a link opens; raises NotFound."""
-    found = session.scalar(select(MemberView).filter_by(token_hash=hash_token(token)))
+    found = session.scalar(select(models.MemberView).filter_by(token_hash=hash_token(token)))
     if found is None:
         raise NotFound("Länken gäller inte. Använd den i det senaste mejlet, eller fråga kansliet.")
     return found

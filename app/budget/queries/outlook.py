@@ -7,14 +7,13 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Self
 
-from sqlalchemy import BigInteger, Label, cast, func, select, union_all
+from sqlalchemy import BigInteger, Label, cast, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.applications.domain import Direction
 from app.applications.models import Application, GrantLine
 from app.applications.queries import frame as frame_queries
 from app.books import queries as books
-from app.books.domain.lines import INDIVIDUAL, RESULTS, STRUCTURAL, Line, Section
+from app.books.domain.lines import RESULTS, Line, Section
 from app.books.domain.outcome import Outcome
 from app.budget import queries
 from app.budget.domain import outlook as rules
@@ -27,16 +26,13 @@ from app.economy.domain import KIND_WORDS
 from app.economy.models import LineChange, Payment, PaymentPart, PaymentRequest
 from app.figures.domain import Measure
 from app.figures.models import Figure, FigureBatch
-from app.followup.models import Initiative, InitiativeExtension
+from app.followup import queries as followup
+from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.reports.models import ProgressReport, ReportVersion
 
 _Posts = Iterator[tuple[int, Post]]  # each with its year
 _INTERIM = (8, 31)  # the day whose forecast is judged, in a year that is not under way
-
-
-def _line(direction: Direction | None) -> str:
-    return STRUCTURAL if direction is Direction.STRUCTURAL else INDIVIDUAL
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,17 +48,13 @@ class _Initiatives:
         return (
             self.by_application.get(grant.id)
             or self.by_application.get(grant.extends_id or 0)
-            or Item(_line(grant.direction), grant.name)
+            or Item(books.line_of(grant.direction), grant.name)
         )
 
 
 @db.prepared
 def _signed() -> db.Statement:
-    signed = union_all(
-        select(Initiative.id.label("initiative_id"), Initiative.application_id),
-        select(InitiativeExtension.initiative_id, InitiativeExtension.application_id),
-    ).subquery()
-    one = Initiative
+    signed, one = followup.signed_applications(), Initiative
     asked = select(one.id, one.name, one.direction, one.payments_missing, signed.c.application_id)
     return asked.join(signed, signed.c.initiative_id == Initiative.id)
 
@@ -70,7 +62,7 @@ def _signed() -> db.Statement:
 def _initiatives(session: Session) -> _Initiatives:
     def ask() -> _Initiatives:
         rows = db.rows(session, _signed()).all()
-        by_id = {row.id: Item(_line(row.direction), row.name, row.id) for row in rows}
+        by_id = {row.id: Item(books.line_of(row.direction), row.name, row.id) for row in rows}
         unknown = sorted({by_id[row.id] for row in rows if row.payments_missing})
         return _Initiatives(by_id, {row.application_id: by_id[row.id] for row in rows}, unknown)
 
@@ -160,7 +152,7 @@ def _reported(*, last_days: Sequence[date]) -> db.Statement:
     )
 
 
-def _said(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
+def _expected(session: Session, years: Sequence[int], known: _Initiatives) -> _Posts:
     """Yield what each sent report expects of a whole year, or says was used; the latest last."""
     for row in db.rows(session, _reported(last_days=[date(year, 12, 31) for year in years])):
         item, day = known.by_id[row.initiative_id], clock.day_of(row.given_at)
@@ -236,7 +228,7 @@ class Money:
         """Ask for some years."""
         known = _initiatives(session)
         own = {year: list(_contributed(session, year)) for year in years}
-        for source in (_granted, _paid, _said, _judged):
+        for source in (_granted, _paid, _expected, _judged):
             for year, post in source(session, years, known):
                 own[year].append(post)
         return cls(session, known, books.lines(session), own, books.periods(session, years))

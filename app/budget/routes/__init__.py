@@ -9,25 +9,20 @@ from flask import Blueprint, flash, render_template, request, url_for
 from app.budget import queries, services
 from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET
 from app.budget.domain.outlook import COLUMN_WORDS, Column
-from app.budget.forms import ActForm, ForecastForm, Sent, TieForm
+from app.budget.forms import ForecastForm, Sent, TieForm
 from app.budget.queries import outlook
-from app.figures.domain.exhibits import Table
 from app.figures.services import as_workbook
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download, see_done
-
-BOTH = ("GET", "POST")
+from app.kernel.forms import VersionForm
+from app.kernel.web import Answer, download_xlsx, see_done, year_tabs
 
 
 def of_year(endpoint: str, year: int) -> dict[str, Any]:
     """Return what every page of a year has: the other years, and whether the reader may act."""
     years = queries.years(db.session(), queries.known_year(year))
-    tabs = [
-        {"label": one, "href": url_for(endpoint, year=one), "current": one == year} for one in years
-    ]
+    tabs = year_tabs(years, year, endpoint)
     return {"year": year, "years": tabs, "handles": acting().may(HANDLE_BUDGET)}
 
 
@@ -35,17 +30,11 @@ def press(
     done: str, service: Callable[..., object], *, versioned: bool = True, **given: Any
 ) -> None:
     """Do what a button asks for, and have the next page say how it went."""
-    form = ActForm()
+    form = VersionForm()
     version = {"version": form.seen} if versioned else {}
     if form.does(service, actor=acting(), **version, **given):
         flash(done, "success")
-    for _, refusal in form.summary_errors:
-        flash(refusal, "error")
-
-
-def as_excel(title: str, *tables: Table) -> Answer:
-    """Give tables as a workbook."""
-    return download(as_workbook(title, tables), filename=f"{title}.xlsx", media_type=XLSX)
+    form.flash_refusals()
 
 
 pages = Blueprint("outlook", __name__, url_prefix="/ekonomi")
@@ -56,17 +45,13 @@ _ROW = "/<int:year>/rader/<key>"
 @requires(SEE_BUDGET)
 def index() -> Answer:
     """Show this year."""
-    return _page(clock.today().year)
+    return year(clock.today().year)
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> Answer:
     """Show a year's money in one table."""
-    return _page(year)
-
-
-def _page(year: int) -> Answer:
     session, around = db.session(), of_year("outlook.year", year)
     money = outlook.Money.of(session, year - 1, year)
     found, rows = money.outlook(year), url_for("outlook.row", year=year, key="-").removesuffix("-")
@@ -94,9 +79,7 @@ def tie(year: int, key: str) -> Answer:
     """Join a row of the budget with the initiative that it is, or part them again."""
     shown = _Row(year, key)
     form, name = shown.tie_form(request.form), db.required(shown.row.planned).name
-    if form.validate_on_submit() and form.does(
-        services.tie, actor=acting(), year=year, name=name, same_as=form.same_as.data
-    ):
+    if form.submits(services.tie, year=year, name=name):
         how = f"ihop med {form.same_as.data}" if form.same_as.data else "för sig"
         return see_done(f"{name} räknas {how}.", ".year", year=year)
     return shown.page(tie=form)
@@ -107,10 +90,8 @@ def tie(year: int, key: str) -> Answer:
 def expect(year: int, key: str) -> Answer:
     """Give a row the office's own forecast, or take it away."""
     shown, form = _Row(year, key), ForecastForm()
-    entry, why = db.required(shown.row.entry), form.why.data or ""
-    if form.validate_on_submit() and form.does(
-        services.expect, actor=acting(), year=year, entry=entry, ore=form.ore.data, why=why
-    ):
+    entry = db.required(shown.row.entry)
+    if form.submits(services.expect, year=year, entry=entry):
         return see_done(f"Prognosen för {entry.label} är sparad.", ".year", year=year)
     return shown.page(forecast=form)
 
@@ -158,4 +139,5 @@ def workbook(year: int) -> Answer:
     found = money.outlook(year)
     title, table = f"Budgetuppföljning {year}", found.table()
     remark = " ".join([found.sources, table.remark, money.hindsight(year)]).strip()
-    return as_excel(title, replace(table, caption=title, remark=remark), found.grounds)
+    tables = replace(table, caption=title, remark=remark), found.grounds
+    return download_xlsx(as_workbook(title, tables), title)

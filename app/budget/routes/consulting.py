@@ -15,7 +15,7 @@ from app.figures.services import as_word
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, requires
-from app.kernel.web import Answer, download, download_stored, see_done, see_other
+from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
 
 pages = Blueprint("consultation", __name__, url_prefix="/samrad")
 _MEMBER = "/<int:year>/medlemmar/<int:member_id>"
@@ -60,7 +60,7 @@ def _send_page(year: int, form: forms.SendOutForm) -> Answer:
         year=year,
         has_plan=consulting.whole_plan(db.session(), year) is not None,
         draft=queries.open_version(db.session(), year),
-        members=queries.members(db.session(), year),
+        members=form.members,
         handles=acting().may(HANDLE_BUDGET),
     )
 
@@ -70,22 +70,9 @@ def _send_page(year: int, form: forms.SendOutForm) -> Answer:
 def send_out(year: int) -> Answer:
     """Send the proposal to the members."""
     form = _send_form(queries.known_year(year))
-    if form.validate_on_submit():
-        members = queries.members(db.session(), year)
-        emails = {one.id: form[f"email-{one.id}"].data or "" for one in members}
-        if form.does(
-            consulting.send_out,
-            actor=acting(),
-            year=year,
-            due_on=form.due_on.data,
-            message=form.message.data or "",
-            emails=emails,
-            whole=form.whole.data,
-        ):
-            mailed = f"{sum(map(bool, emails.values()))} av {len(emails)} medlemmar"
-            return see_done(
-                f"Förslaget är diariefört och mejlas till {mailed}.", ".year", year=year
-            )
+    if form.submits(consulting.send_out, year=year):
+        mailed = f"{sum(map(bool, form.given['emails'].values()))} av {len(form.members)} medlemmar"
+        return see_done(f"Förslaget är diariefört och mejlas till {mailed}.", ".year", year=year)
     return _send_page(year, form)
 
 
@@ -132,7 +119,7 @@ def _answers(form: forms.AnswerForm, view: MemberView, actor: Actor | None) -> b
     return kept
 
 
-@pages.route(_MEMBER, methods=routes.BOTH)
+@pages.route(_MEMBER, methods=BOTH)
 @requires(HANDLE_BUDGET)
 def type_answer(year: int, member_id: int) -> Answer:
     """Enter an answer that came by letter, or at a meeting."""
@@ -143,25 +130,19 @@ def type_answer(year: int, member_id: int) -> Answer:
     return form.rendered("budget/type_answer.html", year=year, view=view)
 
 
-@pages.route(f"{_MEMBER}/lank", methods=routes.BOTH)
+@pages.route(f"{_MEMBER}/lank", methods=BOTH)
 @requires(HANDLE_BUDGET)
 def send_again(year: int, member_id: int) -> Answer:
     """Mail one member a new link."""
     view = queries.view(_found(year), member_id)
     form = forms.AddressForm(email=view.email, version=view.version_id)
-    if form.validate_on_submit() and form.does(
-        consulting.send_again,
-        actor=acting(),
-        view=view,
-        version=form.seen,
-        email=form.email.data or "",
-    ):
+    if form.submits(consulting.send_again, view=view):
         return see_done(f"En ny länk mejlas till {view.member.name}.", ".year", year=year)
     form.version.data = view.version_id
     return form.rendered("budget/send_again.html", year=year, view=view)
 
 
-@pages.route("/svar/<token>", methods=routes.BOTH)
+@pages.route("/svar/<token>", methods=BOTH)
 @requires(PUBLIC)
 def by_link(token: str) -> Answer:
     """Let a member read the proposal and answer, without a login."""

@@ -8,13 +8,15 @@ from app.budget import forms, queries
 from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET, sharing
 from app.budget.domain.sharing import Basis
 from app.budget.models import ContributionYear
-from app.budget.routes import BOTH, as_excel, of_year, press
+from app.budget.routes import of_year, press
 from app.budget.services import contributing
 from app.economy import queries as economy
 from app.economy.domain import GIROS
+from app.figures.services import as_workbook
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
-from app.kernel.web import Answer, download_stored, see_done, see_other
+from app.kernel.forms import VersionForm
+from app.kernel.web import BOTH, Answer, download_stored, download_xlsx, see_done, see_other
 from app.kernel.words import counted
 
 pages = Blueprint("contributions", __name__, url_prefix="/bidrag")
@@ -31,17 +33,13 @@ def _found(year: int) -> ContributionYear:
 @requires(SEE_BUDGET)
 def index() -> Answer:
     """Show this year."""
-    return _page(clock.today().year)
+    return year(clock.today().year)
 
 
 @pages.get("/<int:year>")
 @requires(SEE_BUDGET)
 def year(year: int) -> Answer:
     """Show how far each member's contribution has come."""
-    return _page(year)
-
-
-def _page(year: int) -> Answer:
     session, around = db.session(), of_year("contributions.year", year)
     found = queries.contribution_year(session, year)
     return render_template(
@@ -58,7 +56,8 @@ def _page(year: int) -> Answer:
 @requires(SEE_BUDGET)
 def workbook(year: int) -> Answer:
     """Give the same for Excel."""
-    return as_excel(f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year))))
+    title, table = f"Medlemsbidrag {year}", sharing.table(year, queries.standings(_found(year)))
+    return download_xlsx(as_workbook(title, [table]), title)
 
 
 @pages.route("/<int:year>/nyckel", methods=BOTH)
@@ -91,7 +90,7 @@ def share_out(year: int) -> Answer:
     return _again(form, year, "budget/key.html", before=before)
 
 
-def _again(form: forms.ActForm, year: int, template: str, **values: object) -> Answer:
+def _again(form: VersionForm, year: int, template: str, **values: object) -> Answer:
     """Show a form; one that was outdated has been told so, and can be sent again as it stands."""
     found = queries.contribution_year(db.session(), year)
     form.version.data = found.version_id if found else 0
@@ -159,15 +158,7 @@ def _member_page(year: int, member_id: int, form: forms.ReceiveForm | None = Non
 def receive(year: int, member_id: int) -> Answer:
     """Enter money that has come."""
     form = forms.ReceiveForm()
-    if form.validate_on_submit() and form.does(
-        contributing.receive,
-        actor=acting(),
-        year=year,
-        version=form.seen,
-        member_id=member_id,
-        ore=form.ore.data or 0,
-        day=form.day.data,
-    ):
+    if form.submits(contributing.receive, year=year, member_id=member_id):
         return see_done("Inbetalningen är antecknad.", ".year", year=year)
     return _member_page(year, member_id, form)
 
@@ -178,15 +169,7 @@ def decide(year: int, member_id: int) -> Answer:
     """Note a member's own decision, and its amount."""
     row = queries.contribution(_found(year), member_id)
     form = forms.DecidedForm(decided=row.ore, reference=row.reference)
-    if form.validate_on_submit() and form.does(
-        contributing.decide,
-        actor=acting(),
-        year=year,
-        version=form.seen,
-        member_id=member_id,
-        ore=form.decided.data or 0,
-        reference=form.reference.data or "",
-    ):
+    if form.submits(contributing.decide, year=year, member_id=member_id):
         return see_done("Beslutet är antecknat.", ".member", year=year, member_id=member_id)
     return _again(form, year, "budget/decide.html", row=row)
 
@@ -199,9 +182,7 @@ def remind(year: int, member_id: int) -> Answer:
     standing = queries.standing(found, queries.contribution(found, member_id))
     form = forms.AddressForm(email=queries.addresses(db.session(), money=True).get(member_id))
     given = {"year": year, "member_id": member_id}
-    if form.validate_on_submit() and form.does(
-        contributing.remind, actor=acting(), version=form.seen, email=form.email.data or "", **given
-    ):
+    if form.submits(contributing.remind, **given):
         return see_done(f"Påminnelsen mejlas till {standing.name}.", ".year", year=year)
     if not (ore := standing.overdue(clock.today())):
         return see_other(".member", **given)

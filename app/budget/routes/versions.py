@@ -18,13 +18,13 @@ from app.budget.models import Budget
 from app.budget.queries import outlook
 from app.budget.services import adopting
 from app.documents.domain import DOCX
-from app.figures.services import as_word
+from app.figures.services import as_word, as_workbook
 from app.kernel import clock, db, history, texts
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.money import kronor
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import BOTH, Answer, download, download_xlsx, see_done, see_other
 from app.kernel.words import counted, day_words
 from app.registry import services as registry
 from app.registry.domain import CasePanel
@@ -115,7 +115,7 @@ def _cautions(session: Session, plan: Plan) -> Iterator[tuple[str, str, int]]:
     if plan.number > 1 and not plan.adopted:
         for text in weighing.overspent(outlook.outlook(session, plan.year, plan)):
             yield text, "outlook.year", plan.year
-    decided = sum(one.decided for one in queries.contributions(session, plan.year))
+    decided = sum(queries.decided_by_line(session, plan.year).values())
     if decided != plan.contributions() and (decided or not plan.adopted):
         text = (
             f"Medlemmarnas bidrag är {kronor(decided)}, men budgeten har "
@@ -136,7 +136,7 @@ def begin(year: int) -> Answer:
     return see_other(".write", year=year, number=row.number)
 
 
-@pages.route(f"{_ONE}/andra", methods=routes.BOTH)
+@pages.route(f"{_ONE}/andra", methods=BOTH)
 @requires(HANDLE_BUDGET)
 def write(year: int, number: int) -> Answer:
     """Type or paste the amounts of a draft."""
@@ -183,7 +183,7 @@ def write(year: int, number: int) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/styrelsen", methods=routes.BOTH)
+@pages.route(f"{_ONE}/styrelsen", methods=BOTH)
 @requires(HANDLE_BUDGET)
 def propose(year: int, number: int) -> Answer:
     """Put a version on the agenda of one of the board's meetings."""
@@ -194,7 +194,7 @@ def propose(year: int, number: int) -> Answer:
     form.meeting.choices = {
         str(one.meeting_id): day_words(one.held_on)
         + (" (kallelsen är skickad)" if one.summoned else "")
-        for one in queries.meetings(session)
+        for one in queries.board_meetings(session)
     }
     if form.validate_on_submit() and form.does(
         adopting.propose, actor=acting(), row=row, version=form.seen, meeting_id=form.meeting.data
@@ -207,19 +207,12 @@ def propose(year: int, number: int) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/beslut", methods=routes.BOTH)
+@pages.route(f"{_ONE}/beslut", methods=BOTH)
 @requires(HANDLE_BUDGET)
 def enter(year: int, number: int) -> Answer:
     """Enter a decision that was taken outside Klubba."""
     row, form = _version(year, number), forms.DecisionForm(version=_seen(year))
-    if form.validate_on_submit() and form.does(
-        adopting.enter_decision,
-        actor=acting(),
-        row=row,
-        version=form.seen,
-        day=form.day.data,
-        reference=form.reference.data or "",
-    ):
+    if form.submits(adopting.enter_decision, row=row):
         done = f"Budgeten är införd som fastställd, och ramen för {year} följer den."
         return see_done(done, ".show", year=year, number=number)
     plan = queries.plan_of(db.session(), row)
@@ -249,7 +242,8 @@ def act(year: int, number: int) -> Answer:
 def workbook(year: int, number: int) -> Answer:
     """Give a version for Excel; it can be pasted back."""
     plan = queries.plan_of(db.session(), _version(year, number))
-    return routes.as_excel(f"Budget {year}, version {number}", plan.table)
+    title = f"Budget {year}, version {number}"
+    return download_xlsx(as_workbook(title, [plan.table]), title)
 
 
 @pages.get(f"{_ONE}/budget.docx")

@@ -3,7 +3,6 @@
 Every act waits for whoever else is at the year, and names the version that its page showed.
 """
 
-from collections import Counter
 from collections.abc import Collection
 
 from sqlalchemy.orm import Session
@@ -19,7 +18,7 @@ from app.budget.domain.plan import NOTHING, YEARS, Amounts, BudgetState, Item
 from app.budget.models import Budget, BudgetLine, BudgetYear, OwnForecast
 from app.budget.queries import outlook
 from app.economy.domain import refuse_personal_numbers
-from app.kernel import clock, counters, editing, history, money
+from app.kernel import clock, counters, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
@@ -82,7 +81,7 @@ def begin(session: Session, *, actor: Actor | None, year: int) -> Budget:
     else:
         start = rules.rolled(queries.plan_of(session, before), year) if before else {}
         start = rules.with_granted(start or _first(session, year), outlook.granted(session, year))
-        number, amounts = 1, rules.with_contributions(start, _contributions(session, year))
+        number, amounts = 1, rules.with_contributions(start, queries.decided_by_line(session, year))
     made = Budget(year=year, number=number, state=BudgetState.DRAFT)
     made.reserved = before.reserved if before else []
     _put(made, amounts)
@@ -106,24 +105,13 @@ def _first(session: Session, year: int) -> Amounts:
     return found
 
 
-def _contributions(session: Session, year: int) -> Counter[str]:
-    found: Counter[str] = Counter()
-    for one in queries.contributions(session, year):
-        found[one.line] += one.decided
-    return found
-
-
 def follow_contributions(session: Session, actor: Actor | None, year: int) -> None:
     """Let a draft have the members' contributions as they are now shared out."""
     row = queries.open_version(session, year)
     if row is None or row.state is not BudgetState.DRAFT:
         return
-    _put(
-        row,
-        rules.with_contributions(
-            queries.plan_of(session, row).amounts, _contributions(session, year)
-        ),
-    )
+    paid = queries.decided_by_line(session, year)
+    _put(row, rules.with_contributions(queries.plan_of(session, row).amounts, paid))
     did = f"förde in medlemmarnas bidrag i version {row.number}"
     log(session, actor, locked(session, year), "written", did)
 
@@ -208,14 +196,14 @@ def expect(
             log(session, actor, found, "expected", f"tog bort sin prognos för {entry.label}")
         return
     if ore < (least := max(entry.sum(Column.BOOKED) or 0, 0)):
-        raise DomainError("forecast.low", field="ore", least=money.kronor(least))
+        raise DomainError("forecast.low", field="ore", least=kronor(least))
     if not why:
         raise DomainError("forecast.why", field="why")
     refuse_personal_numbers(why=why)
     if not had or (had[-1].ore, had[-1].why) != (ore, why):
         row = {"line": item.line, "name": item.name, "initiative_id": item.initiative_id}
         session.add(OwnForecast(year=year, **row, ore=ore, why=why, made_on=clock.today()))
-        did = f"bedömde att {entry.label} blir {money.kronor(ore)} under {year}: {why}"
+        did = f"bedömde att {entry.label} blir {kronor(ore)} under {year}: {why}"
         log(session, actor, found, "expected", did)
 
 

@@ -42,7 +42,7 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
     """
     year = locked(session, row.year, version)
     plan = _open_plan(session, row)
-    meeting = next((m for m in queries.meetings(session) if m.meeting_id == meeting_id), None)
+    meeting = next((m for m in queries.board_meetings(session) if m.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("budget.no_meeting", field="meeting")
     case_id = case_of(session, actor, year)

@@ -82,19 +82,19 @@ def decide(
     year: int,
     version: int,
     member_id: int,
-    ore: int,
+    decided: int,
     reference: str,
 ) -> None:
     """Note what a member has decided itself; another amount than the key's needs its reference."""
     found = db.required(_locked(session, year, version))
     row = queries.contribution(found, member_id)
-    if ore < 0 or ore % 100:
+    if decided < 0 or decided % 100:
         raise DomainError("contribution.total", field="decided")
-    if ore != row.by_key_ore and not reference:
+    if decided != row.by_key_ore and not reference:
         raise DomainError("contribution.why", field="reference")
-    row.own_ore, row.reference = None if ore == row.by_key_ore else ore, reference
+    row.own_ore, row.reference = None if decided == row.by_key_ore else decided, reference
     _check_covered(found, row, "decided")
-    did = f"antecknade att {row.member.name} bidrar med {kronor(ore)}"
+    did = f"antecknade att {row.member.name} bidrar med {kronor(decided)}"
     _log(session, actor, found, "decided", f"{did}: {reference}" if reference else did)
     services.follow_contributions(session, actor, year)
 
@@ -162,8 +162,9 @@ def remind(
     session: Session, *, actor: Actor | None, year: int, version: int, member_id: int, email: str
 ) -> None:
     """Mail a member what is overdue, with the latest request that has fallen due."""
-    found, today = db.required(_locked(session, year, version)), clock.today()
+    found = db.required(_locked(session, year, version))
     row = queries.contribution(found, member_id)
+    today = clock.today()
     ore = queries.standing(found, row).overdue(today)
     if not ore:
         raise DomainError("budget.changed")

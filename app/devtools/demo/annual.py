@@ -43,7 +43,7 @@ def account_for_the_year(player: Player) -> None:
     with at(_SIGNED_ON):
         board = [one.person_id for one in queries.awaited(session, found)]
         scan = _letter("Underskrifter")
-        signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, scan=scan, **which)
+        signing.sign_on_paper(person_ids=board, day=_SIGNED_ON, file=scan, **which)
     _audit(player, which)
 
 

@@ -123,7 +123,7 @@ class _Desk:
                 contributing.decide(
                     self.session,
                     member_id=one.member_id,
-                    ore=100 * kronor,
+                    decided=100 * kronor,
                     reference="Försäkringskassans beslut om tilldelning",
                     **self.of_contributions,
                 )

@@ -11,7 +11,7 @@ from itertools import product
 from typing import NamedTuple
 
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 
 AHEAD = timedelta(days=30)  # a planned payment is asked for in time to be paid on its day
 _LONG_AGO = timedelta(days=150)
@@ -215,10 +215,8 @@ def _over(code: str, key: Key, ore: int, left: int, used: int = 0) -> DomainErro
 
 def beyond_grant(account: Account, amounts: Mapping[Key, int]) -> list[DomainError]:
     """Return why amounts do not fit in granted − paid + repaid, by line or year (rule PAY)."""
-    years: Counter[int] = Counter()
-    found = _unsound(amounts)
+    years, found = summed((key.year, ore) for key, ore in amounts.items()), _unsound(amounts)
     for key, ore in amounts.items():
-        years[key.year] += ore
         if ore > max(free := account.line(key).free, 0):
             found.append(_over("payment.over_line", key, ore, free))
     return found or [
@@ -278,9 +276,7 @@ def _left_of(account: Account, application_id: int, key: Key) -> int:
 
 
 def _summed(parts: Iterable[Part]) -> list[Part]:
-    sums: Counter[tuple[Key, int]] = Counter()
-    for one in parts:
-        sums[one.key, one.application_id] += one.ore
+    sums = summed(((one.key, one.application_id), one.ore) for one in parts)
     return [Part(key, application_id, ore) for (key, application_id), ore in sums.items()]
 
 

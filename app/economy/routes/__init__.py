@@ -48,11 +48,6 @@ def approves(session: Session, actor: Actor) -> bool:
     )
 
 
-def address(row: PaymentRequest) -> str:
-    """Return where a request is read."""
-    return url_for("requisitions.show", initiative_id=row.initiative_id, number=row.number)
-
-
 def places(grants: Iterable[Application]) -> dict[int, str]:
     """Return where this reader reads the § about each application, by its id."""
     cited = {one.id: one.decision_cited for one in grants}
@@ -126,9 +121,9 @@ def _of_request(session: Session, actor: Actor, row: PaymentRequest) -> Task | N
         if not asked or queries.awaited_reports(session, row.initiative):
             return None
         text = f"{domain.STEP_WORDS[domain.NEXT_STEP[row.state]]} {name}, {kronor(row.ore)}"
-        return Task(text, address(row), mine=row.state is RequestState.CHECKED)
+        return Task(text, row.place, mine=row.state is RequestState.CHECKED)
     if queries.faults(session, row):
-        return Task(f"Stoppa {name}: beloppet ryms inte längre", address(row), mine=True)
+        return Task(f"Stoppa {name}: beloppet ryms inte längre", row.place, mine=True)
     if listed := row.payment.listed:
         href = url_for("payments.show_list", number=listed.number)
         return Task(f"Anteckna när utbetalningslista {listed.number} är betald", href)
@@ -151,7 +146,7 @@ def _of_owner(session: Session, actor: Actor, found: Initiative) -> Iterator[Tas
             yield Task(f"Rekvirera upp till {kronor(due.ore)} för {found.name}", href, mine=True)
     elif row.state in domain.WITH_OWNER:
         verb = "Ändra och skicka in" if row.sent_on else "Skicka in"
-        yield Task(f"{verb} rekvisition {row.number} för {found.name}", address(row), mine=True)
+        yield Task(f"{verb} rekvisition {row.number} för {found.name}", row.place, mine=True)
 
 
 def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]:
@@ -172,7 +167,7 @@ def summary(session: Session, found: Initiative, actor: Actor) -> dict[str, Any]
 def _link(row: PaymentRequest) -> PanelLink:
     note = kronor(row.ore) + (f", inskickad {row.sent_on}" if row.sent_on else "")
     kind, state = row.tag
-    return PanelLink(f"Rekvisition {row.number}", address(row), note, state, kind)
+    return PanelLink(f"Rekvisition {row.number}", row.place, note, state, kind)
 
 
 def former_requests(session: Session, application_id: int, actor: Actor) -> list[PanelLink]:
@@ -205,7 +200,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
         links.append(
             PanelLink(
                 one.name,
-                address(one.request) if one.request else page,
+                one.request.place if one.request else page,
                 f"{kronor(sum(part.ore for part in own))} enligt {cited}",
                 f"Betald {one.paid_on}" if one.paid_on else "Attesterad",
                 "done" if one.paid_on else "current",

@@ -22,8 +22,7 @@ from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.money import kronor
-from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -70,7 +69,7 @@ def workbook(initiative_id: int) -> Answer:
     """Give the initiative's payments for Excel."""
     found = followup.initiative_for(db.session(), acting(), initiative_id, READ_MONEY)
     content = documents.payments_as_xlsx("Betalningar", queries.payments(db.session(), found))
-    return download(content, filename=f"Betalningar {in_a_name(found.name)}.xlsx", media_type=XLSX)
+    return download_xlsx(content, f"Betalningar {in_a_name(found.name)}")
 
 
 def _load(initiative_id: int) -> tuple[Initiative, Account]:
@@ -79,7 +78,7 @@ def _load(initiative_id: int) -> tuple[Initiative, Account]:
 
 
 def _enters(form: forms.StepForm, act: Callable[..., Any], found: Initiative, **given: Any) -> bool:
-    entry = adjusting.Entry(acting(), found, form.given["version"], form.given.get("note", ""))
+    entry = adjusting.Entry(acting(), found, form.seen, form.given.get("note", ""))
     return form.does(act, entry, **given)
 
 
@@ -88,7 +87,7 @@ def _ask(form: forms.StepForm, template: str, found: Initiative, **values: Any) 
     return form.rendered(template, initiative=found, **values)
 
 
-@pages.route("/omfordela", methods=["GET", "POST"])
+@pages.route("/omfordela", methods=BOTH)
 @requires(HANDLE_MONEY)
 def move(initiative_id: int) -> Answer:
     """Move money between two costs, within the office's limit."""
@@ -111,7 +110,7 @@ def move(initiative_id: int) -> Answer:
     return _ask(form, "economy/move.html", found, percent=percent, limits=limits)
 
 
-@pages.route("/tidigare", methods=["GET", "POST"])
+@pages.route("/tidigare", methods=BOTH)
 @requires(HANDLE_MONEY)
 def earlier(initiative_id: int) -> Answer:
     """Enter a payment that was made without a request here."""
@@ -131,7 +130,7 @@ def earlier(initiative_id: int) -> Answer:
     return _ask(form, "economy/enter.html", found, kind="earlier", asks=asks)
 
 
-@pages.route("/aterfor", methods=["GET", "POST"])
+@pages.route("/aterfor", methods=BOTH)
 @requires(HANDLE_MONEY)
 def release(initiative_id: int) -> Answer:
     """Give the frame back money that will not be requested."""
@@ -143,7 +142,7 @@ def release(initiative_id: int) -> Answer:
     return _ask(form, "economy/enter.html", found, kind="release")
 
 
-@pages.route("/aterbetalning", methods=["GET", "POST"])
+@pages.route("/aterbetalning", methods=BOTH)
 @requires(HANDLE_MONEY)
 def repayment(initiative_id: int) -> Answer:
     """Enter money that has come back."""
@@ -176,7 +175,7 @@ def _claim(form: forms.ClaimForm) -> adjusting.Claim:
     return adjusting.Claim(form.amount.data or 0, form.day.data, *giro)
 
 
-@pages.route("/aterkrav", methods=["GET", "POST"])
+@pages.route("/aterkrav", methods=BOTH)
 @requires(HANDLE_MONEY)
 def claim(initiative_id: int) -> Answer:
     """Ask the owner for money back."""
@@ -187,7 +186,7 @@ def claim(initiative_id: int) -> Answer:
     return _ask_back(form, found, money=money, settles=False)
 
 
-@pages.route("/slutreglera", methods=["GET", "POST"])
+@pages.route("/slutreglera", methods=BOTH)
 @requires(HANDLE_MONEY)
 def settle(initiative_id: int) -> Answer:
     """Hold what was paid against the final report, and ask back what was not used."""
@@ -217,7 +216,7 @@ def _ask_back(form: forms.StepForm, found: Initiative, **values: Any) -> Answer:
     return _ask(form, "economy/claim.html", found, former=sorted(paid - {found.owner}), **values)
 
 
-@pages.route("/stryk/<kind>/<int:entry_id>", methods=["GET", "POST"])
+@pages.route("/stryk/<kind>/<int:entry_id>", methods=BOTH)
 @requires(APPROVE_REQUEST)
 def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
     """Strike something that the office has entered; a payment takes a second person."""
@@ -241,7 +240,7 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
 def _confirm(found: Initiative, row: Payment) -> Answer:
     form, keeps = forms.StepForm(), request.form.get("do") == "keep"
     if form.validate_on_submit():
-        entry = adjusting.Entry(acting(), found, form.given["version"], "" if keeps else row.doubt)
+        entry = adjusting.Entry(acting(), found, form.seen, "" if keeps else row.doubt)
         if form.does(adjusting.let_stand if keeps else adjusting.strike, entry, row=row):
             told = "Posten står kvar." if keeps else "Posten är struken."
             return see_done(told, ".show", initiative_id=found.id)

@@ -5,15 +5,14 @@ from flask import Blueprint, flash, render_template, request
 from app.economy import documents, forms, queries
 from app.economy.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.economy.models import PaymentList, PaymentRequest
-from app.economy.routes import address, places
+from app.economy.routes import places
 from app.economy.services import requesting
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound, sentence
 from app.kernel.hooks import PanelLink
 from app.kernel.money import kronor
-from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download_xlsx, see_done, see_other
 
 pages = Blueprint("payments", __name__, url_prefix="/utbetalningar")
 
@@ -34,7 +33,7 @@ def _link(row: PaymentRequest) -> PanelLink:
     elif row.state is RequestState.APPROVED and (held := queries.faults(session, row)):
         kind, word = "late", "Ryms inte längre"
     text = f"{row.initiative.name}, rekvisition {row.number}"
-    return PanelLink(text, address(row), ". ".join([note, *map(sentence, held[:1])]), word, kind)
+    return PanelLink(text, row.place, ". ".join([note, *map(sentence, held[:1])]), word, kind)
 
 
 @pages.get("")
@@ -66,7 +65,7 @@ def workbook() -> Answer:
     """Give a year's payments for Excel."""
     year = _year()
     content = documents.payments_as_xlsx(f"Betalningar {year}", queries.paid_in(db.session(), year))
-    return download(content, filename=f"Betalningar {year}.xlsx", media_type=XLSX)
+    return download_xlsx(content, f"Betalningar {year}")
 
 
 @pages.get("/insatser")
@@ -85,7 +84,7 @@ def year_workbook() -> Answer:
     year = _year()
     title = f"Beviljat och utbetalt {year}"
     content = documents.year_as_xlsx(title, queries.of_year(db.session(), year))
-    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
+    return download_xlsx(content, title)
 
 
 @pages.post("/listor")
@@ -133,4 +132,4 @@ def _list_page(listed: PaymentList, form: forms.PaidForm) -> Answer:
 def list_workbook(number: int) -> Answer:
     """Give the list as the accounting firm wants it."""
     content = documents.list_as_xlsx(db.session(), queries.payment_list(db.session(), number))
-    return download(content, filename=f"Utbetalningslista {number}.xlsx", media_type=XLSX)
+    return download_xlsx(content, f"Utbetalningslista {number}")

@@ -8,7 +8,6 @@ from typing import Any
 from flask import Blueprint, abort, flash, request, url_for
 from sqlalchemy.orm import Session
 
-from app.documents import services as files
 from app.documents.domain import DOCX
 from app.economy import documents, domain, forms, queries, routes
 from app.economy.domain import RequestEvent, RequestState
@@ -16,12 +15,12 @@ from app.economy.domain.account import Account, Key, spread, unpayable
 from app.economy.models import PaymentRequest
 from app.economy.services import requesting
 from app.followup import queries as followup
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.money import kronor
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
 from app.registry.domain import READ_REGISTER
 
 pages = Blueprint("requisitions", __name__, url_prefix="/insatser/<int:initiative_id>")
@@ -99,7 +98,7 @@ def _is_closed(row: PaymentRequest) -> bool:
     return not (judges or own or actor.may(READ_REGISTER)) and queries.is_marked(session, row)
 
 
-@pages.route("/rekvirera", methods=["GET", "POST"])
+@pages.route("/rekvirera", methods=BOTH)
 @requires(domain.WRITE_REQUEST)
 def write(initiative_id: int) -> Answer:
     """Write the next request, filled in from the agreement, or change the one that is begun."""
@@ -137,7 +136,7 @@ def write(initiative_id: int) -> Answer:
         row=row,
         due=due,
         money=money,
-        waits=_told(found.id, queries.awaited_reports(session, found)),
+        waits=_listed(found.id, queries.awaited_reports(session, found)),
     )
 
 
@@ -187,7 +186,7 @@ def step(initiative_id: int, number: int) -> Answer:
         abort(403)
     chosen = _STEPS[event]
     form = chosen.form(prefix=event)
-    if form.validate_on_submit() and form.does(chosen.act, actor=acting(), row=row, **form.given):
+    if form.submits(chosen.act, row=row):
         told = f"Rekvisitionen är {chosen.done}."
         return see_done(told, ".show", initiative_id=initiative_id, number=number)
     form.version.data = row.version_id
@@ -238,7 +237,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
         offered=offered,
         edits=_E.SEND in reasons,
         confirms=new_giro or bool(row.payment and row.payment.listed),
-        hindrances=_told(found.id, faults + waits) if inside else [],
+        hindrances=_listed(found.id, faults + waits) if inside else [],
         cautions=cautions(session, actor, row, money) if judged else [],
         why_not=[sentence(DomainError(codes[0])) for codes in reasons.values() if codes],
         in_turn=queries.in_turn(session, row) if row.state in domain.NEXT_STEP else [],
@@ -252,7 +251,7 @@ def _page(row: PaymentRequest, sent: dict[RequestEvent, forms.StepForm] | None =
     )
 
 
-def _told(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]:
+def _listed(initiative_id: int, faults: list[DomainError]) -> list[dict[str, str]]:
     """Return faults as lines on a page; a missing report leads to itself."""
     return [
         {
@@ -274,15 +273,8 @@ def _progress(row: PaymentRequest) -> list[dict[str, str]]:
         "Attest": row.approved_on,
         "Utbetalning": row.payment.paid_on if row.payment else None,
     }
-    now = next((label for label, day in days.items() if not day), None)
-    return [
-        {
-            "label": label,
-            "date": day.isoformat() if day else "",
-            "state": "done" if day else "current" if label == now else "coming",
-        }
-        for label, day in days.items()
-    ]
+    dates = {label: day.isoformat() if day else "" for label, day in days.items()}
+    return ui.stepper(dates, now=sum(map(bool, days.values())))
 
 
 @pages.get("/rekvisitioner/<int:number>/rekvisition.docx")
@@ -303,10 +295,8 @@ def evidence(initiative_id: int, number: int, file_id: int) -> Answer:
     row = _load(initiative_id, number, domain.READ_EVIDENCE)
     if _is_closed(row):
         abort(403)
-    file = next((one.file_version for one in row.files if one.id == file_id), None)
-    if file is None:
-        raise NotFound
-    return download(files.content(file), filename=file.filename, media_type=file.media_type)
+    own = (one.file_version for one in row.files if one.id == file_id)
+    return download_stored(db.required(next(own, None)))
 
 
 _OVERDUE = timedelta(days=30)

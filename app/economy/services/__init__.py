@@ -43,15 +43,8 @@ def advance(
     session: Session, actor: Actor, row: PaymentRequest, event: RequestEvent, sentence: str
 ) -> None:
     """Take a step of the request's machine and log it."""
-    history.advance(
-        session,
-        actor=actor,
-        subject=row,
-        machine=REQUEST_MACHINE,
-        event=event,
-        facts=queries.hands(session, row, actor.person_id),
-        sentence=sentence,
-    )
+    hands = queries.hands(session, row, actor.person_id)
+    history.Stepping(REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
 
 
 def add_payment(

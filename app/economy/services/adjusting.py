@@ -15,12 +15,12 @@ from app.economy import notifications, queries, services
 from app.economy.domain import PaymentKind, account_number, refuse_personal_numbers
 from app.economy.domain import account as rules
 from app.economy.domain.account import Account, Key
-from app.economy.models import LineChange, Payment, RepaymentClaim, Settlement
+from app.economy.models import LineChange, Payment, RepaymentClaim, Settlement, Strikable
 from app.followup import queries as followup
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 from app.registry.domain import DecisionRecorded
 
 if TYPE_CHECKING:
@@ -85,11 +85,8 @@ def _change(session: Session, entry: Entry, amounts: Mapping[Key, int], **more: 
 
 def _return_to_frame(session: Session, found: Initiative) -> None:
     """Let the years' frames have the room that has been given back (rule FRAME)."""
-    unused: dict[str, int] = {}
-    for one in queries.line_changes(session, found):
-        if one.target is None and not one.struck_on:
-            unused[str(one.year)] = unused.get(str(one.year), 0) + one.ore
-    found.unused = unused
+    back = (one for one in queries.line_changes(session, found) if one.target is None)
+    found.unused = dict(summed((str(one.year), one.ore) for one in back if not one.struck_on))
 
 
 def _refuse_while_signing(session: Session, found: Initiative) -> None:
@@ -259,11 +256,11 @@ def let_stand(session: Session, entry: Entry, *, row: Payment) -> None:
     _log(session, entry, "kept", f"lät posten {_named(row)} stå kvar")
 
 
-def _named(row: Payment | LineChange | RepaymentClaim) -> str:
+def _named(row: Strikable) -> str:
     return f"{row.name.lower()} på {kronor(abs(row.ore))}"
 
 
-def strike(session: Session, entry: Entry, *, row: Payment | LineChange | RepaymentClaim) -> None:
+def strike(session: Session, entry: Entry, *, row: Strikable) -> None:
     """Strike an entry of ``queries.strikable``; it stays to be read and counts no more.
 
     Raises:

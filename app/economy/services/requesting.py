@@ -245,9 +245,7 @@ def stop(
 ) -> None:
     """Stop an approved payment; of a listed one the accounting firm has ``confirmed`` it."""
     lock_request(session, row, version)
-    payment = row.payment
-    if payment is None:
-        raise DomainError("transition.not_allowed")
+    payment = _payment(row)
     if payment.listed and not confirmed:
         raise DomainError("payment.listed", field="confirmed", number=payment.listed.number)
     _answer(session, actor, row, RequestEvent.STOP, note)

@@ -17,6 +17,7 @@ COLUMNS = {
     "ongoing": "Pågående",
     "volume": "Dessutom bara som antal",
 }
+NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
 # Also what is not printed: "12 av 13" tells of one person.
 _SUMS = (
     ("participants", ("women", "men", "others")),

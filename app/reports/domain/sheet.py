@@ -11,16 +11,8 @@ from typing import Any
 from app.applications.domain.agreeing import GrantedLine
 from app.figures import domain
 from app.figures.domain import Choice, Count, Gender, Listing, Measure
-from app.figures.domain.goals import (
-    COMPUTED,
-    VERDICT_WORDS,
-    Outcome,
-    Result,
-    Verdict,
-    computed,
-    suggested,
-    typed,
-)
+from app.figures.domain import goals as judging
+from app.figures.domain.goals import COMPUTED, VERDICT_WORDS, Outcome, Result, Verdict
 from app.kernel.money import kronor
 from app.reports.domain import Period
 
@@ -215,7 +207,7 @@ class Sheet:
         return {
             f"{key}-measure": measure
             for key, goal in self.goals.items()
-            if self.individual and (measure := suggested(goal.get("indicator") or ""))
+            if self.individual and (measure := judging.suggested(goal.get("indicator") or ""))
         }
 
     def carried_over(self, previous: Mapping[str, Any], until: date) -> dict[str, Any]:
@@ -281,8 +273,8 @@ class Sheet:
     def result(self, key: str) -> Result:
         """Return a goal's result since the start."""
         if measure := self.text(f"{key}-measure"):
-            return computed(measure, [*self.before, *self.counts], self.choices)
-        return typed(self.text(f"{key}-result"))
+            return judging.computed(measure, [*self.before, *self.counts], self.choices)
+        return judging.typed(self.text(f"{key}-result"))
 
     def outcome(self, key: str) -> Outcome:
         """Return a goal with what is said of it."""

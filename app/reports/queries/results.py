@@ -214,11 +214,8 @@ def openly(session: Session, own: Schedule, *, least: int) -> SoFar | None:
     found = so_far(session, own, own.accepted, least=least)
     if found is None or is_marked(session, own.initiative, list(own.accepted.values())):
         return None
-    every, choices, whole = (
-        every_schedule(session),
-        figures.choices(session),
-        {**found.results.whole},
-    )
+    every, choices = every_schedule(session), figures.choices(session)
+    whole = {**found.results.whole}
     for year in (one for one in years_of(own) if _sent_about(own, one)):
         table = results(reported(session, every, year), choices, year=year, least=least)
         whole |= {key: n for key, n in table.lines.get(own.initiative.id, {}).items() if n is None}

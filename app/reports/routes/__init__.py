@@ -6,16 +6,23 @@ from dataclasses import replace
 from flask import Blueprint, request
 
 from app.association import queries as association
-from app.documents import services as files
-from app.documents.domain import DOCX
 from app.figures.domain import GENDERS
 from app.followup import queries as followup
 from app.followup.domain import READ_INITIATIVE
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, authorize, requires
-from app.kernel.errors import NotFound, sentence
+from app.kernel.errors import sentence
 from app.kernel.partly import wrong_in
-from app.kernel.web import Answer, download, saved, see_done, see_other, unsaved, wants_json
+from app.kernel.web import (
+    BOTH,
+    Answer,
+    download_stored,
+    saved,
+    see_done,
+    see_other,
+    unsaved,
+    wants_json,
+)
 from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, checking, closed
@@ -97,14 +104,12 @@ def _page(own: Schedule, number: int, form: ActForm) -> Answer:
     )
 
 
-@pages.route("/skriv", methods=["GET", "POST"])
+@pages.route("/skriv", methods=BOTH)
 @requires(WRITE_REPORT)
 def write(initiative_id: int, number: int) -> Answer:
     """Let a report be written; each save is answered with its sums and what does not add up."""
-    own, here = (
-        _opened(initiative_id, to_write=True),
-        {"initiative_id": initiative_id, "number": number},
-    )
+    own = _opened(initiative_id, to_write=True)
+    here = {"initiative_id": initiative_id, "number": number}
     if request.method != "POST" and _closed(own, number):
         return see_other("reports.report", **here)
     sheet = queries.sheet(db.session(), own, number)
@@ -152,23 +157,17 @@ def write(initiative_id: int, number: int) -> Answer:
     )
 
 
-@pages.route("/skicka", methods=["GET", "POST"])
+@pages.route("/skicka", methods=BOTH)
 @requires(WRITE_REPORT)
 def check(initiative_id: int, number: int) -> Answer:
     """Show the report as it will be read, with what is missing, and send it."""
-    own, here = (
-        _opened(initiative_id, to_write=True),
-        {"initiative_id": initiative_id, "number": number},
-    )
+    own = _opened(initiative_id, to_write=True)
+    here = {"initiative_id": initiative_id, "number": number}
     if _closed(own, number):
         return see_other("reports.report", **here)
     form = ActForm()
     if form.validate_on_submit() and form.does(
-        services.send,
-        actor=acting(),
-        initiative=own.initiative,
-        number=number,
-        version=form.version.data or 0,
+        services.send, actor=acting(), initiative=own.initiative, number=number, version=form.seen
     ):
         return see_done("Rapporten är inskickad och diarieförd.", "reports.report", **here)
     session, today = db.session(), clock.today()
@@ -195,11 +194,7 @@ def correct(initiative_id: int, number: int) -> Answer:
     drops = request.form.get("do") == "drop"
     act = services.drop_correction if drops else services.correct
     if not form.does(
-        act,
-        actor=acting(),
-        initiative=own.initiative,
-        number=number,
-        version=form.version.data or 0,
+        act, actor=acting(), initiative=own.initiative, number=number, version=form.seen
     ):
         return _page(own, number, form)
     return see_other(
@@ -212,16 +207,14 @@ def correct(initiative_id: int, number: int) -> Answer:
 def handle(initiative_id: int, number: int) -> Answer:
     """Accept a report, send it back, do without it or ask for it again."""
     own, form = _opened(initiative_id), ActForm()
-    read, why = {"version": form.version.data or 0}, {"reason": form.reason.data}
+    read, why = {"version": form.seen}, {"reason": form.reason.data}
     acts: dict[str, tuple[Callable[..., None], Mapping[str, object], str]] = {
         "accept": (services.accept, read, "är godkänd"),
         "return": (services.send_back, {**read, **why}, "är återsänd"),
         "waive": (services.waive, why, "väntas inte längre"),
         "ask": (services.ask_again, read, "väntas igen"),
     }
-    if request.form.get("do") not in acts:
-        raise NotFound
-    act, values, done = acts[request.form["do"]]
+    act, values, done = db.required(acts.get(request.form.get("do", "")))
     if form.validate_on_submit() and form.does(
         act, actor=acting(), initiative=own.initiative, number=number, **values
     ):
@@ -235,9 +228,5 @@ def handle(initiative_id: int, number: int) -> Answer:
 @requires(READ_INITIATIVE)
 def word(initiative_id: int, number: int, serial: int) -> Answer:
     """Give a version as it was registered."""
-    for one in _readable(_opened(initiative_id), number):
-        if one.number == serial:
-            return download(
-                files.content(one.file_version), filename=one.file_version.filename, media_type=DOCX
-            )
-    raise NotFound
+    files = {one.number: one.file_version for one in _readable(_opened(initiative_id), number)}
+    return download_stored(db.required(files.get(serial)))

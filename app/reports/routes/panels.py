@@ -86,11 +86,9 @@ def results_panel(session: Session, found: Initiative, actor: Actor) -> Initiati
     """Return the results since the start: whole for those who may read the reports."""
     own = queries.schedule(session, found)
     opens = actor.may(READ_REGISTER) or _writes(session, actor, found)
-    if opens or not queries.is_marked(session, found, list(own.sent.values())):
-        return _results(so_far(session, own, own.sent, least=0))
-    return _results(
-        so_far(session, own, own.sent, least=association.charter(session).smallest_group)
-    )
+    secret = not opens and queries.is_marked(session, found, list(own.sent.values()))
+    least = association.charter(session).smallest_group if secret else 0
+    return _results(so_far(session, own, own.sent, least=least))
 
 
 def public_panel(session: Session, found: Initiative) -> InitiativePanel | None:

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable, Sequence
 
-from flask import Blueprint, flash, render_template, request, url_for
+from flask import Blueprint, flash, render_template, request
 
 from app.association import queries as association
 from app.documents import services as files
@@ -13,7 +13,7 @@ from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
 from app.kernel.spreadsheets import XLSX, Row, as_xlsx
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import Answer, download, see_done, see_other, year_tabs
 from app.kernel.words import counted
 from app.reminders import queries as sent_reminders
 from app.reminders import services as reminders
@@ -50,11 +50,7 @@ def _year(every: Sequence[Schedule]) -> int:
 
 
 def _year_nav(every: Sequence[Schedule], endpoint: str) -> list[dict[str, object]]:
-    shown = _year(every)
-    return [
-        {"label": year, "href": url_for(endpoint, ar=year), "current": year == shown}
-        for year in _years(every)
-    ]
+    return year_tabs(_years(every), _year(every), endpoint, "ar")
 
 
 @pages.get("")

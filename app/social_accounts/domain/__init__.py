@@ -97,12 +97,6 @@ def check_texts(**texts: str) -> None:
         for found in (one for pattern in _SHARES for one in pattern.finditer(text)):
             right = percent(int(found["part"]), int(found["whole"]))
             if right != int(found["said"]):
-                said = found.groupdict()
                 raise DomainError(
-                    "social.other_share",
-                    field=field,
-                    part=said["part"],
-                    whole=said["whole"],
-                    said=said["said"],
-                    right=right,
+                    "social.other_share", field=field, right=right, **found.groupdict()
                 )

@@ -14,14 +14,8 @@ from app.figures.domain import GENDERS, Gender
 from app.figures.domain.showing import number
 from app.kernel.errors import DomainError
 from app.kernel.texts import folded, one_line
-from app.social_accounts.domain.equivalents import (
-    NATION,
-    Figures,
-    Key,
-    among,
-    months_words,
-    place_of,
-)
+from app.social_accounts.domain import equivalents
+from app.social_accounts.domain.equivalents import NATION, Figures, Key, among
 
 MOST_REGIONS = 30
 _SUM, _INHABITANTS, _AGES = "sum", "inhabitants", "20-64"
@@ -87,7 +81,7 @@ def _labels(cell: str) -> _Labels:
         if pattern.search(cell):
             found.setdefault(variable, value)
             cell = pattern.sub("", cell)
-    name = place_of(_NOT_A_NAME.sub("", " ".join(cell.split())))
+    name = equivalents.place_of(_NOT_A_NAME.sub("", " ".join(cell.split())))
     if name[:1].isalpha() and not (_VARIABLE.fullmatch(name) or _TOTAL.fullmatch(name)):
         found["region"] = name if name not in {name.upper(), name.lower()} else name.title()
     return found
@@ -201,7 +195,8 @@ def _count(row: int, cell: str) -> int | None:
 
 def _named(key: Key) -> str:
     region, gender, year, month = key
-    return f"{region}, {GENDERS.get(gender, 'alla').lower()}, {months_words(year, [month])}"
+    whom = GENDERS.get(gender, "alla").lower()
+    return f"{region}, {whom}, {equivalents.months_words(year, [month])}"
 
 
 def _lacks(what: str) -> DomainError:

@@ -10,7 +10,7 @@ from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.forms import Form, chosen_id
 from app.kernel.history import HasIdentity
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other, year_tabs
 from app.kernel.words import counted, listed
 from app.social_accounts import forms, queries, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, USUAL_AREAS, chapters, goals
@@ -19,7 +19,6 @@ from app.social_accounts.models import GoalYear
 from app.social_accounts.queries.sources import Sources, questions
 
 pages = Blueprint("social_accounts", __name__)
-BOTH = ["GET", "POST"]
 NUMBER = "<int(fixed_digits=4, min=2000, max=2100):year>"
 YEAR = f"/mal/{NUMBER}"
 R = TypeVar("R", bound=HasIdentity)
@@ -52,14 +51,7 @@ def one_of(rows: Iterable[R], row_id: int) -> R:
 def frame(year: int, plan: GoalYear | None) -> dict[str, Any]:
     """Return what the year's tabs have alike."""
     here = request.view_args or {}
-    years = [
-        {
-            "label": one,
-            "href": url_for(str(request.endpoint), **here | {"year": one}),
-            "current": one == year,
-        }
-        for one in queries.years(db.session(), year)
-    ]
+    years = year_tabs(queries.years(db.session(), year), year, str(request.endpoint), **here)
     office = acting().may(EDIT_GOALS)
     may_edit = office and not (plan and plan.final_at)
     return {"year": year, "years": years, "plan": plan, "office": office, "may_edit": may_edit}
@@ -172,16 +164,7 @@ def area(year: int, area_id: int | None = None) -> Answer:
     row = None if area_id is None else one_of(plan.areas, area_id)
     form = forms.AreaForm(obj=row, **version_of(row))
     form.among(plan.areas, row)
-    if form.validate_on_submit() and form.does(
-        services.save_area,
-        actor=acting(),
-        plan=plan,
-        area=row,
-        version=form.version.data or 0,
-        name=form.name.data or "",
-        text=form.text.data or "",
-        place=form.chosen_place,
-    ):
+    if form.submits(services.save_area, plan=plan, area=row):
         return see_done("Målområdet är sparat.", ".year", year=year)
     return form.rendered("social_accounts/area.html", year=year, area=row, fields=_fields(plan))
 
@@ -219,8 +202,8 @@ def goal(year: int, goal_id: int | None = None) -> Answer:
                 area=one_of(plan.areas, form.area_id.data),
                 aim=form.aim(),
                 goal=row,
-                version=form.version.data or 0,
-                place=form.chosen_place,
+                version=form.seen,
+                place=form.given.get("place"),
             )
         if not form.summary_errors:
             return see_done("Målet är sparat.", ".year", year=year)
@@ -244,20 +227,12 @@ def result(year: int, goal_id: int) -> Answer:
     plan = begun(year)
     row = one_of(plan.goals, goal_id)
     by = row.aim.yardstick
-    form = (forms.YesForm if by.scale is Scale.YES else forms.ResultForm)(
-        obj=row, **version_of(row)
-    )
+    kind = forms.YesForm if by.scale is Scale.YES else forms.ResultForm
+    form = kind(obj=row, **version_of(row))
     if by.origin != goals.TYPED:
         del form.result
-    if form.validate_on_submit() and form.does(
-        services.follow_up,
-        actor=acting(),
-        plan=plan,
-        goal=row,
-        version=form.version.data or 0,
-        result=form.data.get("result") or "",
-        comment=form.comment.data or "",
-    ):
+    typed = form.data.get("result") or ""
+    if form.submits(services.follow_up, plan=plan, goal=row, result=typed):
         return see_done("Uppföljningen är sparad.", ".year", year=year)
     outcome = goals.goals_in(queries.areas(db.session(), year))[plan.goals.index(row)]
     return form.rendered(
@@ -278,13 +253,7 @@ def intro(year: int) -> Answer:
     """Write the introduction of the socialt bokslut."""
     plan = begun(year)
     form = forms.IntroForm(obj=plan, **version_of(plan))
-    if form.validate_on_submit() and form.does(
-        services.write_intro,
-        actor=acting(),
-        plan=plan,
-        version=form.version.data or 0,
-        text=form.text.data or "",
-    ):
+    if form.submits(services.write_intro, plan=plan):
         return see_done(
             "Inledningen är sparad.", "social_documents.page", year=year, name="socialt-bokslut"
         )
@@ -298,7 +267,7 @@ def make_final(year: int) -> Answer:
     plan, form = begun(year), Form()
     if plan.final_at:
         return see_other(".year", year=year)
-    if form.validate_on_submit() and form.does(services.make_final, actor=acting(), plan=plan):
+    if form.submits(services.make_final, plan=plan):
         return see_done("Styrkortet och det sociala bokslutet är slutliga.", ".year", year=year)
     sources = Sources(db.session(), plan)
     areas = queries.live_areas(sources)
@@ -317,8 +286,6 @@ def make_final(year: int) -> Answer:
 def reopen(year: int) -> Answer:
     """Open a final year again."""
     plan, form = begun(year), forms.ReopenForm()
-    if form.validate_on_submit() and form.does(
-        services.reopen, actor=acting(), plan=plan, reason=form.reason.data or ""
-    ):
+    if form.submits(services.reopen, plan=plan):
         return see_done("Året är öppet för ändringar.", ".year", year=year)
     return form.rendered("social_accounts/reopen.html", year=year)

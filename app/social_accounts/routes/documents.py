@@ -10,11 +10,11 @@ from app.figures import services as figures
 from app.figures.domain.exhibits import tables_in
 from app.indicators import queries as indicators
 from app.indicators.domain import Offer
-from app.kernel import db, spreadsheets
+from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download
+from app.kernel.web import Answer, download, download_xlsx
 from app.social_accounts import queries, routes
 from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
 from app.social_accounts.models import GoalYear
@@ -74,8 +74,7 @@ def word(year: int, name: str) -> Answer:
 def excel(year: int, name: str) -> Answer:
     """Answer with a document's tables."""
     paper = db.required(queries.paper(db.session(), year, Document(name)))
-    content = figures.as_workbook(paper.title, tables_in(paper.chapters))
-    return download(content, filename=f"{paper.title}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(figures.as_workbook(paper.title, tables_in(paper.chapters)), paper.title)
 
 
 @pages.get(f"/resultat/{routes.NUMBER}/{_NAME}.docx")

@@ -10,7 +10,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.web import Answer, see_done
+from app.kernel.web import BOTH, Answer, see_done
 from app.social_accounts import forms, queries, routes
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
 from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
@@ -36,8 +36,8 @@ def index(year: int) -> Answer:
     )
 
 
-@pages.route(f"{_LIST}/nytt", methods=routes.BOTH)
-@pages.route(f"{_ONE}/andra", methods=routes.BOTH)
+@pages.route(f"{_LIST}/nytt", methods=BOTH)
+@pages.route(f"{_ONE}/andra", methods=BOTH)
 @requires(EDIT_GOALS)
 def write(year: int, example_id: int | None = None) -> Answer:
     """Write or change an example."""
@@ -50,14 +50,14 @@ def write(year: int, example_id: int | None = None) -> Answer:
             year=year,
             texts=form.texts,
             example=row,
-            version=form.version.data or 0,
+            version=form.seen,
         )
     ):
         return see_done("Exemplet är sparat.", ".example", year=year, example_id=made.id)
     return form.rendered("social_accounts/write_example.html", year=year, example=row)
 
 
-@pages.route(_ONE, methods=routes.BOTH)
+@pages.route(_ONE, methods=BOTH)
 @requires(READ_EXAMPLE)
 def example(year: int, example_id: int) -> Answer:
     """Show an example with what may point somebody out, and take the second person's answer."""
@@ -65,14 +65,7 @@ def example(year: int, example_id: int) -> Answer:
     row = queries.example(session, year, example_id)
     authorize(READ_EXAMPLE, row.access)
     form = forms.AnswerForm(**routes.version_of(row))
-    if form.validate_on_submit() and form.does(
-        services.answer,
-        actor=actor,
-        example=row,
-        version=form.version.data or 0,
-        recognisable=form.recognisable.data == "ja",
-        remark=form.remark.data or "",
-    ):
+    if form.submits(services.answer, example=row, recognisable=form.recognisable.data == "ja"):
         passed = row.state is ExampleState.PASSED
         said = "Exemplet är godkänt." if passed else "Exemplet har gått tillbaka till kansliet."
         return see_done(said, ".index", year=year)
@@ -103,12 +96,12 @@ def ask(year: int, example_id: int) -> Answer:
     return see_done(said, ".example", year=year, example_id=example_id)
 
 
-@pages.route(f"{_ONE}/ta-bort", methods=routes.BOTH)
+@pages.route(f"{_ONE}/ta-bort", methods=BOTH)
 @requires(EDIT_GOALS)
 def remove(year: int, example_id: int) -> Answer:
     """Ask, and remove an example."""
     row, form = queries.example(db.session(), year, example_id), Form()
-    if form.validate_on_submit() and form.does(services.remove, actor=acting(), example=row):
+    if form.submits(services.remove, example=row):
         return see_done("Exemplet är borttaget.", ".index", year=year)
     return form.rendered("social_accounts/remove_example.html", year=year, example=row)
 

@@ -4,9 +4,9 @@ from flask import Blueprint, render_template
 
 from app.figures import services as figures
 from app.figures.domain.exhibits import Chapter, tables_in
-from app.kernel import db, spreadsheets
+from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
 from app.social_accounts import forms, queries, routes, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
 from app.social_accounts.domain.goals import Yardstick
@@ -31,8 +31,8 @@ def index(year: int) -> Answer:
     )
 
 
-@pages.route(f"{_INDEX}/nytt", methods=routes.BOTH)
-@pages.route(f"{_INDEX}/<int:measure_id>", methods=routes.BOTH)
+@pages.route(f"{_INDEX}/nytt", methods=BOTH)
+@pages.route(f"{_INDEX}/<int:measure_id>", methods=BOTH)
 @requires(EDIT_GOALS)
 def measure(year: int, measure_id: int | None = None) -> Answer:
     """Add or change a measure."""
@@ -43,16 +43,7 @@ def measure(year: int, measure_id: int | None = None) -> Answer:
     if row and row.source not in offered:
         offered[row.source] = Yardstick(row.source, row.name, goals.SURVEYS)
     form.offer(offered)
-    if form.validate_on_submit() and form.does(
-        services.save_measure,
-        actor=acting(),
-        plan=plan,
-        measure=row,
-        version=form.version.data or 0,
-        name=form.name.data or "",
-        source=form.source.data,
-        numbers=form.numbers,
-    ):
+    if form.submits(services.save_measure, plan=plan, measure=row):
         return see_done("Måttet är sparat.", ".index", year=year)
     return form.rendered("social_accounts/measure.html", year=year, measure=row)
 
@@ -89,17 +80,14 @@ def scb(year: int) -> Answer:
 @requires(SEE_GOALS)
 def scb_excel(year: int) -> Answer:
     """Answer with a year's helårsekvivalenter, month by month too."""
-    found, title = (
-        sources.figures_of(sources.saved_files(db.session())),
-        f"Helårsekvivalenter {year}",
-    )
+    found = sources.figures_of(sources.saved_files(db.session()))
+    title = f"Helårsekvivalenter {year}"
     shown = db.required(equivalents.exhibits(found, sources.places(db.session()), year) or None)
     tables = [*tables_in([Chapter(title, shown)]), *equivalents.by_month(found, year)]
-    content = figures.as_workbook(title, tables)
-    return download(content, filename=f"{title}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(figures.as_workbook(title, tables), title)
 
 
-@pages.route(f"{_SCB}/las-in", methods=routes.BOTH)
+@pages.route(f"{_SCB}/las-in", methods=BOTH)
 @requires(EDIT_GOALS)
 def read_file(year: int) -> Answer:
     """Take a file from SCB."""

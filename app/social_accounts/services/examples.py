@@ -18,15 +18,8 @@ _note = history.Noting("example")
 def _advance(
     session: Session, actor: Actor, example: GoodExample, event: Event, sentence: str
 ) -> None:
-    history.advance(
-        session,
-        actor=actor,
-        subject=example,
-        machine=MACHINE,
-        event=event,
-        facts=actor.person_id in example.access.writers,
-        sentence=sentence,
-    )
+    is_writer = actor.person_id in example.access.writers
+    history.Stepping(MACHINE)(session, actor, example, event, sentence, is_writer)
 
 
 def _refuse_frozen(session: Session, example: GoodExample) -> None:

@@ -4,8 +4,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
 
-from app.budget.domain import amount
-from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
+from app.books.domain.showing import printed
+from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight, tables_in
 from app.figures.domain.prose import Field
 from app.kernel.actor import auditor, board, office, permission
 
@@ -97,18 +97,18 @@ class Statements:
         return any(one.stops for one in self.faults)
 
     @property
+    def chapters(self) -> dict[str, Chapter]:
+        """Return the exhibits under their headings."""
+        return {key: Chapter(HEADINGS[key], parts) for key, parts in self.exhibits.items()}
+
+    @property
     def tables(self) -> tuple[Table, ...]:
         """Return every table, also those of charts: what next year's rule LAST is given."""
-        return tuple(
-            part.table if isinstance(part, Chart) else part
-            for parts in self.exhibits.values()
-            for part in parts
-            if not isinstance(part, str)
-        )
+        return tuple(tables_in(self.chapters.values()))
 
 
 IN_KRONOR = "Belopp i kronor"
-UNKNOWN = amount(None)
+UNKNOWN = printed(None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,7 +122,7 @@ class Column:
     def cell(self, key: str) -> Cell:
         """Return what the column has on a row."""
         ore = self.ore.get(key)
-        return amount(ore, self.links.get(key, "") if ore else "")
+        return printed(ore, self.links.get(key, "") if ore else "")
 
     def less(self, other: "Column", heading: str) -> "Column":
         """Return the difference, on the rows that both know."""

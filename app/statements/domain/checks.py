@@ -6,13 +6,13 @@ from itertools import product
 from typing import NamedTuple
 
 from app.books.domain.checks import Break
-from app.books.domain.outcome import Outcome, whole_kronor
+from app.books.domain.outcome import Outcome, rounded, whole_kronor
 from app.budget.domain.plan import LUMP, is_contribution
 from app.budget.domain.sharing import Standing
 from app.figures.domain import keeping
 from app.figures.domain.exhibits import Table, Weight
 from app.figures.domain.showing import number, percent
-from app.kernel.money import HARD_SPACE, kronor
+from app.kernel.money import HARD_SPACE
 from app.kernel.words import listed
 from app.statements.domain import Fault, Frozen, operations
 
@@ -130,10 +130,6 @@ class Cells:
         return next((at for at, one in enumerate(headings) if one.startswith(word)), None)
 
 
-def _kr(ore: int) -> str:
-    return kronor(whole_kronor(ore) * 100)
-
-
 def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[Fault]:
     """Yield the fault when a cell is not the sum of others; a row that is not printed is nought."""
     parts = [one for one in terms if one]
@@ -149,8 +145,8 @@ def _compared(whole: Spot | None, *terms: Spot | None) -> Iterator[Fault]:
     else:
         other = f"{_terms(whole, parts)} blir"
     text = (
-        f"”{whole.label}” ({whole.where}) är {_kr(whole.value)}, men {other} {_kr(sum(values))}. "
-        f"Skillnaden är {_kr(abs(difference))}."
+        f"”{whole.label}” ({whole.where}) är {rounded(whole.value)}, men {other} "
+        f"{rounded(sum(values))}. Skillnaden är {rounded(abs(difference))}."
     )
     key = f"ADD:{whole.key}={parts[0].key}:{difference}"
     yield Fault(key, "ADD", text, whole.href or parts[0].href, stops=True)
@@ -288,9 +284,9 @@ def changed(tables: Iterable[Table], signed: Iterable[Table], year: int) -> Iter
         spot = here or there
         if spot and (here is None or here.value is not None) and abs(ore - was) > 2 * _HALF_A_KRONA:
             text = (
-                f"”{spot.label}” ({spot.where}) är nu {_kr(ore)}, men i den underskrivna "
-                f"årsredovisningen för {year - 1} står {_kr(was)}. "
-                f"Skillnaden är {_kr(abs(ore - was))}."
+                f"”{spot.label}” ({spot.where}) är nu {rounded(ore)}, men i den underskrivna "
+                f"årsredovisningen för {year - 1} står {rounded(was)}. "
+                f"Skillnaden är {rounded(abs(ore - was))}."
             )
             yield Fault(f"LAST:{name}:{ore - was}", "LAST", text, spot.href)
 
@@ -300,8 +296,8 @@ def moved(frozen: Iterable[Table], today: Iterable[Table]) -> Iterator[str]:
     then, now = Cells(frozen), Cells(today)
     for name in _CHIEF:
         was, ore = then.at(name), now.value(name)
-        if was and was.value is not None and ore is not None and _kr(ore) != _kr(was.value):
-            yield f"{was.label}: {_kr(was.value)} i dokumentet, {_kr(ore)} i dag."
+        if was and was.value is not None and ore is not None and rounded(ore) != rounded(was.value):
+            yield f"{was.label}: {rounded(was.value)} i dokumentet, {rounded(ore)} i dag."
 
 
 def overtaken(frozen: Frozen, tables: Sequence[Table]) -> Iterator[Fault]:
@@ -324,7 +320,7 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
     ore = booked.initiatives
     if not ore and any(paid.values()):
         text = (
-            f"Förbundet har betalat ut {_kr(sum(paid.values()))} för {booked.year}, men i "
+            f"Förbundet har betalat ut {rounded(sum(paid.values()))} för {booked.year}, men i "
             "bokföringen står ingenting på någon insats. Det kan därför inte stämmas av."
         )
         yield Fault(f"PAID:all:{sum(paid.values())}", "PAID", text, f"/bokforing/{booked.year}")
@@ -333,8 +329,8 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
         difference = ore.get(key, 0) - paid.get(key, 0)
         if key in paid and abs(difference) > 2 * _HALF_A_KRONA:
             text = (
-                f"{name}: {_kr(ore.get(key, 0))} är bokfört, men {_kr(paid[key])} är "
-                f"utbetalt för {booked.year}. Skillnaden är {_kr(abs(difference))}."
+                f"{name}: {rounded(ore.get(key, 0))} är bokfört, men {rounded(paid[key])} är "
+                f"utbetalt för {booked.year}. Skillnaden är {rounded(abs(difference))}."
             )
             yield Fault(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
 
@@ -349,8 +345,8 @@ def unreceived(booked: Outcome, decided: Iterable[Standing]) -> Iterator[Fault]:
     for line, name, wanted, paid in every:
         if wanted and abs(paid - wanted) > 2 * _HALF_A_KRONA:
             text = (
-                f"Bidrag från {name}: {_kr(paid)} är bokfört, men {_kr(wanted)} är beslutat för "
-                f"{booked.year}. Skillnaden är {_kr(abs(paid - wanted))}."
+                f"Bidrag från {name}: {rounded(paid)} är bokfört, men {rounded(wanted)} är "
+                f"beslutat för {booked.year}. Skillnaden är {rounded(abs(paid - wanted))}."
             )
             yield Fault(f"PAID:{line}:{paid - wanted}", "PAID", text, href)
 
@@ -364,7 +360,7 @@ def unsplit(tables: Iterable[Table], year: int) -> Iterator[Fault]:
     rows = (row for row in cells.tables["costs"].rows if row.key != "unnamed")
     if bare := [row.label for row in rows if row.cells[budget].value and not row.cells[0].value]:
         text = (
-            f"{_kr(rest)} av kostnaderna för insatser står inte på någon insats, och på "
+            f"{rounded(rest)} av kostnaderna för insatser står inte på någon insats, och på "
             f"{listed(bare)} är ingenting bokfört. Kostnad per insats kan därför ge fel bild."
         )
         yield Fault(f"PAID:unnamed:{rest}", "PAID", text, f"/bokforing/{year}")
@@ -394,8 +390,9 @@ def large_equity(tables: Iterable[Table], limit: int) -> Iterator[Fault]:
         return
     if (over := equity.value - fees.value * limit // 100) > _HALF_A_KRONA:
         text = (
-            f"”{equity.label}” ({equity.where}) är {_kr(equity.value)}, eller "
+            f"”{equity.label}” ({equity.where}) är {rounded(equity.value)}, eller "
             f"{percent(equity.value, fees.value)}{HARD_SPACE}% av ”{fees.label}” ({fees.where}), "
-            f"{_kr(fees.value)}. Det är {_kr(over)} över förbundets gräns på {limit}{HARD_SPACE}%."
+            f"{rounded(fees.value)}. Det är {rounded(over)} över förbundets gräns på "
+            f"{limit}{HARD_SPACE}%."
         )
         yield Fault(f"EQ:{over}", "EQ", text, equity.href)

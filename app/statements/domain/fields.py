@@ -2,12 +2,12 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 
-from app.books.domain.outcome import whole_kronor
+from app.books.domain.outcome import rounded
 from app.figures.domain.exhibits import Table
 from app.figures.domain.goals import summary
 from app.figures.domain.prose import Field
 from app.figures.domain.showing import number, percent, share
-from app.kernel.money import HARD_SPACE, kronor
+from app.kernel.money import HARD_SPACE
 from app.statements.domain.checks import LAST_YEAR, Cells
 from app.statements.domain.initiatives import Participation
 from app.statements.domain.operations import DEVIATION
@@ -54,7 +54,7 @@ def _ore(cells: Cells, name: str, place: int | None) -> int | None:
 
 
 def _money(ore: int | None) -> str | None:
-    return None if ore is None else kronor(whole_kronor(ore) * 100)
+    return None if ore is None else rounded(ore)
 
 
 def _share(part: int | None, whole: int | None, of: str = "") -> str | None:

@@ -5,15 +5,14 @@ from dataclasses import dataclass
 from datetime import date
 
 from app.books.domain.outcome import is_year_end
-from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight
+from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight, count_cell
 from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, summary
 from app.figures.domain.showing import HIDDEN, number, share
 from app.kernel.words import day_words
-from app.reports.domain.results import COLUMNS, Line, Results
+from app.reports.domain.results import COLUMNS, NOT_PERSONS, Line, Results
 from app.statements.domain import UNKNOWN, Lack, Part
 
 _RARE = {"others", "volume"}
-_NOT_PERSONS = "Summan räknar deltaganden: den som är med i två insatser räknas två gånger."
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,10 +47,6 @@ class Participation:
     before: Earlier | None = None
 
 
-def _count(value: int | None) -> Cell:
-    return Cell(number(value), value)
-
-
 def _participants(found: Participation) -> Table:
     results = found.results
     lines = [*results.lines.values(), results.whole]
@@ -60,8 +55,10 @@ def _participants(found: Participation) -> Table:
     last = found.before.results if found.before else None
 
     def cells(line: Line | None, before: Line | None) -> tuple[Cell, ...]:
-        own = [_count(line[key]) if line else UNKNOWN for key in shown]
-        return (*own, _count(before["participants"]) if before else UNKNOWN) if last else (*own,)
+        own = [count_cell(line[key]) if line else UNKNOWN for key in shown]
+        return (
+            (*own, count_cell(before["participants"]) if before else UNKNOWN) if last else (*own,)
+        )
 
     names = found.before.names if found.before else {one.id: one.name for one in found.initiatives}
     earlier = last.lines if last else {}
@@ -72,7 +69,7 @@ def _participants(found: Participation) -> Table:
     ]
     hidden = any(line["participants"] is None for line in earlier.values())
     why = results.hidden_note or (last.hidden_note if last and hidden else "")
-    remark = f"{_NOT_PERSONS if rows[1:] else ''} {why}".strip()
+    remark = f"{NOT_PERSONS if rows[1:] else ''} {why}".strip()
     rows.append(
         Row("total", "Summa", cells(results.whole, last.whole if last else None), Weight.SUM)
     )
@@ -84,7 +81,7 @@ def _participants(found: Participation) -> Table:
 def _charts(results: Results) -> Iterator[Chart]:
     for caption, bars in results.charts.items():
         key, word = ("reasons", "Orsak") if bars is results.reasons else ("referrers", "Remittent")
-        rows = tuple(Row(one.label, one.label, (_count(one.value),)) for one in bars)
+        rows = tuple(Row(one.label, one.label, (count_cell(one.value),)) for one in bars)
         table = Table(key, caption, (word, "Deltagare"), rows)
         yield Chart(table, (0,), f"Staplar för antalet deltagare per {word.lower()}.")
 

@@ -11,7 +11,7 @@ from app.budget.domain import plan
 from app.budget.domain.plan import is_contribution
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.figures.domain.showing import number
-from app.kernel.money import HARD_SPACE
+from app.kernel.money import HARD_SPACE, summed
 from app.kernel.words import listed
 from app.statements.domain import HEADINGS, UNKNOWN, Column, Item, table, total
 from app.statements.domain.accounts import Books, initiative_key, period
@@ -106,9 +106,7 @@ def _operations(
     lines: Mapping[str, Line], ore: Collection[tuple[str, int]], initiatives: int
 ) -> dict[str, int]:
     """Return the rows of the driftredovisning; what is spent has a minus."""
-    sums: Counter[Section] = Counter()
-    for key, value in ore:
-        sums[lines[key].section] += value
+    sums = summed((lines[key].section, value) for key, value in ore)
     fees = sum(value for key, value in ore if plan.is_contribution(key))
     spent = sums[Section.COST] + sums[Section.DEPRECIATION]
     net_cost = sums[Section.INCOME] - fees - spent
@@ -255,7 +253,7 @@ class Amount(NamedTuple):
 
     name: str
     sign: int
-    holds: Callable[[Post], int]  # −1 for a post that is taken away
+    counts: Callable[[Post], int]  # −1 for a post that is taken away
     is_change: bool = False  # of balances, since the year began
 
 
@@ -297,11 +295,8 @@ AMOUNTS = {
 
 
 def _by_account(booked: Outcome, amount: Amount, sign: int) -> Counter[str]:
-    found: Counter[str] = Counter()
-    for post in filter(amount.holds, booked.posts):
-        name = ", ".join(filter(None, (f"{post.account} {post.name}".strip(), post.object_name)))
-        found[name] += sign * amount.holds(post) * post.ore
-    return found
+    posts = filter(amount.counts, booked.posts)
+    return summed((one.called, sign * amount.counts(one) * one.ore) for one in posts)
 
 
 def accounts(books: Books, amount: Amount) -> Table:

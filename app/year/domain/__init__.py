@@ -260,10 +260,6 @@ class Want:
     kind: str = "missing"
 
 
-def _begin(kind: Kind, year: int, text: str, label: str) -> Want:
-    return Want(text, path(kind, year), label)
-
-
 def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
     """Yield what a step lacks before its document takes over, the first thing to do first."""
     year = facts.year
@@ -278,7 +274,7 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
         )
         yield Want(text, f"/samrad/{year}", label)
     if stage in {Stage.PLAN, Stage.BUDGET} and Kind.PLAN not in facts.documents:
-        yield _begin(Kind.PLAN, year, "Verksamhetsplanen är inte påbörjad.", "Skriv planen")
+        yield Want("Verksamhetsplanen är inte påbörjad.", path(Kind.PLAN, year), "Skriv planen")
     if stage is Stage.BUDGET and Kind.PLAN not in facts.documents:
         yield Want(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
     if stage is Stage.INTERIM and facts.booked_to is None:
@@ -286,7 +282,7 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
         yield Want(text, "/bokforing", "Läs in bokföringen")
     if stage is Stage.INTERIM and Kind.INTERIM not in facts.documents:
         text = "Delårsrapporten är inte påbörjad."
-        yield _begin(Kind.INTERIM, year, text, "Skriv delårsrapporten")
+        yield Want(text, path(Kind.INTERIM, year), "Skriv delårsrapporten")
     if stage is Stage.CLOSING and not facts.is_booked:
         text = f"Bokföringen för hela {year} är inte inläst."
         yield Want(text, "/bokforing", "Läs in bokföringen")
@@ -295,4 +291,4 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
         yield Want(text, f"/aret/{year}/bokslut", "Se vad som inte stämmer")
     if stage in {Stage.CLOSING, Stage.REPORT} and Kind.ANNUAL not in facts.documents:
         text = "Årsredovisningen är inte påbörjad."
-        yield _begin(Kind.ANNUAL, year, text, "Skriv årsredovisningen")
+        yield Want(text, path(Kind.ANNUAL, year), "Skriv årsredovisningen")

@@ -4,8 +4,9 @@ from collections import Counter
 
 from app.books.domain.lines import Section
 from app.books.domain.outcome import Outcome
-from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
-from app.kernel.money import kronor
+from app.books.domain.showing import to_the_ore
+from app.figures.domain.exhibits import Cell, Row, Table, Weight
+from app.kernel.money import summed
 from app.kernel.words import day_words
 
 _Key = tuple[str, str]  # an account, and the key of a line that it stands on
@@ -13,17 +14,8 @@ _Key = tuple[str, str]  # an account, and the key of a line that it stands on
 
 def _booked(outcome: Outcome | None) -> Counter[_Key]:
     """Return öre as they are booked: credit has a minus."""
-    found: Counter[_Key] = Counter()
-    for post in outcome.posts if outcome else ():
-        found[post.account, post.line.key] += post.line.section.sign * post.ore
-    return found
-
-
-def _exact(ore: int | None, href: str = "") -> Cell:
-    if ore is None:
-        return Cell("–")
-    text = kronor(ore, unit=False)
-    return Cell(text if ore % 100 else f"{text},00", ore, Unit.ORE, href if ore else "")
+    posts = outcome.posts if outcome else ()
+    return summed(((one.account, one.line.key), one.line.section.sign * one.ore) for one in posts)
 
 
 def balances(outcome: Outcome) -> Table:
@@ -37,11 +29,13 @@ def balances(outcome: Outcome) -> Table:
         printed = post.line.section is not Section.CLOSING
         cells = (
             Cell(post.line.name),
-            _exact(opening[key] if known else None),
-            _exact(closing[key], f"/bokforing/{outcome.year}/rader/{key[1]}" if printed else ""),
+            to_the_ore(opening[key] if known else None),
+            to_the_ore(
+                closing[key], f"/bokforing/{outcome.year}/rader/{key[1]}" if printed else ""
+            ),
         )
-        rows.append(Row("-".join(key), f"{post.account} {post.name}".strip(), cells))
-    sums = (_exact(opening.total() if outcome.opening else None), _exact(closing.total()))
+        rows.append(Row("-".join(key), post.account_words, cells))
+    sums = (to_the_ore(opening.total() if outcome.opening else None), to_the_ore(closing.total()))
     rows.append(Row("total", "Summa", (Cell(""), *sums), Weight.SUM))
     columns = ("Konto", "Står på raden", "Ingående balans", "Saldo")
     remark = f"Kronor den {day_words(outcome.ends_on)}. Kredit har minustecken."

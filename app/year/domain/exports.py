@@ -272,13 +272,6 @@ def siblings(tool: Tool, layout: Layout, key: str) -> list[str]:
     return next((layout.sorted(group) for group in groups if key in group), [])
 
 
-def moved(keys: Sequence[str], key: str, *, up: bool) -> list[str]:
-    """Return the keys with one of them a step up or down."""
-    rest = [one for one in keys if one != key]
-    rest.insert(max(0, keys.index(key) + (-1 if up else 1)), key)
-    return rest
-
-
 def as_table(title: str, found: Iterable[Part], *, thousands: bool) -> Table:
     """Return the page for a workbook, a row for each value."""
     rows = [

@@ -1,6 +1,5 @@
 """A year's values for a national tool, from the books, the budget and the reports."""
 
-from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import date
@@ -22,14 +21,14 @@ from app.followup import queries as followup
 from app.followup.domain import InitiativeState
 from app.followup.models import Initiative
 from app.kernel import clock, db
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 from app.reports import queries as reports
 from app.reports.queries.results import Situation, situation
 from app.statements import queries as statements
 from app.statements.domain.checks import OVERTAKEN
 from app.year.domain import exports
 from app.year.domain.export_forms import INITIATIVE, TOOLS
-from app.year.domain.exports import Fact, Facts, of_books
+from app.year.domain.exports import Fact, Facts, Layout, of_books
 from app.year.models import ExportTool, ExportValue
 
 _METHODS = {"sus": "Med uppgifter om deltagarna", "sus_volume": "Bara antal", "own": "Egen"}
@@ -40,7 +39,7 @@ _BY_GENDER = frozenset({"planned_women", "planned_men", "women", "men", "others"
 class Export:
     """One tool's page of one year; ``lacks`` says why values are missing or may change."""
 
-    layout: exports.Layout
+    layout: Layout
     parts: list[exports.Part]
     lacks: list[tuple[str, str]]  # with the endpoint that mends it
 
@@ -55,14 +54,10 @@ def tool_row(session: Session, name: str) -> ExportTool | None:
     return session.scalar(select(ExportTool).filter_by(name=name))
 
 
-def layout(session: Session, name: str) -> exports.Layout:
+def layout(session: Session, name: str) -> Layout:
     """Return how the office wants a tool's page."""
     row = tool_row(session, name)
-    return (
-        exports.Layout(row.thousands, row.key_order)
-        if row
-        else exports.Layout(TOOLS[name].thousands)
-    )
+    return Layout(row.thousands, row.key_order) if row else Layout(TOOLS[name].thousands)
 
 
 def value_rows(session: Session, name: str, year: int) -> dict[str, ExportValue]:
@@ -83,9 +78,7 @@ def export(session: Session, name: str, year: int) -> Export:
     parties = {member_key(one.id): one.party_type for one in members}
     lacks, initiatives = list(_lacks_of_books(outcome)), []
     if INITIATIVE in tool.blocks:
-        plan, decided = budget.plan(session, year), Counter[str]()
-        for one in budget.contributions(session, year):
-            decided[one.line] += one.decided
+        plan, decided = budget.plan(session, year), budget.decided_by_line(session, year)
         facts = exports.association_facts(outcome, plan, decided, parties)
         initiatives = [*_initiatives(session, year, outcome, plan), *_projects(outcome, plan)]
         lacks += _lacks_of_efforts(outcome, plan)
@@ -141,10 +134,8 @@ def _projects(outcome: Outcome | None, plan: Plan | None) -> Iterator[exports.In
     """Yield what only the books know of: efforts that nobody has applied for in Klubba."""
     if outcome is None:
         return
-    booked = Counter[str]()
-    for post in filter(exports.is_effort, outcome.costs):
-        if not post.initiative_id:
-            booked[post.object_name] += post.ore
+    efforts = filter(exports.is_effort, outcome.costs)
+    booked = summed((one.object_name, one.ore) for one in efforts if not one.initiative_id)
     loose = booked.pop("", 0)
     for name, ore in sorted(booked.items()):
         facts = {"name": Fact(name, "Bokföringen."), "outcome": Fact(ore, of_books(outcome))}

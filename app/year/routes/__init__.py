@@ -19,7 +19,7 @@ from app.budget.queries import known_year
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires, way
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import Answer, see_done, see_other, year_tabs
 from app.kernel.words import day_words, listed
 from app.planning import services as planning
 from app.planning.domain import NOT_OURS
@@ -52,14 +52,6 @@ def document_link(document: YearDocument) -> PanelLink:
         life.STATE_WORDS[document.state],
         life.STATE_MARKS[document.state],
     )
-
-
-def other_years(endpoint: str, year: int) -> list[dict[str, object]]:
-    """Return the same page of every year, as ``section_nav`` wants them."""
-    return [
-        {"label": one, "href": url_for(endpoint, year=one), "current": one == year}
-        for one in queries.years(db.session(), year)
-    ]
 
 
 pages = Blueprint("year", __name__, url_prefix="/aret")
@@ -95,7 +87,7 @@ def show(year: int) -> Answer:
     return render_template(
         "year/show.html",
         year=year,
-        years=other_years("year.show", year),
+        years=year_tabs(queries.years(session, year), year, ".show"),
         steps=every,
         now=now,
         early=early,

@@ -10,10 +10,10 @@ from app.annual_report.domain import DocumentState
 from app.books import queries as books
 from app.budget.queries import known_year
 from app.figures.services import as_workbook
-from app.kernel import db, spreadsheets
+from app.kernel import db
 from app.kernel.authz import acting, requires, way
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download
+from app.kernel.web import Answer, download_xlsx, year_tabs
 from app.kernel.words import day_words
 from app.minutes.domain.terms import ATTESTED
 from app.registry.services import places_of
@@ -48,7 +48,7 @@ def show(year: int) -> Answer:
     return render_template(
         "year/audit.html",
         year=year,
-        years=routes.other_years("audit.show", year),
+        years=year_tabs(queries.years(session, year), year, ".show"),
         report=report,
         withdrawn=documents.withdrawn(session, written.get(Kind.ANNUAL)),
         papers=[routes.document_link(frozen[kind]) for kind in Kind if kind in frozen],
@@ -71,5 +71,4 @@ def workbook(year: int) -> Answer:
     if booked is None:
         raise NotFound(f"Bokföringen för {year} är inte inläst.")
     table = audit.balances(booked)
-    content = as_workbook(table.caption, [table])
-    return download(content, filename=f"saldon-{year}.xlsx", media_type=spreadsheets.XLSX)
+    return download_xlsx(as_workbook(table.caption, [table]), f"saldon-{year}")

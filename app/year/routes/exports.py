@@ -4,13 +4,13 @@ from dataclasses import replace
 
 from flask import Blueprint, flash, render_template, request, url_for
 
+from app.annual_report.domain.outline import moved
 from app.budget.queries import known_year
 from app.figures import services as figures
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
-from app.kernel.spreadsheets import XLSX
-from app.kernel.web import Answer, download, see_done, see_other, wants_json
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, wants_json, year_tabs
 from app.year import services
 from app.year.domain import exports
 from app.year.domain.export_forms import TOOLS
@@ -28,6 +28,7 @@ def page(year: int, name: str) -> Answer:
     session = db.session()
     found, row = queries.export(session, name, known_year(year)), queries.tool_row(session, name)
     this = clock.today().year
+    years = sorted({year, *range(this - 3, this + 1)}, reverse=True)
     return render_template(
         "year/export.html",
         year=year,
@@ -46,10 +47,7 @@ def page(year: int, name: str) -> Answer:
             }
             for key, one in TOOLS.items()
         ],
-        years=[
-            {"label": one, "href": url_for(".page", year=one, name=name), "current": one == year}
-            for one in sorted({year, *range(this - 3, this + 1)}, reverse=True)
-        ],
+        years=year_tabs(years, year, ".page", name=name),
         entries=history.events(session, row, limit=20) if row else (),
     )
 
@@ -69,15 +67,13 @@ def tick(year: int, name: str, key: str) -> Answer:
     return see_other("exports.page", year=year, name=name, _anchor=f"rad-{key}")
 
 
-@pages.route(f"{_PAGE}/varde/<key>", methods=["GET", "POST"])
+@pages.route(f"{_PAGE}/varde/<key>", methods=BOTH)
 @requires(exports.EXPORT)
 def own(year: int, name: str, key: str) -> Answer:
     """Give a value that Klubba has not, or has otherwise."""
     value = queries.value(db.session(), name, known_year(year), key)
     form = own_form(value)
-    if form.validate_on_submit() and form.does(
-        services.set_own, actor=acting(), name=name, year=year, key=key, own=form.kept
-    ):
+    if form.submits(services.set_own, name=name, year=year, key=key):
         return see_done(
             "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
         )
@@ -107,7 +103,7 @@ def arrange(year: int, name: str) -> Answer:
         else:
             among = exports.siblings(TOOLS[name], queries.layout(session, name), key)
             dragged = request.form.get("order", "").split(",")
-            keys = exports.moved(among, key, up=act == "up") if among else dragged
+            keys = moved(among, key, -1 if act == "up" else 1) if among else dragged
             services.arrange(session, actor=acting(), name=name, keys=keys)
     if wants_json():
         return "", 204
@@ -122,5 +118,4 @@ def excel(year: int, name: str) -> Answer:
     title = f"{TOOLS[name].title} {year}".replace(":", "")
     table = exports.as_table(title, found.parts, thousands=found.layout.thousands)
     remark = " ".join([*(text for text, _ in found.lacks), TOOLS[name].unverified])
-    content = figures.as_workbook(title, [replace(table, remark=remark)])
-    return download(content, filename=f"{title}.xlsx", media_type=XLSX)
+    return download_xlsx(figures.as_workbook(title, [replace(table, remark=remark)]), title)

@@ -83,11 +83,11 @@ def test_what_the_office_notes_is_checked_and_can_be_taken_back(
 ):
     found = make.adopted(db_session, world)
     ids = [user.person_id for user in world.board_users]
-    paper = {"person_ids": ids[:1], "day": TODAY, "scan": make.SCAN}
+    paper = {"person_ids": ids[:1], "day": TODAY, "file": make.SCAN}
     for wrong, code in (
         ({"person_ids": ids[4:6]}, "not_awaited"),
         ({"day": date(2017, 2, 14)}, "day_outside"),
-        ({"scan": services.Upload("a.txt", b"Bo")}, "not_scan"),
+        ({"file": services.Upload("a.txt", b"Bo")}, "not_scan"),
     ):
         assert refusal(signing.sign_on_paper, found, **paper | wrong) == code
     assert refusal(signing.excuse, found, person_id=ids[0], reason=" ") == "no_reason"

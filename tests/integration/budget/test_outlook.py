@@ -109,7 +109,10 @@ def test_the_forecast_follows_the_reports_and_is_judged_a_year_later(desk, found
     send_report(desk.session, desk.actor, found, {STAFF: 30_000 * KR}, accept=True)
     clock.stop("2018-02-20T12:00")
     send_report(desk.session, desk.actor, found, {STAFF: 40_000 * KR, RENT: 10_000 * KR})
-    assert outlook.outlook(desk.session, 2017).by_initiative() == {found.id: 50_000 * KR}
+    own = [one for one in outlook.outlook(desk.session, 2017).entries if one.item.initiative_id]
+    assert [(one.item.initiative_id, one.sum(Column.FORECAST)) for one in own] == [
+        (found.id, 50_000 * KR)
+    ]
     book(desk, date(2017, 12, 31))
     clock.stop("2018-08-20T12:00")
     sign_in(desk.client, desk.world.director)

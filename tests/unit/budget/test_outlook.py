@@ -18,6 +18,10 @@ def posts(item, day=None, **kronor):
     return [Post(item, Column[name.upper()], name, 100 * n, day) for name, n in kronor.items()]
 
 
+def column(found, which=Column.FORECAST):
+    return {one.item: one.sum(which) for one in found.entries}
+
+
 def rows(*every, booked_to=AUTUMN, budget="version 1"):
     table = rules.outlook(2026, every, LINES, booked_to, budget).table()
     return {row.label: " ".join(cell.text for cell in row.cells) for row in table.rows}
@@ -67,11 +71,11 @@ def test_what_is_left_of_every_member_is_counted_in_one_way():
     lines = all_lines([member_line(4, "Älvby kommun")])
 
     left = [
-        rules.outlook(2026, one, lines, AUTUMN, "v").by_line(Column.LEFT)
+        column(rules.outlook(2026, one, lines, AUTUMN, "v"), Column.LEFT)
         for one in (state, state + other)
     ]
 
-    assert left == [{STATE: 200_00}, {STATE: 600_00, "member-4": 200_00}]
+    assert left == [{Item(STATE): 200_00}, {Item(STATE): 600_00, Item("member-4"): 200_00}]
 
 
 def test_contributions_in_a_lump_are_not_added_to_each_members():
@@ -96,8 +100,8 @@ def test_the_forecast_is_the_owners_within_the_grant_until_the_books_know_better
 ):
     found = rules.outlook(2026, posts(STEPS, granted=250, **known), LINES, booked_to)
 
-    assert found.by_initiative() == {7: 100 * forecast}
-    assert found.by_line() == {INDIVIDUAL: found.total(Section.COST)}
+    assert column(found) == {STEPS: 100 * forecast}
+    assert found.total(Section.COST) == 100 * forecast
     assert found.result() == -100 * forecast
 
 
@@ -105,7 +109,7 @@ def test_two_initiatives_of_one_name_stay_two_and_nothing_is_left_without_a_budg
     again = Item(INDIVIDUAL, "Stegen", 8)
     every = [*posts(STEPS, granted=1), *posts(again, granted=2)]
 
-    assert rules.outlook(2026, every, LINES).by_initiative() == {7: 100, 8: 200}
+    assert column(rules.outlook(2026, every, LINES)) == {STEPS: 100, again: 200}
     assert rows(*every, budget="")["Summa insatser"] == "– 3 – – 3 –"
 
 
