@@ -6,6 +6,8 @@ import pytest
 
 from app.applications.queries import frame as frame_queries
 from app.economy import queries
+from app.economy.domain import Asked
+from app.economy.services import requesting
 from tests.factories.economy import KR, RENT, STAFF, financed
 from tests.factories.people import create_world
 
@@ -62,15 +64,24 @@ class Desk:
         data = {f"{event}-{name}": value for name, value in data.items()}
         return client.post(row.place, data={"do": event, **data}, follow_redirects=True)
 
-    def checked(self, **typed):
-        self.write(**typed)
-        self.step(self.owner, "send")
-        self.step(self.clerk, "check")
-        assert self.row.state == "checked"
+    def checked(self, staff=40_000, rent=10_000, purpose="Löner och hyra", uploads=()):
+        """Prepare a request that is sent and checked; tests of these steps use the pages."""
+        session, owner = self.session, self.actors[self.owner]
+        giro = queries.payee(session, self.found).giros[0].split()
+        asked = Asked({STAFF: staff * KR, RENT: rent * KR}, purpose, *giro, "Gunvor Hedlund")
+        row = requesting.save(
+            session, actor=owner, found=self.found, version=0, asked=asked, uploads=uploads
+        )
+        self.does(requesting.send, self.owner, row)
+        self.does(requesting.check, self.clerk, row)
+        return row
 
-    def approved(self, **typed):
-        self.checked(**typed)
-        assert "är attesterad" in self.step(self.director, "approve").words
+    def approved(self, **values):
+        self.does(requesting.approve, self.director, self.checked(**values))
+
+    def does(self, act, client, row):
+        act(self.session, actor=self.actors[client], row=row, version=row.version_id)
+        self.session.commit()
 
     def make_list(self):
         return self.clerk.post("/utbetalningar/listor", follow_redirects=True)

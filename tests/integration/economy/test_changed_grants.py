@@ -26,10 +26,7 @@ LINE = Key("Medfinansiering", 2017)
 
 @pytest.fixture
 def story(db_session, clock, new_client, sign_in) -> Story:
-    made = Story(db_session, clock, new_client, sign_in)
-    made.decide(made.first)
-    made.agree(made.first)
-    return made
+    return Story(db_session, clock, new_client, sign_in)
 
 
 def checked(story, kronor):

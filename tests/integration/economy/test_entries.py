@@ -41,7 +41,7 @@ def test_rule_move_small_moves_add_up_to_the_limit(desk):
     assert "skulle bli 10 001 kr" in desk.enter("omfordela", amount="5 001", **way)
     desk.session.add(Setting(name="move_percent", value=20, changed_at=clock.now()))
     assert "är flyttade" in desk.enter("omfordela", amount="5 001", **way)
-    desk.approved(staff="", rent="25 000")
+    desk.approved(staff=0, rent=25_000)
     assert "är struken" in strike(desk, "andring")
     assert "bygger på den" in strike(desk, "andring")
     assert queries.committed(desk.session, desk.found) == {RENT: 25_000 * KR}

@@ -103,7 +103,7 @@ def test_rule_pay_two_persons_make_a_payment_that_leads_to_its_paragraph(
 
 
 def test_what_looks_like_a_second_payment_is_pointed_out(desk):
-    desk.approved(file=invoice())
+    desk.approved(uploads=[("Faktura.pdf", PDF)])
     desk.write(staff="100", file=invoice())
     desk.step(desk.owner, "send")
     cautions = desk.clerk.get(desk.row.place).words
@@ -157,7 +157,7 @@ def test_what_is_wrong_is_named_returned_refused_or_withdrawn(desk, outbox):
     assert "har ändrats" in desk.owner.post(f"{desk.home}/rekvirera", data=desk.sent).words
     desk.step(desk.owner, "withdraw")
 
-    desk.checked(file=invoice())
+    desk.checked(uploads=[("Faktura.pdf", PDF)])
     seen = desk.row.version_id
     desk.step(desk.director, "return")
     assert "Fel period" in outbox()[-1].body
@@ -193,7 +193,7 @@ def test_a_payment_that_the_bank_refused_is_stopped_and_can_be_requested_again(d
 
 @pytest.mark.both_databases
 def test_rule_pay_clicks_at_once_pay_once(app, desk):
-    desk.checked(staff="80 000")
+    desk.checked(staff=80_000)
     row_id, version, actor = desk.row.id, desk.row.version_id, desk.actors[desk.director]
     desk.session.commit()
 
@@ -290,7 +290,7 @@ def test_rule_o3_marked_reports_and_requests_are_found_by_those_who_read_them(de
 
 
 def test_rule_o3_a_marked_request_shows_its_sums_and_not_its_words(desk):
-    desk.approved(file=invoice())
+    desk.approved(uploads=[("Faktura.pdf", PDF)])
     place, actor = desk.row.place, desk.actors[desk.director]
     assert "Löner och hyra" in desk.chair.get(place).words
     mark = Confidentiality("26 kap. 1 § OSL", "Förbundet", clock.today())

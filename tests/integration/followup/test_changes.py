@@ -12,7 +12,7 @@ from docx import Document
 from sqlalchemy import select, text
 
 from app.applications import exchange
-from app.applications.domain import ApplicationEvent, DecisionKind, Kind, Part
+from app.applications.domain import ApplicationEvent, DecisionKind, Kind, Part, SignedBy
 from app.applications.domain.changing import Topic
 from app.applications.models import Application
 from app.applications.queries import afterwards as afterwards_queries
@@ -41,6 +41,7 @@ from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
+from tests.support.kept import kept
 
 KR = 100
 FIRST = dict.fromkeys(range(2017, 2021), 150_000)
@@ -55,22 +56,55 @@ def word_text(response) -> str:
     return plain(" ".join(node.text or "" for node in body.iter() if node.tag.endswith("}t")))
 
 
+@kept
+def asked(session):
+    """Return the association, the owner, and her application as it is ready for the board."""
+    world = create_world(session)
+    session.execute(text("UPDATE seat SET valid_to = NULL"))
+    person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+    user = create_login(session, person)
+    create_seat(session, person, Role.APPLICANT).valid_to = None
+    return world, user, board.ready(session, world, applicant=person)
+
+
+def decided(session, world, made, kind=DecisionKind.GRANT, **values):
+    """Take an application through a meeting in nine days, and return the meeting."""
+    meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
+    board.propose(session, world, made)
+    proposing.call_up(session, cycle.office(world), made.case_id, meeting.id)
+    board.opened(session, world, meeting)
+    board.state(session, world, made, kind, **values)
+    board.attested(session, world, meeting)
+    return meeting
+
+
+@kept
+def agreed(session):
+    """Return the same when it is granted and its agreement signed, on 24 February."""
+    world, user, first = asked(session)
+    decided(session, world, first, conditions=["Styrgruppen möts varje kvartal."])
+    own = {"actor": cycle.office(world), "application_id": first.id}
+    with time.stopped_at(time.now() + timedelta(days=9)):
+        row = agreeing.begin_agreement(session, **own)
+        terms = replace(agreeing.terms_of(row), our_signatory="Maj Ek")
+        agreeing.save_agreement(session, version=row.version_id, terms=terms, **own)
+        agreeing.offer_agreement(session, **own)
+        paper = {"signed_by": SignedBy.ON_PAPER, "filename": "sida.pdf", "content": PDF}
+        agreeing.sign_agreement(session, signed_on=time.today(), **paper, **own)
+    return world, user, first
+
+
 class Story:
     """Vägen vidare, granted 150 000 kr a year 2017–2020, with its owner and the office."""
 
     signatories = MappingProxyType({"our_signatory": "Maj Ek"})
 
-    def __init__(self, session, clock, new_client, sign_in):
+    def __init__(self, session, clock, new_client, sign_in, begun=agreed, day="2017-02-24"):
         self.session, self.clock, self.sign_in = session, clock, sign_in
-        self.world = create_world(session)
-        session.execute(text("UPDATE seat SET valid_to = NULL"))
+        self.world, self.user, self.first = begun(session)
         self.actor = cycle.office(self.world)
-        person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
-        self.user = create_login(session, person)
-        create_seat(session, person, Role.APPLICANT).valid_to = None
         self.owner, self.office = new_client(), new_client()
-        self.first = board.ready(session, self.world, applicant=person)
-        self.on("2017-02-15")
+        self.on(day)
 
     def on(self, day):
         self.clock.stop(f"{day}T12:00")
@@ -114,15 +148,9 @@ class Story:
 
     def decide(self, made, kind=DecisionKind.GRANT, **values) -> list[str]:
         """Take it through a meeting, and return the att-satser of the §."""
-        session, world = self.session, self.world
-        self.meeting = create_meeting(session, world, held_on=time.today() + timedelta(days=9))
-        board.propose(session, world, made)
-        proposing.call_up(session, self.actor, made.case_id, self.meeting.id)
-        board.opened(session, world, self.meeting)
-        board.state(session, world, made, kind, **values)
-        board.attested(session, world, self.meeting)
+        self.meeting = decided(self.session, self.world, made, kind, **values)
         self.on(self.meeting.held_on)
-        return list(map(plain, board.clauses_of(session, self.meeting, made.case_id)))
+        return list(map(plain, board.clauses_of(self.session, self.meeting, made.case_id)))
 
     def offer(self, made):
         own = {"actor": self.actor, "application_id": made.id}
@@ -157,14 +185,12 @@ class Story:
 
 @pytest.fixture
 def applied(db_session, clock, new_client, sign_in) -> Story:
-    return Story(db_session, clock, new_client, sign_in)
+    return Story(db_session, clock, new_client, sign_in, asked, "2017-02-15")
 
 
 @pytest.fixture
-def story(applied) -> Story:
-    applied.decide(applied.first, conditions=["Styrgruppen möts varje kvartal."])
-    applied.agree(applied.first)
-    return applied
+def story(db_session, clock, new_client, sign_in) -> Story:
+    return Story(db_session, clock, new_client, sign_in)
 
 
 # What is typed, a row of the table, an att-sats, the kronor of each year, the final report.
@@ -423,11 +449,11 @@ def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
 
     story.on("2020-10-01")
     assert "för mer än ett halvår sedan" in story.check(late)
-    asked = {"topic": "time", "kind": "extension", "call_id": "0"}
+    typed = {"topic": "time", "kind": "extension", "call_id": "0"}
     choose = f"/ansokningar/{story.first.id}/andra"
     for client in (story.owner, story.office):
         for address in (choose, f"/ansokningar/ny?utgar_fran={story.first.id}"):
-            page = client.post(address, data=asked, follow_redirects=True)
+            page = client.post(address, data=typed, follow_redirects=True)
             assert "Insatsen slutade 2020-03-31" in page.words
     with pytest.raises(DomainError, match=r"change\.too_late"):
         changing.begin_change(session, topic=Topic.TIME, **own)
