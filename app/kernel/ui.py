@@ -167,6 +167,23 @@ def init_app(app: Flask) -> None:
 
 _FOR_EVER = f"public, max-age={365 * 24 * 60 * 60}, immutable"
 _SCRIPTS = re.compile(r"^js(-\w+)?/")
+_JOINED = "css/klubba.css"
+# In the order in which they apply.
+_SHEETS = (
+    "tokens",
+    "base",
+    "layout",
+    "forms",
+    "components",
+    "workspace",
+    "editor",
+    "room",
+    "application",
+    "charts",
+    "public",
+    "search",
+    "document",
+)
 
 
 def _serve_assets(app: Flask) -> None:
@@ -174,20 +191,26 @@ def _serve_assets(app: Flask) -> None:
 
     They change with the files, so that browsers may keep them for ever. Scripts import each other
     by relative addresses, which lose a query: their fingerprint is one for all, in the folder name.
+    The style sheets that every page has are sent as one, since it waits for the last of them.
     """
     folder = Path(app.static_folder or "")
     scripts = f"js-{_fingerprint(*sorted(folder.glob('js/*.js')))}/"
+    sheets = [folder / f"css/{sheet}.css" for sheet in _SHEETS]
 
     # An installation lies at one address, so these never change while it runs.
     @cache
     def asset(name: str) -> str:
         if _SCRIPTS.match(name):
             return url_for("static", filename=_SCRIPTS.sub(scripts, name))
-        return url_for("static", filename=name, v=_fingerprint(folder / name))
+        files = sheets if name == _JOINED else [folder / name]
+        return url_for("static", filename=name, v=_fingerprint(*files))
 
     def static(filename: str) -> Response:
-        # A page that was opened before an upgrade asks in the old folder, and is answered too.
-        response = app.send_static_file(_SCRIPTS.sub("js/", filename))
+        if filename == _JOINED:
+            response = Response(_joined(*sheets), mimetype="text/css")
+        else:
+            # A page that was opened before an upgrade asks in the old folder, and is answered too.
+            response = app.send_static_file(_SCRIPTS.sub("js/", filename))
         if "v" in request.args or filename.startswith(scripts):
             response.headers["Cache-Control"] = _FOR_EVER
         return response
@@ -196,8 +219,12 @@ def _serve_assets(app: Flask) -> None:
     app.jinja_env.globals.update(asset=asset)
 
 
+def _joined(*files: Path) -> bytes:
+    return b"".join(file.read_bytes() for file in files)
+
+
 def _fingerprint(*files: Path) -> str:
-    return hashlib.sha256(b"".join(file.read_bytes() for file in files)).hexdigest()[:10]
+    return hashlib.sha256(_joined(*files)).hexdigest()[:10]
 
 
 def stepper(dates: Mapping[str, str], now: int) -> list[dict[str, str]]:

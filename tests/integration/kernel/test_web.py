@@ -202,9 +202,13 @@ def test_plain_http_is_not_told_to_be_strict(browser):
 
 def test_versioned_assets_are_kept_and_others_are_not(browser):
     page = browser.get("/finns/inte").text
-    address = re.search(r'href="(/static/css/tokens\.css\?v=\w+)"', page)[1]
+    address = re.search(r'href="(/static/css/klubba\.css\?v=\w+)"', page)[1]
 
-    assert "immutable" in browser.get(address).headers["Cache-Control"]
+    joined = browser.get(address)
+    assert "immutable" in joined.headers["Cache-Control"]
+    assert joined.mimetype == "text/css"
+    assert joined.data.startswith(browser.get("/static/css/tokens.css").data)
+    assert joined.data.endswith(browser.get("/static/css/document.css").data)
     assert "immutable" not in browser.get("/static/css/tokens.css").headers["Cache-Control"]
     scripts = re.search(r'src="(/static/js-\w+)/main\.js"', page)[1]
     imported = browser.get(f"{scripts}/alive.js")
