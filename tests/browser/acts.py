@@ -2,16 +2,15 @@
 
 from __future__ import annotations
 
-import hashlib
 import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Any
 
 from flask import Flask
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
+from playwright.sync_api import TimeoutError as WaitedInVain
 
 from app.accounts.domain import code_counter
 from app.accounts.services import strong
@@ -22,8 +21,15 @@ from tests.support import browser
 from tests.support.html_client import HtmlClient
 
 SAVED = re.compile(r"^Sparat kl\. \d\d\.\d\d$")
+LOGIN = "/logga-in"
 Look = Callable[[Page], None]
-
+# Not a locator, which asks again and again, and has Playwright's tools loaded into the page first.
+_ALIVE = """patience => new Promise((alive, fail) => {
+  const ask = () => document.documentElement.classList.contains('js-ready') && alive()
+  new MutationObserver(ask).observe(document.documentElement, {attributes: true})
+  setTimeout(fail, patience, new Error('the scripts of the page did not start'))
+  ask()
+})"""
 
 OVERVIEW = re.compile(r"^(Mån|Tis|Ons|Tors|Fre|Lör|Sön)dag \d")  # the day is its heading
 
@@ -36,73 +42,6 @@ def open_own(page: Page) -> None:
 def association_only(session: Any) -> None:
     """Load the demonstration's association and its people, and no meetings."""
     load_association(session)
-
-
-@dataclass
-class Looks:
-    """Checks every page that is met, once in each shape, at the three widths.
-
-    Axe takes most of the time, and looks at what is new. Where the page is narrowest, with
-    everything below each other, that is a part that this address has not shown. What another width
-    changes is the style sheet's doing, which knows parts and no addresses: there it is a part that
-    no page has shown. ``seen`` is a folder with what has passed, for all processes of a run.
-    """
-
-    seen: Path
-    with_axe: bool = True
-    pictures: Path | None = None
-
-    def __call__(self, page: Page) -> None:
-        """Check the page unless the same one has been checked."""
-        path = re.sub(r"[?#].*", "", page.url.split("/", 3)[3])
-        address = re.sub(r"[^/]*\d[^/]*", "n", path)  # of any row, any day
-        parts = browser.kinds_of(page)
-        passed = self._file(address, *sorted(parts))
-        if passed.exists():
-            return
-        size = page.viewport_size
-        assert size is not None
-        # Asked in one go: between two questions the browser may have gone on to the next page.
-        title, heading = page.evaluate(
-            "() => [document.title, document.querySelector('h1').innerText.trim()]"
-        )
-        heading = heading.replace("\u00ad", "")  # a long word may be parted on a small screen
-        title, heading = title.replace("\xa0", " "), heading.replace("\xa0", " ")
-        assert title.startswith(heading), (page.url, title, heading)
-        for width in browser.WIDTHS:
-            page.set_viewport_size({"width": width, "height": browser.HEIGHT})
-            browser.check_fits(page)
-            if self.with_axe:
-                narrow = width == min(browser.WIDTHS)
-                self._examine(page, parts, self._file(address if narrow else str(width)))
-            self._picture(page, width)
-        page.set_viewport_size(size)
-        passed.touch()
-
-    @contextmanager
-    def first(self, *words: str) -> Iterator[bool]:
-        """Tell whether no page of this shape has passed in this run; it has when the block ends."""
-        passed = self._file("shape", *words)
-        yield not passed.exists()
-        passed.touch()  # not after a failure: the second try has to look again
-
-    def _file(self, *words: str) -> Path:
-        return self.seen / hashlib.sha256("\n".join(words).encode()).hexdigest()
-
-    def _examine(self, page: Page, parts: set[str], known: Path) -> None:
-        """Let axe look at the whole page the first time, and then at parts that are not known."""
-        before = set(known.read_text().splitlines() if known.exists() else ())
-        new = parts - before
-        if new:
-            browser.check_accessibility(page, new if before else ())
-            with known.open("a") as file:
-                file.write("\n".join([*new, ""]))
-
-    def _picture(self, page: Page, width: int) -> None:
-        if self.pictures:
-            name = re.sub(r"\W+", "-", page.url.split("/", 3)[3])[:60]
-            file = self.pictures / f"{len(list(self.seen.iterdir())):03}-{name}-{width}.png"
-            page.screenshot(path=file, full_page=True)
 
 
 @dataclass
@@ -125,10 +64,11 @@ class Visitor:
 
     def arrive(self, heading: str | re.Pattern[str] = "") -> None:
         """See that the page has the heading, and look at it."""
+        self.page.wait_for_load_state()  # costs nothing, where asking too early costs a second try
         if heading:
             expect(self.page.get_by_role("heading", level=1)).to_contain_text(heading)
         if self.scripted:
-            expect(self.page.locator("html.js-ready")).to_be_attached()
+            self.page.evaluate(_ALIVE, browser.PATIENCE)
         self.look(self.page)
 
     def link(self, name: str | re.Pattern[str], heading: str | re.Pattern[str] = "") -> None:
@@ -158,10 +98,12 @@ class Visitor:
 
     def press(self, name: str | re.Pattern[str], heading: str | re.Pattern[str] = "") -> None:
         """Press a button that sends its form, and wait for the page that answers."""
-        button = self.page.get_by_role("button", name=name).first
-        expect(button, f"no button {name!r} on:\n{self.page.inner_text('main')}").to_be_visible()
         with self.turning(heading):
-            button.click()
+            try:
+                self.page.get_by_role("button", name=name).first.click()
+            except WaitedInVain as error:
+                error.add_note(f"no button {name!r} on:\n{self.page.inner_text('main')}")
+                raise
 
     @contextmanager
     def turning(self, heading: str | re.Pattern[str] = "") -> Iterator[None]:
@@ -195,11 +137,21 @@ class Visitor:
 
     def log_in(self, key: str) -> None:
         """Log in with the demonstration's password."""
-        self.page.goto("/logga-in")
+        self.page.goto(LOGIN)
         self.arrive("Logga in")
         self.fill("E-postadress", f"{key}@klubba.example")
         self.fill("Lösenord", PASSWORD)
         self.press("Logga in")
+
+    def come_back(self, key: str) -> None:
+        """Log in without the browser's drawing the form, and open the page that it leads to."""
+        requests = self.context.request
+        token = re.search(r'name="csrf_token"[^>]* value="([^"]*)"', requests.get(LOGIN).text())
+        assert token is not None
+        typed = {"csrf_token": token[1], "email": f"{key}@klubba.example", "password": PASSWORD}
+        answer = requests.post(LOGIN, form={**typed}, max_redirects=0)
+        assert "location" in answer.headers, f"{key} was not let in: {answer.status}"
+        self.goto(answer.headers["location"])
 
     def confirm(self) -> None:
         """Show again who one is, with the password and the demonstration's authenticator app."""
@@ -233,7 +185,7 @@ class House:
         self.troubles.append(browser.watch(page))
         made = Visitor(page, self.look, self.scripts)
         if key:
-            made.log_in(key)
+            made.come_back(key)
         return made
 
     def close(self) -> None:

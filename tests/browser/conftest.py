@@ -18,7 +18,8 @@ from sqlalchemy.orm import Session
 from app import create_app
 from app.kernel.actor import Actor
 from tests.browser import acts
-from tests.browser.acts import House, Looks
+from tests.browser.acts import House
+from tests.browser.looks import Looks
 from tests.conftest import prepare, settings_for
 from tests.support import browser, people
 from tests.support import demonstration as loaded
@@ -119,14 +120,9 @@ def open_page(chromium: Browser) -> Iterator[Callable[..., Page]]:
 
 
 @pytest.fixture
-def axe() -> Callable[[Page], None]:
+def axe(looks_with_scripts: Looks) -> Callable[[Page], None]:
     """``axe(page)`` asserts that the page is accessible and does not scroll sideways."""
-
-    def check(page: Page) -> None:
-        browser.check_accessibility(page)
-        browser.check_fits(page)
-
-    return check
+    return looks_with_scripts.as_it_is
 
 
 @pytest.fixture

@@ -158,7 +158,7 @@ def submit(fatima):
 
 
 def ask_for_completion(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     workspace(helena)
     helena.link("Begär komplettering", "Begär komplettering")
     helena.fill("Svar senast", "2017-01-18")
@@ -169,7 +169,7 @@ def ask_for_completion(helena):
 
 
 def complete(fatima):
-    fatima.log_in("fatima")
+    fatima.come_back("fatima")
     workspace(fatima)
     fatima.told("Behöver kompletteras")
     fatima.link(re.compile("[Kk]omplettera"), "Komplettera ansökan")
@@ -236,7 +236,7 @@ def recuse(house):
 
 
 def take_position(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     workspace(helena)
     helena.link("Läs yttrandena", "Beredning av")
     helena.link("Skriv gruppens ställningstagande", "Gruppens ställningstagande")
@@ -248,7 +248,7 @@ def take_position(helena):
 
 
 def propose_and_place(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     workspace(helena)
     helena.link("Skriv förslag till beslut", "Förslag till beslut")
     pick(helena, "Bevilja till en del")
@@ -273,7 +273,7 @@ def amounts(helena):
 
 
 def send_summons(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
     helena.told(re.compile("Norrlands folkhögskola"))
@@ -288,13 +288,13 @@ def the_board_reads(house):
 
 
 def the_applicant_sees(fatima, word):
-    fatima.log_in("fatima")
+    fatima.come_back("fatima")
     workspace(fatima)
     fatima.told(re.compile(word))
 
 
 def hold(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
     helena.press("Öppna sammanträdet", "Närvaro")
@@ -339,7 +339,7 @@ def close_and_lock(helena):
 def attest(house, helena):
     for key in ("ingrid", "karin"):
         sign(house.visitor(key))
-    helena.log_in("helena")
+    helena.come_back("helena")
     sign(helena)
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")
     helena.told("Alla har justerat protokollet")

@@ -19,10 +19,11 @@ from app.kernel import clock
 from app.kernel.actor import Role
 from tests.browser.acts import SAVED
 from tests.browser.test_pasting import PASTE
-from tests.support.browser import WIDTHS
+from tests.support.browser import HEIGHT, WIDTHS
 from tests.support.people import actor_of, make_association, make_seat, make_user
 
 FULL, EMPTY = "/ansokningar/1", "/ansokningar/2"
+PARTS = ("goals", "contacts", "initiative", "budget", "state_aid")
 SAVE = "[data-autosave] .buttons button[value=save]"
 
 
@@ -87,15 +88,14 @@ def writing(live_server: Any, open_page: Any, enter: Any, app: Any) -> Any:
     return go
 
 
-@pytest.mark.parametrize("width", WIDTHS)
-def test_parts_of_every_sort_are_accessible_at_every_width(
-    writing: Any, axe: Any, width: int
-) -> None:
-    page = writing("Fatima", f"{FULL}/del/goals", width=width)
-    axe(page)
-    for key in ("del/contacts", "del/initiative", "del/budget", "del/state_aid", "bilagor"):
-        page.goto(f"{FULL}/{key}")
-        axe(page)
+def test_parts_of_every_sort_are_accessible_at_every_width(writing: Any, axe: Any) -> None:
+    page = writing("Fatima", FULL)
+    for part in (*(f"del/{key}" for key in PARTS), "bilagor"):
+        page.goto(f"{FULL}/{part}")
+        expect(page.locator("html.js-ready")).to_be_attached()
+        for width in WIDTHS:
+            page.set_viewport_size({"width": width, "height": HEIGHT})
+            axe(page)
 
 
 def test_rows_are_written_by_keyboard_alone_and_saved(writing: Any, app: Any) -> None:

@@ -50,12 +50,12 @@ def test_minutes_are_sent_back_corrected_signed_sealed_posted_and_archived(
     rolf = house.visitor("rolf", width=320)
     the_attester_sends_it_back(rolf)
     clock.stop("2016-11-23T09:00")
-    helena.log_in("helena")
+    helena.come_back("helena")
     the_secretary_corrects(helena)
     lock(helena, "§§ 57–70")
     clock.stop("2016-11-23T12:00")
-    ingrid.log_in("ingrid")
-    rolf.log_in("rolf")
+    ingrid.come_back("ingrid")
+    rolf.come_back("rolf")
     the_chair_sees_what_changed(ingrid)
     for visitor in (ingrid, rolf, helena):
         sign(visitor)
@@ -195,6 +195,6 @@ def the_year_is_archived(app, helena, folder):
     verified = run.invoke(args=["audit", "verify", "--json"])
     assert verified.exit_code == 0, verified.output
     assert json.loads(verified.output)
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.told("Nedtaget")

@@ -148,7 +148,7 @@ def fill_fixed(helena, item):
 
 
 def send_summons(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.menu("Möten", "Sammanträden")
     helena.link("fredag 24 februari 2017", MEETING)
     helena.link("Granska och skicka kallelsen", "Granska kallelsen")
@@ -167,7 +167,7 @@ def a_member_reads_the_summons(house):
 
 
 def hold(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}", MEETING)
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
     helena.press("Öppna sammanträdet", "Närvaro")
@@ -260,7 +260,7 @@ def close(helena):
 
 
 def lock(helena):
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.goto(f"/sammantraden/{DAY}/efter", "Efter mötet")
     helena.link("Lås protokollet", "Lås protokollet")
     helena.press(re.compile("^Lås protokollet och numrera"), "Justering av protokollet")
@@ -272,7 +272,7 @@ def attest(house, helena):
         signer = house.visitor(key)
         signer.link("Läs och justera", "Justering av protokollet")
         sign(signer)
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.link("Läs och justera", "Justering av protokollet")
     sign(helena)
     helena.goto(f"/sammantraden/{DAY}/justering", "Justering av protokollet")

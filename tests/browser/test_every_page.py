@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import cache, partial
 
 import pytest
 from flask import Flask
@@ -29,6 +30,7 @@ ROLES = {
 ALL, REST = "", "the rest"
 PARTS = ("applications", "meetings", "minutes", REST)
 CASES = [("director", part) for part in PARTS] + [(r, ALL) for r in ROLES if r != "director"]
+addresses = cache(samples.addresses)  # nobody changes the demonstration
 
 
 def test_every_route_has_sample_values(demonstration):
@@ -63,7 +65,7 @@ def pages(app: Flask, client: HtmlClient, part: str) -> Iterator[tuple[str, int,
     office; each refusal once.
     """
     seen: set[object] = set()
-    for address in samples.addresses(app):
+    for address in addresses(app):
         if not belongs(address.endpoint, part):
             continue
         answer = client.get(address.path)
@@ -90,7 +92,8 @@ def test_every_page_is_accessible_and_fits(
     clock.stop(loaded.TODAY)
     app = demonstration.app
     client = browser_of(app, ROLES[role])
-    house = acts.House(chromium, demonstration.address, looks_with_scripts, scripts=True)
+    look = partial(looks_with_scripts, leaving=True)
+    house = acts.House(chromium, demonstration.address, look, scripts=True)
     visitor = house.visitor()
     if ROLES[role]:
         acts.hand_over(client, app, visitor.context)

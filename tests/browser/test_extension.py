@@ -60,7 +60,7 @@ def test_an_extension_with_0_kr_moves_the_days_and_no_sum(open_house, clock):
     helena.press(re.compile("^Skicka till"), "Beslutsmeddelande om")
     chain.agree(helena)
 
-    fatima.log_in("fatima")
+    fatima.come_back("fatima")
     open_the_initiative(fatima)
     fatima.told(re.compile(r"1\smaj\s2017 – 30\sjuni\s2019"))
     expect(fatima.page.locator("main")).to_contain_text("2019-08-29")  # the final report

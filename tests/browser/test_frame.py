@@ -14,6 +14,7 @@ from app.kernel.actor import Role
 from tests.support import browser
 from tests.support.people import make_association
 
+LACKING = '<img src="/static/borta.svg">'
 RESET_WHEN_CLOSED = struct.pack("ii", 1, 0)  # as chromium does with what it no longer wants
 
 
@@ -32,6 +33,17 @@ def test_axe_refuses_a_page_with_faults(live_server, open_page, axe):
 
     with pytest.raises(AssertionError, match="label"):
         axe(page)
+
+
+def test_a_static_file_that_is_missing_is_noticed(live_server, chromium):
+    address = live_server(make_association)
+    with chromium.new_page(java_script_enabled=False) as page:
+        troubles = browser.watch(page)
+        page.route("**/sida", lambda route: route.fulfill(body=LACKING, content_type="text/html"))
+
+        page.goto(f"{address}/sida")
+
+        assert [trouble.split(": ")[0] for trouble in troubles] == [f"{address}/static/borta.svg"]
 
 
 def test_a_browser_can_be_signed_in_without_the_login_page(live_server, open_page, enter):

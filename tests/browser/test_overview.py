@@ -15,7 +15,7 @@ from app.kernel import signs
 from app.kernel.actor import Role
 from app.kernel.health import Condition, State
 from app.minutes import services as minutes
-from tests.browser.acts import Looks
+from tests.browser.looks import Looks
 from tests.factories import cycle
 from tests.factories.people import create_world
 

@@ -14,7 +14,6 @@ from sqlalchemy.orm import Session
 
 from tests.browser import acts
 from tests.factories import people as factory
-from tests.support.browser import check_accessibility
 
 EMAIL = "asa@alvbygden.example"
 
@@ -63,7 +62,7 @@ def arrived(page: Page, heading: str | re.Pattern[str]) -> None:
 
 
 def test_a_passkey_is_added_opens_a_login_and_confirms_its_own_removal(
-    address: str, open_page: Any
+    address: str, open_page: Any, axe: Any
 ) -> None:
     page = open_page(address)
     with_authenticator(page)
@@ -81,7 +80,7 @@ def test_a_passkey_is_added_opens_a_login_and_confirms_its_own_removal(
     page.get_by_role("button", name="Logga ut").click()
     log_in(page)
     arrived(page, "Bekräfta att det är du")
-    check_accessibility(page)
+    axe(page)
     page.get_by_role("button", name="Använd passnyckeln").click()
     arrived(page, acts.OVERVIEW)
 

@@ -7,10 +7,13 @@ import re
 import pytest
 from playwright.sync_api import expect
 
+from app import create_app
 from app.association.models import Association
 from app.kernel import db
 from tests.browser import acts
+from tests.conftest import prepare, settings_for
 from tests.support import browser
+from tests.support.demonstration import empty_file
 
 PAGES = ("", "sammantrade", "protokoll", "anslagstavla", "konflikt", "fraga", "underskrift")
 ERRORS = (
@@ -40,37 +43,45 @@ def add_association(app):
         )
 
 
-@pytest.fixture
-def guide(make_app):
-    """The address of a server in developer mode."""
-    app = make_app(developer=True)
+@pytest.fixture(scope="module")
+def guide(tmp_path_factory):
+    """The address of a server in developer mode; its pages save nothing."""
+    folder = tmp_path_factory.mktemp("guide")
+    url, _ = empty_file(folder)
+    app = create_app(settings_for(url, folder, developer=True))
+    prepare(app)
     add_association(app)
     with browser.serving(app) as address:
         yield f"{address}/stilguide/"
+    app.extensions["engine"].dispose()
 
 
 def visit(page, address):
     """Open the page and wait for its scripts; before that it works by whole pages."""
-    page.goto(address, wait_until="networkidle")
+    assert page.goto(address).status == 200
+    expect(page.locator("html.js-ready")).to_be_attached()
 
 
-@pytest.mark.parametrize("mode", ["light", "dark"])
-@pytest.mark.parametrize("width", browser.WIDTHS)
-def test_every_component_is_accessible(guide, open_page, axe, width, mode):
-    page = open_page(guide, width=width, color_scheme=mode)
+def test_every_component_is_accessible_in_light_and_dark(guide, open_page, axe):
+    page = open_page(guide)
 
     for name in PAGES:
-        assert page.goto(guide + name).status == 200
-        axe(page)
+        visit(page, guide + name)
+        for width in browser.WIDTHS:
+            page.set_viewport_size({"width": width, "height": browser.HEIGHT})
+            for mode in ("light", "dark"):
+                page.emulate_media(color_scheme=mode)
+                axe(page)
 
 
-@pytest.mark.parametrize("width", [1280, 320])
-def test_every_error_page_is_accessible(guide, open_page, axe, width):
-    page = open_page(guide, width=width)
+def test_every_error_page_is_accessible(guide, open_page, axe):
+    page = open_page(guide)
 
     for code in ERRORS:
         assert page.goto(f"{guide}fel/{code}").status == 200
-        axe(page)
+        for width in (1280, 320):
+            page.set_viewport_size({"width": width, "height": browser.HEIGHT})
+            axe(page)
 
 
 def test_high_contrast_mode_keeps_the_shapes(guide, open_page, axe):
@@ -83,7 +94,7 @@ def test_high_contrast_mode_keeps_the_shapes(guide, open_page, axe):
 
 def test_the_menu_opens_on_a_narrow_screen_without_scripts(guide, open_page):
     page = open_page(guide, width=320, javascript=False)
-    visit(page, guide + "protokoll")
+    page.goto(guide + "protokoll")
     listed = page.get_by_role("navigation", name="Paragrafer")
     expect(listed).to_be_hidden()
 

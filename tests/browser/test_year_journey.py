@@ -26,7 +26,7 @@ def test_a_year_goes_from_an_empty_budget_to_a_signed_annual_report(open_house, 
     helena.told(re.compile("Fastställd"))
 
     clock.stop("2018-02-20T09:00")
-    helena.log_in("helena")
+    helena.come_back("helena")
     read_in_books(helena)
     begin(helena, REPORT)
     write_with_a_field(helena)
@@ -138,7 +138,7 @@ def decide(house, helena, clock, title, day):
 
 
 def hold(helena, day):
-    helena.log_in("helena")
+    helena.come_back("helena")
     helena.goto(f"/sammantraden/{day}", "Styrelsen")
     helena.link("Öppna sammanträdet", "Öppna sammanträdet")
     helena.press("Öppna sammanträdet", "Närvaro")

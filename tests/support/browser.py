@@ -1,4 +1,4 @@
-"""A live server in a thread, chromium, and axe with every rule that binds."""
+"""A live server in a thread, and chromium."""
 
 from __future__ import annotations
 
@@ -12,10 +12,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from axe_playwright_python.base import AxeResults
-from axe_playwright_python.sync_playwright import Axe
 from flask import Flask
-from playwright.sync_api import Browser, Page, Playwright, Response
+from playwright.sync_api import Browser, ConsoleMessage, Page, Playwright
 from sqlalchemy.engine import make_url
 from sqlalchemy.orm import Session
 from werkzeug.serving import WSGIRequestHandler, make_server
@@ -35,13 +33,16 @@ LIGHT = ("chromium-headless-shell", *WHOLE)
 """The same browser without windows of its own: half the work for each page."""
 # A page lives for a second: compiling its scripts to run fast costs more than it gives.
 _THRIFTY = ("--js-flags=--max-lazy --no-opt --no-maglev", "--disable-software-rasterizer")
-_TAGS = ("wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice")
-_OPTIONS = {
-    "resultTypes": ["violations"],
-    "runOnly": {"type": "tag", "values": list(_TAGS)},
-    "preload": False,  # only for rules about style sheets that are not among the tags
-}
-_AXE = Axe()
+# Fewer processes to talk between, and the same frame for the next page. These lists replace
+# Playwright's own, so they are for the light browser only, where the rest of those mean nothing.
+_LIGHTER = (
+    "--in-process-gpu",
+    "--enable-features=NetworkServiceInProcess2,CDPScreenshotNewSurface",
+    (
+        "--disable-features=RenderDocument,PaintHolding,HttpsUpgrades,ThirdPartyStoragePartitioning,"
+        "AvoidUnnecessaryBeforeUnloadCheckSync,AvoidCorsURLLoaderRestartOnRedirect"
+    ),
+)
 
 Loader = Callable[[Session], object]
 
@@ -51,9 +52,10 @@ def launched(playwright: Playwright, names: Iterable[str]) -> Browser:
     path = next((path for name in names if (path := shutil.which(name))), None)
     if path is None:
         pytest.skip("no chromium was found on this machine")
+    lighter = _LIGHTER if Path(path).name not in WHOLE else ()
     return playwright.chromium.launch(
         executable_path=path,
-        args=["--no-sandbox", "--disable-gpu", "--lang=sv", *_THRIFTY],
+        args=["--no-sandbox", "--disable-gpu", "--lang=sv", *_THRIFTY, *lighter],
         env={**os.environ, "LANGUAGE": "sv"},  # its own fields speak Swedish with its pack
     )
 
@@ -119,86 +121,19 @@ def load(app: Flask, loader: Loader, kept: Path) -> None:
     shutil.copytree(settings.storage_dir, kept / "files")
 
 
-KINDS = """() => {
-  const kind = e => [e.tagName, ...e.classList, e.getAttribute('role'), e.getAttribute('type'),
-    e.textContent.trim() ? 'with text' : 'without'].join(' ')
-  return [...document.body.querySelectorAll('*')].map(
-    e => [e, kind(e.parentElement) + ' > ' + kind(e)])
-}"""
-# Contrast takes most of axe's time. Of texts with the same letters on the same ground it gets two.
-_TWO_OF_EACH_PAINT = """() => {
-  const ground = e => {
-    if (!e) return ''
-    const {backgroundColor, backgroundImage, opacity} = getComputedStyle(e)
-    const own = [backgroundColor, backgroundImage, opacity].join()
-    return (own === 'rgba(0, 0, 0, 0),none,1' ? '' : own) + ground(e.parentElement)
-  }
-  const rule = axe._audit.rules.find(one => one.id === 'color-contrast'), met = {}
-  rule.everything ??= rule.matches
-  rule.matches = (e, ...rest) => {
-    const {color, fontSize, fontWeight} = getComputedStyle(e)
-    const paint = [color, fontSize, fontWeight, ground(e)].join()
-    met[paint] ??= 0
-    return met[paint] < 2 && rule.everything(e, ...rest) && ++met[paint] > 0
-  }
-}"""
-_RUN = f"""async ([options, kinds]) => {{
-  const found = ({KINDS})().filter(([, kind]) => kinds.includes(kind)).map(([element]) => element)
-  if (kinds.length && !found.length) return {{violations: []}}  // the page has gone on
-  // What lies under a sticky bar can be scrolled out; to axe it is covered for good.
-  const stuck = [...document.querySelectorAll('*')].filter(
-    e => getComputedStyle(e).position === 'sticky')
-  stuck.forEach(e => Object.assign(e.style, {{position: 'relative', inset: 'auto'}}))
-  try {{
-    ({_TWO_OF_EACH_PAINT})()
-    const {{violations}} = await axe.run(kinds.length ? {{include: found}} : document, options)
-    return {{violations}}
-  }} finally {{
-    stuck.forEach(e => Object.assign(e.style, {{position: '', inset: ''}}))
-  }}
-}}"""
-
-
-def kinds_of(page: Page) -> set[str]:
-    """Return each kind of element that the page has, and in which other kind it stands."""
-    return set(page.evaluate(f"() => [...new Set(({KINDS})().map(([, kind]) => kind))]"))
-
-
-def check_accessibility(page: Page, kinds: Iterable[str] = ()) -> None:
-    """Assert that axe finds nothing, by WCAG 2.0-2.2 A and AA and its best practices.
-
-    With ``kinds`` it looks only at such elements, and at what stands in them.
-    """
-    if not page.evaluate("Boolean(window.axe)"):
-        page.evaluate(_AXE.axe_script)
-    results = AxeResults(page.evaluate(_RUN, [_OPTIONS, sorted(kinds)]))
-    assert not results.violations_count, (
-        f"{page.url} {page.viewport_size}\n{results.generate_report()}"
-    )
-
-
-def check_fits(page: Page) -> None:
-    """Assert that the page does not scroll sideways."""
-    wide, shown = page.evaluate(
-        "[document.documentElement.scrollWidth, document.documentElement.clientWidth]"
-    )
-    assert wide <= shown, f"{page.url} is {wide} px wide in a window of {shown} px"
-
-
 def watch(page: Page) -> list[str]:
     """Give a list that fills with errors of scripts, policies and missing static files."""
     troubles: list[str] = []
 
-    def console(message: Any) -> None:
-        # A page that is itself a refusal (403, 404) is reported like this too.
-        if message.type == "error" and not message.text.startswith("Failed to load resource"):
+    def console(message: ConsoleMessage) -> None:
+        if message.type != "error":
+            return
+        # A page that is itself a refusal (403, 404) is reported like a missing file.
+        if not message.text.startswith("Failed to load resource"):
             troubles.append(f"{page.url}: {message.text}")
-
-    def answered(response: Response) -> None:
-        if "/static/" in response.url and not response.ok and response.status != 304:
-            troubles.append(f"{response.status} {response.url}")
+        elif "with a status of" in message.text and "/static/" in message.location["url"]:
+            troubles.append(f"{message.location['url']}: {message.text}")
 
     page.on("console", console)
     page.on("pageerror", lambda error: troubles.append(f"{page.url}: {error}"))
-    page.on("response", answered)
     return troubles

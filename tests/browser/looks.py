@@ -1,0 +1,143 @@
+"""The checks of a page: axe with every rule that binds, and no scrolling sideways."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from axe_playwright_python.base import AXE_SCRIPT, AxeResults
+from playwright.sync_api import Page
+
+from tests.support.browser import HEIGHT, WIDTHS
+
+_TAGS = ("wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22a", "wcag22aa", "best-practice")
+_OPTIONS = {
+    "resultTypes": ["violations"],
+    "runOnly": {"type": "tag", "values": list(_TAGS)},
+    "preload": False,  # only for rules about style sheets that are not among the tags
+}
+_PARTS = Path(__file__).with_name("parts.js").read_text(encoding="utf-8").partition("*/")[2].strip()
+# Each is asked in one go: between two questions the browser may have gone on to the next page.
+_SHAPE = """() => {
+  const kind = e => [e.tagName, ...e.classList, e.getAttribute('role'), e.getAttribute('type'),
+    e.textContent.trim() ? 'with text' : 'without'].join(' ')
+  const kinds = [...document.body.querySelectorAll('*')].map(
+    e => kind(e.parentElement) + ' > ' + kind(e))
+  const heading = document.querySelector('h1').innerText.trim()
+  return [[...new Set(kinds)].sort().join(), document.title, heading]
+}"""
+_MEASURE = f"""([address, withAxe]) => [
+  document.documentElement.scrollWidth, document.documentElement.clientWidth,
+  withAxe ? ({_PARTS})(address) : '', Boolean(window.axe)]"""
+_JUDGE = """async ([options, parts]) => {
+  const found = parts.flatMap(part => window.parts?.get(part)?.slice(0, 2) ?? [null])
+  if (!window.axe || found.includes(null)) return {violations: [], gone: true}  // to the next page
+  const there = found.filter(e => e.isConnected)
+  if (!there.length) return {violations: [], gone: true}
+  // What lies under a sticky bar can be scrolled out; to axe it is covered for good.
+  const stuck = [...document.querySelectorAll('*')].filter(
+    e => getComputedStyle(e).position === 'sticky')
+  stuck.forEach(e => Object.assign(e.style, {position: 'relative', inset: 'auto'}))
+  // The rules that measure take most of axe's time, and get only the parts that are about them.
+  const about = word => parts.filter(one => one.startsWith(word)).map(one => window.parts.get(one))
+  const painted = about('paint').flatMap(like => like.slice(0, 2))
+  const crowded = about('crowded').flat()
+  const contrast = axe._audit.rules.find(one => one.id === 'color-contrast')
+  contrast.everything ??= contrast.matches
+  contrast.matches = (e, ...rest) => painted.includes(e) && contrast.everything(e, ...rest)
+  const rules = {'target-size': {enabled: crowded.length > 0}}
+  // Whether something lies in a landmark is only answered for the whole page.
+  const where = there.some(e => !e.closest('main')) ? document : [...there, ...crowded]
+  try {
+    const {violations} = await axe.run(where, {...options, rules})
+    return {violations, gone: there.length < found.length}
+  } finally {
+    stuck.forEach(e => Object.assign(e.style, {position: '', inset: ''}))
+  }
+}"""
+
+
+@dataclass
+class Looks:
+    """Checks every page that is met, once in each shape, at the three widths.
+
+    Axe takes most of the time, and judges only parts whose like has not passed in this run:
+    ``parts.js`` says what makes two alike. ``seen`` is a folder with what has passed, for all
+    processes of a run.
+    """
+
+    seen: Path
+    with_axe: bool = True
+    pictures: Path | None = None
+    _judged: set[str] = field(default_factory=set)
+
+    def __call__(self, page: Page, *, leaving: bool = False) -> None:
+        """Check the page at every width, unless the same one has been checked.
+
+        The window gets its size back, except for somebody who is leaving the page.
+        """
+        shape, title, heading = page.evaluate(_SHAPE)
+        with self.first(_address(page), shape) as new:
+            if not new:
+                return
+            heading = heading.replace("\u00ad", "")  # a long word may be parted on a small screen
+            title, heading = title.replace("\xa0", " "), heading.replace("\xa0", " ")
+            assert title.startswith(heading), (page.url, title, heading)
+            size = page.viewport_size
+            assert size is not None
+            for width in sorted(WIDTHS, key=lambda one: one != size["width"]):
+                if page.viewport_size != {"width": width, "height": HEIGHT}:
+                    page.set_viewport_size({"width": width, "height": HEIGHT})
+                self.as_it_is(page)
+                self._picture(page, width)
+            if not leaving:
+                page.set_viewport_size(size)
+
+    def as_it_is(self, page: Page) -> None:
+        """Assert that the page does not scroll sideways, and that axe finds nothing.
+
+        Axe goes by WCAG 2.0-2.2 A and AA and its best practices.
+        """
+        wide, shown, parts, has_axe = page.evaluate(_MEASURE, [_address(page), self.with_axe])
+        assert wide <= shown, f"{page.url} is {wide} px wide in a window of {shown} px"
+        new = self._unjudged(set(parts.split("\n")) - {""})
+        if not new:
+            return
+        if not has_axe:
+            page.evaluate(AXE_SCRIPT)
+        verdict = page.evaluate(_JUDGE, [_OPTIONS, sorted(new)])
+        report = AxeResults(verdict).generate_report()
+        assert not verdict["violations"], f"{page.url} {page.viewport_size}\n{report}"
+        if not verdict["gone"]:
+            with (self.seen / "parts").open("a", encoding="utf-8") as file:
+                file.write("\n".join([*new, ""]))
+            self._judged |= new
+
+    @contextmanager
+    def first(self, *words: str) -> Iterator[bool]:
+        """Tell whether no page of this shape has passed in this run; it has when the block ends."""
+        passed = self.seen / hashlib.sha256("\n".join(words).encode()).hexdigest()
+        yield not passed.exists()
+        passed.touch()  # not after a failure: the second try has to look again
+
+    def _unjudged(self, parts: set[str]) -> set[str]:
+        known = self.seen / "parts"
+        if parts - self._judged and known.exists():  # another process may have met them
+            self._judged.update(known.read_text("utf-8", errors="replace").split("\n"))
+        return parts - self._judged
+
+    def _picture(self, page: Page, width: int) -> None:
+        if self.pictures:
+            name = re.sub(r"\W+", "-", page.url.split("/", 3)[3])[:60]
+            file = self.pictures / f"{len(list(self.seen.iterdir())):03}-{name}-{width}.png"
+            page.screenshot(path=file, full_page=True)
+
+
+def _address(page: Page) -> str:
+    """Return the page's path as that of any row and any day."""
+    path = re.sub(r"[?#].*", "", page.url.split("/", 3)[-1])
+    return re.sub(r"[^/]*\d[^/]*", "n", path)
