@@ -15,6 +15,7 @@ from app.moving_in import documents
 from app.moving_in.domain.source import Source
 from tests.factories import people
 from tests.support.html_client import HtmlClient, Page
+from tests.support.kept import kept
 
 DATA = Path(__file__).parents[1] / "data" / "moving_in"
 START = "/forbundet/flytta-in"
@@ -28,6 +29,7 @@ MEMBERS = {
 }
 
 
+@kept
 def new_association(session: Session, password: str | None = None) -> User:
     """Make the association as it is on its first day; return its director."""
     people.create_association(session, name="Samordningsförbundet Björkådalen", town="Björkå")

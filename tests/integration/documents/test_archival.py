@@ -7,6 +7,7 @@ import itertools
 import shutil
 import zipfile
 from datetime import UTC, datetime
+from functools import cache
 from io import BytesIO
 from typing import Any
 
@@ -19,7 +20,7 @@ from app.documents import services as documents
 from app.documents import stationery
 from app.documents.engine import Properties, render
 from app.documents.kinds import ANSLAGSBEVIS, KINDS, PROTOKOLL, DocumentKind
-from app.documents.pdf import PdfUnavailable, archival, to_archival_pdf, to_pdf
+from app.documents.pdf import PdfUnavailable, archival, to_archival_pdf
 from app.documents.stationery.letterhead import cleaned_letterhead
 from app.documents.stationery.pictures import logotype
 from app.kernel.errors import sentence
@@ -38,6 +39,11 @@ def word(kind: DocumentKind, data=None, template=None) -> bytes:
     template = template or documents.template(kind)
     data = documents.sample(kind) if data is None else data
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
+
+
+@cache
+def example_of(kind: DocumentKind) -> bytes:
+    return to_archival_pdf(word(kind))
 
 
 def faults(content: bytes) -> list[str]:
@@ -65,7 +71,7 @@ def test_the_offices_look_holds_for_the_archive_and_for_screen_readers(app, lett
 
 @pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
 def test_every_kind_holds_for_the_archive_and_for_screen_readers(app, kind):
-    made = to_archival_pdf(word(kind))
+    made = example_of(kind)
 
     assert faults(made) == []
     with pikepdf.open(BytesIO(made)) as pdf:
@@ -76,7 +82,7 @@ def test_every_kind_holds_for_the_archive_and_for_screen_readers(app, kind):
 
 
 def test_no_data_ends_with_half_a_line_break(app):
-    with pikepdf.open(BytesIO(to_archival_pdf(word(PROTOKOLL)))) as pdf:
+    with pikepdf.open(BytesIO(example_of(PROTOKOLL))) as pdf:
         half = pdf.make_stream(b"q Q\r")
         pdf.Root.Klubba = half
         made = BytesIO()
@@ -108,11 +114,11 @@ def _titles(mark: pikepdf.OutlineItem) -> list[str]:
 
 
 def test_the_same_document_gives_the_same_bytes_and_another_one_others(app):
-    first = word(ANSLAGSBEVIS)
+    first = example_of(ANSLAGSBEVIS)
 
-    assert to_archival_pdf(first) == to_archival_pdf(first)
+    assert to_archival_pdf(word(ANSLAGSBEVIS)) == first
     other = word(ANSLAGSBEVIS, {})
-    assert _identity(to_archival_pdf(first)) != _identity(to_archival_pdf(other))
+    assert _identity(first) != _identity(to_archival_pdf(other))
 
 
 def _identity(content: bytes) -> bytes:
@@ -121,7 +127,7 @@ def _identity(content: bytes) -> bytes:
 
 
 def test_what_a_later_libreoffice_writes_itself_is_left_alone(app):
-    made = to_archival_pdf(word(ANSLAGSBEVIS))
+    made = example_of(ANSLAGSBEVIS)
 
     again = archival.finish(made, word(ANSLAGSBEVIS))
 
@@ -147,7 +153,7 @@ def test_comments_in_a_word_file_are_no_part_of_its_pages(app):
 
 
 def test_a_pdf_of_something_else_is_not_taken_for_it(app, monkeypatch):
-    other = to_pdf(word(PROTOKOLL), suffix=".docx", options=archival.OPTIONS)
+    other = example_of(PROTOKOLL)
     monkeypatch.setattr(archival, "to_pdf", lambda *_, **__: other)
 
     with pytest.raises(PdfUnavailable) as refused:

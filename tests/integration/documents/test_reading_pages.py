@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -76,7 +77,8 @@ every_page = pytest.mark.parametrize(
 )
 
 
-def page(name: str, data: dict[str, Any]) -> str:
+@cache
+def templates() -> Environment:
     environment = Environment(
         extensions=[Components, "jinja2.ext.do"],
         loader=FileSystemLoader(ROOT / "templates"),
@@ -86,7 +88,11 @@ def page(name: str, data: dict[str, Any]) -> str:
     )
     environment.filters.update(FILTERS, laid_out=laid_out)
     environment.globals["way"] = lambda *_, **__: ""  # nobody in particular reads these pages
-    partial = environment.get_template(PAGES[KINDS[name]]).render(d=data)
+    return environment
+
+
+def page(name: str, data: dict[str, Any]) -> str:
+    partial = templates().get_template(PAGES[KINDS[name]]).render(d=data)
     return (
         '<!DOCTYPE html><html lang="sv"><head><title>Dokument</title></head>'
         f"<body><main><h1>Dokument</h1>{partial}</main></body></html>"

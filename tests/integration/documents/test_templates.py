@@ -38,6 +38,7 @@ from app.documents.kinds import (
     PROTOKOLLSUTDRAG,
     DocumentKind,
 )
+from tests.support import processes
 
 ROOT = Path(__file__).parents[3]
 HOSTILE = "åäö 🙂 </w:t> & <x> \x00\x0b\ufffe {{dnr}} " + "ord " * 2_500
@@ -203,15 +204,12 @@ def test_hostile_text_is_there_as_text(kind: DocumentKind) -> None:
     assert text.count("ord ") >= 2_500
 
 
+def print_checksums() -> None:
+    sys.stdout.write(json.dumps({name: made(kind).sha256 for name, kind in KINDS.items()}))
+
+
 def test_the_same_data_give_the_same_bytes_also_in_another_process() -> None:
-    script = (
-        "import json; from tests.integration.documents import test_templates as t; "
-        "print(json.dumps({name: t.made(kind).sha256 for name, kind in t.KINDS.items()}))"
-    )
-    run = subprocess.run(
-        [sys.executable, "-c", script], cwd=ROOT, capture_output=True, text=True, check=True
-    )
-    there = json.loads(run.stdout)
+    there = json.loads(processes.run(print_checksums).stdout)
     for name, kind in KINDS.items():
         again = filled(kind, template(kind), sample(kind)).content
         assert again == made(kind).content, name
@@ -350,8 +348,9 @@ def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
         PROTOKOLLSUTDRAG: ["§ 61", "§ 68", "Utdragets överensstämmelse"],
         ANSLAGSBEVIS: ["2016-12-20", "laglighetsprövning"],
     }
-    for kind in KINDS.values():
+    for kind in wanted:  # test_archival opens every kind with its example
         (tmp_path / f"{kind.name}.docx").write_bytes(made(kind).content)
+    for kind in KINDS.values():
         (tmp_path / f"{kind.name}-hostile.docx").write_bytes(made(kind, "hostile").content)
     profile = f"-env:UserInstallation=file://{tmp_path}/profile"
     files = [str(path) for path in tmp_path.glob("*.docx")]
@@ -365,6 +364,7 @@ def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
         text = _pdf_text(tmp_path / f"{kind.name}.pdf")
         assert [one for one in texts if one not in text] == []
         assert "åäö" in _pdf_text(tmp_path / f"{kind.name}-hostile.pdf")
+    assert len(list(tmp_path.glob("*.pdf"))) == len(files)
 
 
 def _pdf_text(path: Path) -> str:

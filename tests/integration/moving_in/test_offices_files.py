@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import json
+from functools import cache
 from pathlib import Path
 
 import pytest
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 
 from app.kernel.append_only import SEALED
 from app.kernel.db import Base
@@ -17,31 +18,34 @@ from app.moving_in.services import KINDS
 from tests.factories.moving import DATA, bring, press
 
 FOLDERS = {"people": "1", "minutes": "2", "register": "3", "initiatives": "4", "calendar": "5"}
-FILES = [
-    pytest.param(kind, path, id=path.name)
+OF_KIND = {
+    kind: [path for path in sorted(DATA.glob(f"{FOLDERS[kind]}-*/*")) if path.suffix != ".json"]
     for kind in KINDS
-    for path in sorted(DATA.glob(f"{FOLDERS[kind]}-*/*"))
-    if path.suffix != ".json"
-]
+}
+FILES = [pytest.param(kind, path, id=path.name) for kind in KINDS for path in OF_KIND[kind]]
 
 
 def expected(path: Path):
     return json.loads((path.parent / "forvantat.json").read_text())
 
 
-def rows(session) -> dict[str, int]:
+@cache
+def counting() -> Select:
     """Count the rows of every table that anything can be removed from; files stay for ever."""
-    tables = Base.metadata.tables.values()
-    return {
-        table.name: session.scalar(select(func.count()).select_from(table))
-        for table in tables
+    counts = (
+        select(func.count()).select_from(table).scalar_subquery().label(table.name)
+        for table in Base.metadata.tables.values()
         if table.name not in {*SEALED, "document"} and not follows_by_itself(table.name)
-    }
+    )
+    return select(*counts)
 
 
-@pytest.mark.both_databases
+def rows(session) -> dict[str, int]:
+    return session.execute(counting()).one()._asdict()
+
+
 @pytest.mark.parametrize(("kind", "path"), FILES)
-def test_a_file_is_understood_saved_once_and_taken_back(app, db_session, office, kind, path):
+def test_a_file_is_understood_and_saved_once(app, db_session, office, kind, path):
     run = app.test_cli_runner().invoke
     review = bring(office, path)
     before = rows(db_session)
@@ -60,18 +64,27 @@ def test_a_file_is_understood_saved_once_and_taken_back(app, db_session, office,
     assert "fanns redan" not in done.words
     saved = rows(db_session)
     db_session.commit()
-    others = [str(one) for one in path.parent.iterdir() if one.suffix != ".json"]
     # Another file of the same minutes is kept beside the first, so it is something new.
-    same = [str(path)] if KINDS[kind].keeps_file else others
-    again = run(args=["import", kind, *same])
+    same = [path] if KINDS[kind].keeps_file else OF_KIND[kind]
+    again = run(args=["import", kind, *map(str, same)])
     assert again.stdout.count(": Inget nytt, ") == len(same), again.output
     assert rows(db_session) == saved
 
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("kind", KINDS)
+def test_the_files_of_a_kind_are_taken_back_and_can_come_again(app, db_session, office, kind):
+    review = bring(office, *OF_KIND[kind])
+    before = rows(db_session)
+    done = press(office, review)
+    saved = rows(db_session)
+    db_session.commit()
+
     taken = office.post(f"{done.request.path}/ta-tillbaka")
     assert taken.status_code == 303, taken.words
-    assert rows(db_session) == before
+    assert rows(db_session) == before != saved
     db_session.commit()
-    anew = run(args=["import", kind, str(path), *others])
+    anew = app.test_cli_runner().invoke(args=["import", kind, *map(str, OF_KIND[kind])])
     assert anew.exit_code == 0, anew.output
     assert "fanns redan" not in anew.stdout.splitlines()[0]
     assert rows(db_session) == saved

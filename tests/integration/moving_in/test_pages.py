@@ -136,25 +136,32 @@ def test_a_draft_is_gone_when_it_is_given_up_or_forgotten(db_session, clock, off
     assert db_session.scalar(select(Move)) is None
 
 
+@pytest.fixture
+def soon_long(monkeypatch):
+    """Let a list be long at 25 rows, and a page full at 10: the same paths as with hundreds."""
+    monkeypatch.setattr(moves, "AT_ONCE", 25)
+    monkeypatch.setattr(moves, "_ON_A_PAGE", 10)
+
+
 @pytest.mark.both_databases
-def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office):
+def test_a_long_list_has_pages_and_is_saved_by_the_worker(db_session, office, soon_long):
     many = "".join(f"Åsa;Ek{n};a{n}@b.example;\n" for n in range(moves.AT_ONCE))
     review = bring(office, text=f"Förnamn;Efternamn;E-post;Uppdrag\n{many}Bo;Alm;;Ledamot\n")
     assert "Sida 1 av 3" in review.words
-    assert "Personer: 401." in review.words
+    assert "Personer: 26." in review.words
 
     waiting = press(office, review)
-    assert "Sparar: 0 av 401 rader" in waiting.words
+    assert "Sparar: 0 av 26 rader" in waiting.words
     db_session.commit()
     saving.save_next()
     refused = office.get(f"{waiting.request.path}?sida=3")
     assert "Bo Alm: Välj vilken medlem" in refused.words
     assert names(db_session) == []
 
-    press(office, refused, **{"400.member_organisation": "tallvik"})
+    press(office, refused, **{"25.member_organisation": "tallvik"})
     db_session.commit()
     saving.save_next()
-    assert "401 nya." in office.get(waiting.request.path).words
+    assert "26 nya." in office.get(waiting.request.path).words
 
 
 def test_what_builds_on_an_import_is_named_and_keeps_it(db_session, office):
@@ -273,13 +280,13 @@ def test_a_scan_and_too_many_files_are_refused(db_session, office):
         drafting.add(db_session, actor=None, readings=readings)
 
 
-def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office):
-    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(151))
+def test_a_page_keeps_its_corrections_and_leaves_the_other_pages_alone(office, soon_long):
+    many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(11))
     first = bring(office, text=f"Förnamn;Efternamn;E-post\n{many}")
 
     second = press(office, first, "page:2", **{"0.given_name": "Ylva"})
 
-    assert "Åsa Ek150" in second.words
+    assert "Åsa Ek10" in second.words
     assert "Ylva Ek0" in press(office, second, "page:1").words
 
 
@@ -329,7 +336,7 @@ def test_the_command_says_what_a_file_or_a_folder_is_instead(app, tmp_path):
     assert "Say first what it holds" in told(listed)
 
 
-def test_progress_is_told_before_any_file_has_been_stored(db_session, office):
+def test_progress_is_told_before_any_file_has_been_stored(db_session, office, soon_long):
     many = "".join(f"Åsa;Ek{n};a{n}@b.example\n" for n in range(moves.AT_ONCE + 1))
     press(office, bring(office, text=f"Förnamn;Efternamn;E-post\n{many}"))
     move_id, seen = db_session.scalars(select(Move.id)).one(), set()
