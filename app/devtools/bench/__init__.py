@@ -75,7 +75,7 @@ def app_in(folder: Path) -> Flask:
 def filling(app: Flask) -> Iterator[Session]:
     """Make the tables, and commit what the block puts into them."""
     schema.metadata(CAPABILITIES).create_all(app.extensions["engine"])
-    with app.app_context(), db.new_session() as session, db.committing(session):
+    with app.app_context(), db.own_transaction() as session:
         yield session
 
 

@@ -9,13 +9,11 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.applications.domain.moving_in import EarlierGrant
-from app.books import queries as books
-from app.books import services as bookkeeping
-from app.books.domain import Chart
 from app.budget import queries as budgets
 from app.budget import services
 from app.budget.domain.plan import Item
 from app.budget.services import adopting
+from app.devtools.demo import bookkeeping
 from app.economy import queries as economy
 from app.economy.services import adjusting
 from app.followup import services as followup
@@ -100,10 +98,4 @@ def _books(session: Session, actor: Actor, year: int, found: list[Initiative]) -
         *_records(0, year),
         *_records(-1, year - 1),
     ]
-    brought = bookkeeping.read(f"{year}.se", "\n".join(lines).encode())
-    book = bookkeeping.add(session, actor=actor, brought=brought)
-    period = bookkeeping.Period(date(year, 12, 31), Chart.BAS, book.dimension)
-    bookkeeping.confirm(session, actor=actor, book=book, version=book.version_id, period=period)
-    places = books.suggestions(session, book)
-    bookkeeping.place(session, actor=actor, book=book, version=book.version_id, places=places)
-    bookkeeping.use(session, actor=actor, book=book, version=book.version_id)
+    bookkeeping.read_in(session, actor, date(year, 12, 31), "\n".join(lines).encode())

@@ -46,7 +46,7 @@ def keep_books(session: Session, actor: Actor, today: date) -> None:
     for before, year in pairwise(years):
         day = min(year.ends_on + timedelta(days=41), today)
         with at(day):
-            _read_in(session, actor, year.ends_on, _file(session, year, before, day))
+            read_in(session, actor, year.ends_on, _file(session, year, before, day))
 
 
 def _balances(column: int) -> dict[str, int]:
@@ -108,7 +108,8 @@ def _records(index: int, year: _Year, codes: dict[str, int]) -> Iterator[str]:
         yield from (f"{label} {index} {key} {to_kronor(ore)}" for key, ore in amounts.items())
 
 
-def _read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
+def read_in(session: Session, actor: Actor, ends_on: date, content: bytes) -> None:
+    """Take a SIE file the whole way, until its figures are used."""
     brought = services.read(f"Bokföring {ends_on:%Y-%m}.se", content)
     book = services.add(session, actor=actor, brought=brought)
     period = services.Period(ends_on, Chart.BAS, book.dimension)
