@@ -65,8 +65,7 @@ def typed_form(keys: Sequence[str], source: Source, stored: Mapping[str, Entry])
         for gender, name in cells[key].items():
             now = stored[key].words(source, gender) if key in stored else ""
             fields[name] = Text(f"{LABELS[key]} {COLUMNS[gender]}", limit=40, default=now)
-    made: type[TypedForm] = type("TypedForm", (TypedForm,), {**fields, "cells": cells})
-    return made(seen=entries.fingerprint(stored, keys))
+    return TypedForm.with_fields({**fields, "cells": cells}, seen=entries.fingerprint(stored, keys))
 
 
 class CommentForm(VersionForm):

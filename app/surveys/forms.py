@@ -1,7 +1,5 @@
 """The office's forms about surveys. The form that people answer is read in routes/answering."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -182,8 +180,7 @@ def translation_form(texts: Iterable[str], before: Mapping[str, str], version: i
         )
         for text in texts
     }
-    form: VersionForm = type("TranslationForm", (VersionForm,), fields)(version=version)
-    return form
+    return VersionForm.with_fields(fields, version=version)
 
 
 class BundleForm(VersionForm):
@@ -194,9 +191,7 @@ class BundleForm(VersionForm):
     questions: Sequence[Question]
 
     @classmethod
-    def of(
-        cls, group: Group, questions: Sequence[Question], before: Counts, version: int
-    ) -> BundleForm:
+    def of(cls, group: Group, questions: Sequence[Question], before: Counts, version: int) -> Self:
         """Return the form of a group's questions, filled from a bundle's counts."""
         empty = counting.nothing(group, questions)
         labels = {SHEETS: (pasting.SHEETS_WORD,)} | {one.key: one.answers for one in questions}
@@ -209,7 +204,7 @@ class BundleForm(VersionForm):
                 for key, row in rows.items()
                 for at, number in enumerate(row)
             }
-        form: BundleForm = type("BundleForm", (cls,), fields)(version=version)
+        form = cls.with_fields(fields, version=version)
         for gender in counts:
             form.cells(gender, SHEETS)[0].flags.optional = False  # wherever there are answers
         return form

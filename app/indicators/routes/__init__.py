@@ -15,7 +15,7 @@ from app.indicators.forms import CommentForm
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download, download_xlsx, see_done
+from app.kernel.web import Answer, download, download_xlsx, see_done, year_tabs
 from app.kernel.words import listed
 
 pages = Blueprint("indicators", __name__, url_prefix="/indikatorer")
@@ -87,10 +87,7 @@ def year(year: int) -> Answer:
     return render_template(
         "indicators/year.html",
         **page,
-        years=[
-            {"label": one, "href": url_for("indicators.year", year=one), "current": one == year}
-            for one in sorted(years.intersection(YEARS), reverse=True)
-        ],
+        years=year_tabs(sorted(years.intersection(YEARS), reverse=True), year, "indicators.year"),
         public=bool(row and row.public),
         events=history.events(session, row) if row and page["edits"] else (),
     )
@@ -102,12 +99,8 @@ def _chapter(year: int, key: str, form: CommentForm) -> Answer:
     keys = [SUMMARY, *report.titles]
     if report.is_empty or key not in keys:
         raise NotFound
-    if form.is_submitted() and form.validate():
-        text, version = form.text.data or "", form.seen
-        if form.does(
-            services.comment, actor=acting(), year=year, key=key, text=text, version=version
-        ):
-            return see_done("Kommentaren är sparad.", "indicators.chapter", year=year, key=key)
+    if form.submits(services.comment, year=year, key=key):
+        return see_done("Kommentaren är sparad.", "indicators.chapter", year=year, key=key)
     at = keys.index(key)
     return form.rendered(
         "indicators/chapter.html",

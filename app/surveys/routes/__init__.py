@@ -131,16 +131,7 @@ def details(year: int, survey_id: int) -> Answer:
     """Change the name, the year, the introduction and the last day."""
     one = found(year, survey_id)
     form = forms.DetailsForm(obj=one, version=one.version_id)
-    if form.validate_on_submit() and form.does(
-        services.describe,
-        actor=acting(),
-        survey=one,
-        version=form.seen,
-        year=form.year.data or year,
-        title=form.title.data or "",
-        intro=form.intro.data or "",
-        last_day=form.last_day.data,
-    ):
+    if form.submits(services.describe, survey=one):
         return back("Uppgifterna är sparade.", one)
     return form.rendered("surveys/details.html", survey=one)
 

@@ -60,15 +60,7 @@ def new_link(year: int, survey_id: int) -> Answer:
     form.group.choices = {key: one.name for key, one in survey.groups.items() if key in asked}
     recent = (one for one in followup.every(db.session()) if one.ends_on.year >= year - 1)
     form.initiative_id.choices = {"0": "Ingen särskild"} | {str(one.id): one.name for one in recent}
-    if form.validate_on_submit() and form.does(
-        services.invite,
-        actor=acting(),
-        survey=survey,
-        group=form.group.data,
-        initiative_id=form.initiative_id.data or None,
-        name=form.name.data or "",
-        asked=form.asked.data,
-    ):
+    if form.submits(services.invite, survey=survey, initiative_id=form.initiative_id.data or None):
         return routes.back("Länken är skapad.", survey)
     return form.rendered("surveys/new_link.html", survey=survey)
 
@@ -81,9 +73,7 @@ def link(year: int, survey_id: int, link_id: int) -> Answer:
 
     one = _link(year, survey_id, link_id)
     survey, form = one.survey, forms.AskedForm(obj=one)
-    if form.validate_on_submit() and form.does(
-        services.set_asked, actor=acting(), link=one, asked=form.asked.data
-    ):
+    if form.submits(services.set_asked, link=one):
         return routes.back("Antalet tillfrågade är sparat.", survey, "link", link_id=link_id)
     target = settings.full_address(url_for("answering.form", code=one.code))
     return form.rendered(

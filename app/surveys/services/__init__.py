@@ -186,15 +186,8 @@ def readiness(survey: Survey) -> domain.Readiness:
 def advance(session: Session, *, actor: Actor, survey: Survey, event: SurveyEvent) -> None:
     """Open, close or publish a survey, or take its publishing back (rule ANON)."""
     queries.lock(session, survey)
-    history.advance(
-        session,
-        actor=actor,
-        subject=survey,
-        machine=SURVEY_MACHINE,
-        event=event,
-        facts=readiness(survey),
-        sentence=f"{_DONE[event]} enkäten {survey.title}",
-    )
+    done = f"{_DONE[event]} enkäten {survey.title}"
+    history.Stepping(SURVEY_MACHINE)(session, actor, survey, event, done, readiness(survey))
     if event is SurveyEvent.OPEN:
         for link in survey.invitations:
             _lay_out(link)
