@@ -1,4 +1,4 @@
-"""The documents that are written from the code: rules, permissions, states, a schema."""
+"""The documents that are written from the code: rules, permissions, states, schemas, fields."""
 
 import json
 import sys
@@ -15,6 +15,8 @@ from app import CAPABILITIES, create_app
 from app.applications.exchange import APPLICATION
 from app.config import ROOT, Settings
 from app.devtools.permission_matrix import as_csv
+from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
+from app.documents.kinds import KINDS, DocumentKind
 from app.kernel import exchange, rules
 from app.kernel.machine import Machine
 from app.minutes.exchange import MEETING
@@ -26,6 +28,40 @@ Written from the table in `{module}` with `make docs`.
 ```mermaid
 {diagram}```
 """
+_GUIDE = Path("docs/mallar.md")  # its tables of fields, after what is written by hand
+_START = "\n## Fält i "
+_WORDS = {
+    Empty.GAP: "ska vara ifyllt",
+    Empty.OPTIONAL: "får vara tomt",
+    Empty.BY_HAND: "för hand",
+}
+
+
+def _guide(text: str) -> str:
+    """Return the guide with the tables that the vocabularies give."""
+    return text.partition(_START)[0].rstrip() + "\n" + "".join(map(_section, KINDS.values()))
+
+
+def _section(kind: DocumentKind) -> str:
+    rows = "\n".join(_rows(kind))
+    return f"{_START}{kind.title.lower()}\n\n| Fält | Innehåll | Krav |\n|---|---|---|\n{rows}\n"
+
+
+def _rows(kind: DocumentKind) -> Iterator[str]:
+    for path, entry in kind.vocabulary.paths.items():
+        if not isinstance(entry, Group):
+            need = "obligatoriskt i mallen" if path in kind.required else _need(entry)
+            yield f"| {_name(path, entry)} | {entry.help} | {need} |"
+
+
+def _need(entry: Entry) -> str:
+    return "villkor" if isinstance(entry, (Flag, Group)) else _WORDS[entry.empty]
+
+
+def _name(path: str, entry: Entry) -> str:
+    if isinstance(entry, (Flag, Rows)):
+        return f"`{path}`" + (" (lista)" if isinstance(entry, Rows) else "")
+    return f"`{{{{{path}}}}}`"
 
 
 def machines() -> Iterator[tuple[str, Machine[Any, Any, Any]]]:
@@ -43,6 +79,7 @@ def written(app: Flask) -> dict[Path, str]:
     found = {
         Path("docs/rules.md"): rules.as_markdown(),
         Path("docs/permissions.csv"): as_csv(app),
+        _GUIDE: _guide((ROOT / _GUIDE).read_text()),
         **{
             Path(f"docs/{form.key}.schema.json"): f"{text}\n"
             for form in (APPLICATION, MEETING)

@@ -1,26 +1,16 @@
 """What a generated migration needs beyond Alembic's: changed CHECKs, and values for old rows."""
 
-from __future__ import annotations
-
 import json
 import re
 import sqlite3
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import closing
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, Self
 
 import sqlalchemy as sa
 from alembic.autogenerate import comparators
 from alembic.autogenerate.api import AutogenContext
 from alembic.operations import ops
-from sqlalchemy import (
-    CheckConstraint,
-    Column,
-    ForeignKeyConstraint,
-    MetaData,
-    Table,
-    UniqueConstraint,
-)
 from sqlalchemy.dialects import sqlite
 
 from app.kernel.append_only import SEALED
@@ -45,60 +35,53 @@ class Undecidable(Exception):  # noqa: N818 -- an answer: a sentence for the one
 
 
 @comparators.dispatch_for("table")
-def compare_checks(
+def compare_constraints(
     _context: AutogenContext,
     altered: ops.ModifyTableOps,
     _schema: str | None,
     _name: str,
-    found: Table | None,
-    wanted: Table | None,
+    found: sa.Table | None,
+    wanted: sa.Table | None,
 ) -> None:
-    """Note the CHECKs whose words differ between the migrated database and the models."""
-    if found is None or wanted is None:
-        return
+    """Note what Alembic does not see between the migrated database and the models."""
+    if found is not None and wanted is not None:
+        altered.ops += [*_changed_checks(found, wanted), *_renamed_keys(found, wanted)]
+
+
+def _changed_checks(found: sa.Table, wanted: sa.Table) -> Iterator[ops.MigrateOperation]:
     before, after = _checks(found), _checks(wanted)
     for name, check in before.items():
         if name not in after or _words(after[name]) != _words(check):
-            altered.ops.append(ops.DropConstraintOp.from_constraint(check))
+            yield ops.DropConstraintOp.from_constraint(check)
     for name, check in after.items():
         if name not in before or _words(before[name]) != _words(check):
-            altered.ops.append(ops.AddConstraintOp.from_constraint(check))
+            yield ops.AddConstraintOp.from_constraint(check)
 
 
-@comparators.dispatch_for("table")
-def compare_names_of_keys(
-    _context: AutogenContext,
-    altered: ops.ModifyTableOps,
-    _schema: str | None,
-    _name: str,
-    found: Table | None,
-    wanted: Table | None,
-) -> None:
-    """Note the foreign keys that only have another name, as when their column was renamed."""
-    if found is None or wanted is None:
-        return
+def _renamed_keys(found: sa.Table, wanted: sa.Table) -> Iterator[ops.MigrateOperation]:
+    """Make anew the foreign keys that only have another name, as when their column was renamed."""
     before = {_pointing(key): key for key in found.foreign_key_constraints}
     for key in sorted(wanted.foreign_key_constraints, key=_pointing):
         was = before.get(_pointing(key))
         if was is not None and was.name != key.name:
-            altered.ops.append(ops.DropConstraintOp.from_constraint(was))
-            altered.ops.append(ops.AddConstraintOp.from_constraint(key))
+            yield ops.DropConstraintOp.from_constraint(was)
+            yield ops.AddConstraintOp.from_constraint(key)
 
 
-def _pointing(key: ForeignKeyConstraint) -> tuple[tuple[str, str], ...]:
+def _pointing(key: sa.ForeignKeyConstraint) -> tuple[tuple[str, str], ...]:
     return tuple((one.parent.name, one.target_fullname) for one in key.elements)
 
 
-def _checks(table: Table) -> dict[str, CheckConstraint]:
-    found = [c for c in table.constraints if isinstance(c, CheckConstraint)]
+def _checks(table: sa.Table) -> dict[str, sa.CheckConstraint]:
+    found = [c for c in table.constraints if isinstance(c, sa.CheckConstraint)]
     return {str(check.name): check for check in sorted(found, key=lambda c: str(c.name))}
 
 
-def _words(check: CheckConstraint) -> str:
+def _words(check: sa.CheckConstraint) -> str:
     return " ".join(str(check.sqltext.compile(dialect=sqlite.dialect())).split())
 
 
-def give_values(script: ops.MigrationScript, models: MetaData) -> list[str]:
+def give_values(script: ops.MigrationScript, models: sa.MetaData) -> list[str]:
     """Let rows that are there have a value before a column forbids NULL; return what they get.
 
     Raises:
@@ -127,7 +110,7 @@ class Rename(NamedTuple):
     new: str
 
     @classmethod
-    def read(cls, written: str) -> Rename:
+    def read(cls, written: str) -> Self:
         """Read "table.old:new".
 
         Raises:
@@ -179,7 +162,7 @@ def _risks_of(altered: ops.ModifyTableOps) -> Iterator[str]:
 
 
 def _in_turn(
-    altered: ops.ModifyTableOps, models: MetaData | None, said: list[str]
+    altered: ops.ModifyTableOps, models: sa.MetaData | None, said: list[str]
 ) -> Iterator[ops.MigrateOperation]:
     """Part the changes of a table: new columns without demands, the values, then the demands."""
     table = altered.table_name
@@ -204,7 +187,7 @@ def _in_turn(
             column = (
                 models.tables[table].c[step.column_name]
                 if models is not None
-                else Column(step.column_name, step.existing_type)
+                else sa.Column(step.column_name, step.existing_type)
             )
             if table in SEALED and column.name in SEALED[table][1]:
                 said.append(
@@ -228,7 +211,7 @@ def _in_turn(
     yield ops.ModifyTableOps(table, demands + rest)
 
 
-def _refuse_undecidable(column: Column[Any]) -> None:
+def _refuse_undecidable(column: sa.Column[Any]) -> None:
     name = f"{column.table.name}.{column.name}"
     way = (
         "Let it be empty (Mapped[… | None]); fill it and forbid the empty in later migrations "
@@ -237,7 +220,7 @@ def _refuse_undecidable(column: Column[Any]) -> None:
     if column.foreign_keys:
         raise Undecidable(f"{name} must point at a row, but at which for old rows? {way}")
     alone = [
-        *(c.columns for c in column.table.constraints if isinstance(c, UniqueConstraint)),
+        *(c.columns for c in column.table.constraints if isinstance(c, sa.UniqueConstraint)),
         *(index.columns for index in column.table.indexes if index.unique),
     ]
     if any(list(columns) == [column] for columns in alone):
@@ -249,7 +232,7 @@ def _refuse_undecidable(column: Column[Any]) -> None:
         raise Undecidable(f"{name} would get {value}, which {check} refuses. Give it a default=….")
 
 
-def _refusing(column: Column[Any], value: str) -> str | None:
+def _refusing(column: sa.Column[Any], value: str) -> str | None:
     """Return the name of a CHECK about this column alone that does not take the value."""
     with closing(sqlite3.connect(":memory:")) as database:
         for name, check in _checks(column.table).items():
@@ -263,7 +246,7 @@ def _refusing(column: Column[Any], value: str) -> str | None:
     return None
 
 
-def _value(column: Column[Any], checks: Iterable[ops.CreateCheckConstraintOp]) -> str | None:
+def _value(column: sa.Column[Any], checks: Iterable[ops.CreateCheckConstraintOp]) -> str | None:
     """Return in SQL what old rows get: the model's default, the first allowed, or what is empty."""
     default = column.default
     if default is not None and default.is_scalar:
@@ -280,7 +263,7 @@ def _value(column: Column[Any], checks: Iterable[ops.CreateCheckConstraintOp]) -
     return next((empty for kind, empty in _EMPTY if isinstance(column.type, kind)), None)
 
 
-def _literal(column: Column[Any], value: Any) -> str:
+def _literal(column: sa.Column[Any], value: Any) -> str:
     """Write a value in SQL as both databases take it, in a text where ":name" is a parameter."""
     if isinstance(column.type, sa.Boolean):
         return str(value).lower()

@@ -67,49 +67,47 @@ MARKS = (
 )
 
 
-def _step(label: str, date: str, state: str, note: str = "") -> dict[str, str]:
-    return {"label": label, "date": date, "state": state, "note": note}
+def _rows(keys: str, *rows: tuple[object, ...], **same: str) -> tuple[dict[str, object], ...]:
+    """Return a table as components take it: a dictionary a row, with what all of them share."""
+    return tuple(dict(zip(keys.split(), row, strict=True), **same) for row in rows)
 
 
-STEPS = (
-    _step("Planerat", "12 dec", "done"),
-    _step("Dagordning", "8 feb", "done"),
-    _step("Kallelse", "senast 10 feb", "current"),
-    _step("Sammanträde", "24 feb", "coming"),
-    _step("Protokoll", "3 mar", "coming"),
-    _step("Justering", "10 mar", "coming"),
-    _step("Anslag", "13 mar", "coming"),
-    _step("Klart", "4 apr", "coming"),
+STEPS = _rows(
+    "label date state",
+    ("Planerat", "12 dec", "done"),
+    ("Dagordning", "8 feb", "done"),
+    ("Kallelse", "senast 10 feb", "current"),
+    ("Sammanträde", "24 feb", "coming"),
+    ("Protokoll", "3 mar", "coming"),
+    ("Justering", "10 mar", "coming"),
+    ("Anslag", "13 mar", "coming"),
+    ("Klart", "4 apr", "coming"),
+    note="",
 )
-STEPS_SHORT = (
-    _step("Inskickad", "16 jan", "done"),
-    _step("Komplettering", "", "skipped", "behövdes inte"),
-    _step("Beredning", "10 feb", "done"),
-    _step("Beslut", "24 feb", "current"),
-    _step("Överenskommelse", "senast 21 apr", "coming"),
+STEPS_SHORT = _rows(
+    "label date state note",
+    ("Inskickad", "16 jan", "done", ""),
+    ("Komplettering", "", "skipped", "behövdes inte"),
+    ("Beredning", "10 feb", "done", ""),
+    ("Beslut", "24 feb", "current", ""),
+    ("Överenskommelse", "senast 21 apr", "coming", ""),
 )
-TODO = (
-    {
-        "href": "#innehall",
-        "text": "Sätt upp anslaget om protokollet den 24 januari",
-        "due": "fre 3 feb",
-        "late": True,
-        "rule": "senast andra dagen efter justeringen",
-    },
-    {
-        "href": "#innehall",
-        "text": "Skicka kallelsen till styrelsen den 24 februari",
-        "due": "fre 10 feb",
-        "late": False,
-        "rule": "två veckor före sammanträdet, arbetsordningen § 4",
-    },
-    {
-        "href": "#innehall",
-        "text": "Lämna LSG:s ställningstagande om Vägen vidare",
-        "due": "tis 14 feb",
-        "late": False,
-        "rule": "",
-    },
+TODO = _rows(
+    "text due late rule",
+    (
+        "Sätt upp anslaget om protokollet den 24 januari",
+        "fre 3 feb",
+        True,
+        "senast andra dagen efter justeringen",
+    ),
+    (
+        "Skicka kallelsen till styrelsen den 24 februari",
+        "fre 10 feb",
+        False,
+        "två veckor före sammanträdet, arbetsordningen § 4",
+    ),
+    ("Lämna LSG:s ställningstagande om Vägen vidare", "tis 14 feb", False, ""),
+    href="#innehall",
 )
 MISSING = (
     {"text": "Ärende 6 har inget förslag till beslut", "href": "#innehall", "kind": "missing"},
@@ -128,29 +126,21 @@ EVENTS = tuple(
         ("Mån 12 dec 2016 kl. 13.05", "Karin Öberg", "föreslog fem sammanträden under 2017."),
     )
 )
-AGENDA = tuple(
-    {
-        "id": i,
-        "number": str(i),
-        "href": "#innehall",
-        "text": text,
-        "note": note,
-        "state": state,
-        "kind": kind,
-    }
-    for i, text, note, state, kind in (
-        (1, "Sammanträdet öppnas", "Ordföranden", "", ""),
-        (2, "Val av justerare", "Ordföranden", "Klart", "done"),
-        (
-            3,
-            "Årsredovisning och bokslut 2016",
-            "Karin Öberg, bilaga 2–4",
-            "Bilaga saknas",
-            "missing",
-        ),
-        (4, "Ansökan om medfinansiering, Vägen vidare", "Karin Öberg, bilaga 5", "Klart", "done"),
-        (5, "Kompetensutvecklingsplan för 2017", "Maja Sandström, bilaga 6", "Utkast", "draft"),
-    )
+AGENDA = _rows(
+    "id number text note state kind",
+    (1, "1", "Sammanträdet öppnas", "Ordföranden", "", ""),
+    (2, "2", "Val av justerare", "Ordföranden", "Klart", "done"),
+    (
+        3,
+        "3",
+        "Årsredovisning och bokslut 2016",
+        "Karin Öberg, bilaga 2–4",
+        "Bilaga saknas",
+        "missing",
+    ),
+    (4, "4", "Ansökan om medfinansiering, Vägen vidare", "Karin Öberg, bilaga 5", "Klart", "done"),
+    (5, "5", "Kompetensutvecklingsplan för 2017", "Maja Sandström, bilaga 6", "Utkast", "draft"),
+    href="#innehall",
 )
 
 
@@ -176,25 +166,17 @@ PRESENT = (
     ),
     ("Lämnat för jäv", (_person("Jonas Åström", "Försäkringskassan", "Jäv § 9", "warning"),)),
 )
-PARAGRAPHS = tuple(
-    {
-        "href": "#innehall",
-        "number": number,
-        "text": text,
-        "state": state,
-        "word": word,
-        "current": current,
-    }
-    for number, text, state, word, current in (
-        ("§ 5", "Sammanträdet öppnas", "done", "klar", False),
-        ("§ 6", "Dagordning", "done", "klar", False),
-        ("§ 7", "Val av justerare", "done", "klar", False),
-        ("§ 8", "Årsredovisning och bokslut 2016", "missing", "beslut saknas", False),
-        ("§ 9", "Ansökan om medfinansiering, Vägen vidare", "current", "jäv, votering", True),
-        ("§ 10", "Kompetensutvecklingsplan för 2017", "coming", "inte påbörjad", False),
-        ("§ 11", "Rapport från LSG", "coming", "inte påbörjad", False),
-        ("§ 12", "Sammanträdet avslutas", "coming", "inte påbörjad", False),
-    )
+PARAGRAPHS = _rows(
+    "number text state word current",
+    ("§ 5", "Sammanträdet öppnas", "done", "klar", False),
+    ("§ 6", "Dagordning", "done", "klar", False),
+    ("§ 7", "Val av justerare", "done", "klar", False),
+    ("§ 8", "Årsredovisning och bokslut 2016", "missing", "beslut saknas", False),
+    ("§ 9", "Ansökan om medfinansiering, Vägen vidare", "current", "jäv, votering", True),
+    ("§ 10", "Kompetensutvecklingsplan för 2017", "coming", "inte påbörjad", False),
+    ("§ 11", "Rapport från LSG", "coming", "inte påbörjad", False),
+    ("§ 12", "Sammanträdet avslutas", "coming", "inte påbörjad", False),
+    href="#innehall",
 )
 ACTS = (
     {

@@ -6,20 +6,10 @@ Registered only in developer mode; reads and writes nothing.
 from types import SimpleNamespace
 from typing import Any
 
+import wtforms
 from flask import Blueprint, abort, render_template, request
 from flask_wtf.file import FileField
 from werkzeug.datastructures import MultiDict
-from wtforms import (
-    BooleanField,
-    FieldList,
-    FormField,
-    HiddenField,
-    PasswordField,
-    RadioField,
-    SelectField,
-    SelectMultipleField,
-)
-from wtforms import Form as PlainForm
 from wtforms.validators import Optional
 
 from app.devtools import style_examples
@@ -50,10 +40,10 @@ _PAGES = {
 }
 
 
-class ClauseRow(PlainForm):
+class ClauseRow(wtforms.Form):
     """One att-sats with the id of its row."""
 
-    id = HiddenField()
+    id = wtforms.HiddenField()
     text = LongText("Att-sats", "Skriv vad som ska beslutas, eller ta bort raden.")
 
 
@@ -65,7 +55,7 @@ class ExampleForm(Form):
         "Skriv en rubrik för ärendet.",
         description="Så kort att den ryms på en rad i dagordningen.",
     )
-    body = SelectField("Organ", choices=_BODIES)
+    body = wtforms.SelectField("Organ", choices=_BODIES)
     day = Day("Dag", "Välj vilken dag ni ska träffas.")
     starts_at = Clock("Börjar", "Skriv när sammanträdet börjar.")
     ends_at = Clock("Slutar")
@@ -74,15 +64,15 @@ class ExampleForm(Form):
     background = LongText(
         "Bakgrund", description="Skrivs i kallelsen under rubriken. Fältet växer med texten."
     )
-    mode = RadioField("Så hålls sammanträdet", choices=_MODES)
-    receivers = SelectMultipleField("Protokollsutdrag till", choices=_RECEIVERS)
-    confidential = BooleanField(
+    mode = wtforms.RadioField("Så hålls sammanträdet", choices=_MODES)
+    receivers = wtforms.SelectMultipleField("Protokollsutdrag till", choices=_RECEIVERS)
+    confidential = wtforms.BooleanField(
         "Innehåller uppgifter som kan omfattas av sekretess",
         description="Ärendet visas då inte på den publika sidan.",
     )
     annex = FileField("Bilaga", [Optional()], description="Word, PDF eller Excel, högst 25 MB.")
-    password = PasswordField("Lösenord", description="Minst tolv tecken.")
-    clauses = FieldList(FormField(ClauseRow), label="Beslut")
+    password = wtforms.PasswordField("Lösenord", description="Minst tolv tecken.")
+    clauses = wtforms.FieldList(wtforms.FormField(ClauseRow), label="Beslut")
     version = Version()
 
 
@@ -111,7 +101,7 @@ def nothing() -> web.Answer:
     return index()
 
 
-@blueprint.route("/<page>", methods=["GET", "POST"])
+@blueprint.route("/<page>", methods=web.BOTH)
 @requires(PUBLIC)
 def whole_page(page: str) -> str:
     """Show one of the whole pages that are made of the components."""

@@ -80,13 +80,6 @@ def _write(cast: Cast, meeting: Meeting) -> None:
         **cast.on(meeting),
         item_id=own.id,
         version=own.version,
-        heading=own.heading,
-        kind=own.kind,
-        background=own.background,
-        presenter=own.presenter,
-        clauses=own.clauses,
-        case_id=own.case_id,
-        subordinate=own.subordinate,
         details=ItemDetails(planned_minutes=45),
     )
     services.set_authors(**cast.on(meeting), item_id=own.id, person_ids=[cast.people["mikael"].id])

@@ -35,8 +35,8 @@ from app.documents.kinds.decisions import (
     SAMMANTRADESPLAN,
     UPPDRAGSLISTA,
 )
+from app.documents.kinds.kind import DocumentKind
 from app.documents.kinds.meetings import ANSLAGSBEVIS, KALLELSE, PROTOKOLL, PROTOKOLLSUTDRAG
-from app.documents.kinds.parts import DocumentKind
 from app.documents.kinds.year import RAPPORT
 
 KINDS: Mapping[str, DocumentKind] = {

@@ -3,18 +3,8 @@
 from collections.abc import Mapping
 
 from app.documents.engine.vocabulary import Empty, Entry, Group, Rows
-from app.documents.kinds.parts import (
-    HEAD,
-    STYLES,
-    About,
-    DocumentKind,
-    lines,
-    may,
-    need,
-    pen,
-    people,
-    prose,
-)
+from app.documents.kinds.kind import STYLES, About, DocumentKind
+from app.documents.kinds.parts import HEAD, lines, may, need, pen, people, prose
 
 TEXT_COLUMNS = (2, 3, 4)
 """How many columns a table of answers can have; more columns are written as cards."""

@@ -3,18 +3,8 @@
 from collections.abc import Mapping
 
 from app.documents.engine.vocabulary import Empty, Entry, Flag, Group, Rows
-from app.documents.kinds.parts import (
-    HEAD,
-    STYLES,
-    About,
-    DocumentKind,
-    lines,
-    may,
-    need,
-    pen,
-    people,
-    prose,
-)
+from app.documents.kinds.kind import STYLES, About, DocumentKind
+from app.documents.kinds.parts import HEAD, lines, may, need, pen, people, prose
 
 ANNEXES = Rows(
     "Bilagor.",

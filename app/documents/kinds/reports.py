@@ -1,7 +1,8 @@
 """The documents of follow-up: an owner's report and request for money, and Läget i insatserna."""
 
 from app.documents.engine.vocabulary import Empty, Group, Rows
-from app.documents.kinds.parts import HEAD, About, DocumentKind, lines, may, need, prose
+from app.documents.kinds.kind import About, DocumentKind
+from app.documents.kinds.parts import HEAD, lines, may, need, prose
 
 _ROW = {"rad": need("Vad raden gäller.")}
 _GENDERS = {

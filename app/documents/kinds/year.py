@@ -1,7 +1,8 @@
 """The documents of the year: its reports, a member's contribution, a survey on paper."""
 
 from app.documents.engine.vocabulary import Empty, Flag, Rows
-from app.documents.kinds.parts import HEAD, About, DocumentKind, lines, may, need, pen, prose
+from app.documents.kinds.kind import About, DocumentKind
+from app.documents.kinds.parts import HEAD, lines, may, need, pen, prose
 
 _PARTS = {
     "rubrik1": may("Rubriken till ett kapitel eller en bilaga."),

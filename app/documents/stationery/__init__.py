@@ -24,7 +24,7 @@ from docx.oxml.shape import CT_Inline
 from docx.shared import Emu
 from lxml import etree
 
-from app.documents.engine.package import NAMES, Element, find, name, parsed, remove
+from app.documents.engine.package import NAMES, Element, find, name, remove
 from app.documents.engine.vocabulary import clean
 from app.documents.stationery import boxes, placing, received, wordxml
 from app.documents.stationery.letterhead import SAYS_AN_ADDRESS, references, shows_anything

@@ -27,7 +27,6 @@ from lxml import etree
 from openxml_audit import OpenXmlValidator
 
 from app.devtools.bench.documents import as_dicts, for_docxtpl, with_docxtpl
-from app.devtools.word_fields import GUIDE, guide
 from app.documents.engine import Properties, Rendered, check, prose, render
 from app.documents.engine.check import leftovers
 from app.documents.kinds import (
@@ -372,11 +371,6 @@ def _pdf_text(path: Path) -> str:
         ["pdftotext", "-layout", str(path), "-"], capture_output=True, text=True, check=True
     )
     return run.stdout.replace("\u00a0", " ")
-
-
-def test_the_guide_for_template_authors_names_every_field() -> None:
-    text = GUIDE.read_text(encoding="utf-8")
-    assert text == guide(text)
 
 
 def test_docxtpl_is_measured_with_a_template_that_gives_the_same_text() -> None:
