@@ -63,7 +63,7 @@ CHANGES = (
         r'UniqueConstraint\("id", "sha256"\),',
         r'\g<0> in_enum("read_by", SignerRole),',
     ),
-    ("from typing import cast", "from typing import Any, cast"),
+    ("from sqlalchemy.orm import", r"from typing import Any\n\g<0>"),
     (r"NOT \(chairs AND attests\)", "NOT (attests AND chairs)"),
     (r"clock: Mapped\[time \| None\]", "clock: Mapped[time]"),
     (r"(notes: Mapped\[str)\]", r"\1 | None]"),
