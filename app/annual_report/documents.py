@@ -7,7 +7,7 @@ from datetime import date
 from app.accounts.domain import assurance_words
 from app.annual_report import domain
 from app.annual_report.domain import KIND_WORDS, Kind, Signatory, Way
-from app.annual_report.domain.composing import Draft
+from app.annual_report.domain.outline import Draft
 from app.annual_report.models import YearDocument, YearSignature
 from app.figures.domain.exhibits import Paper, Signer
 from app.kernel.words import capfirst

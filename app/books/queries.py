@@ -264,7 +264,7 @@ def suggestions(
         name = ledger.names.get(key, "") if is_cost else ""
         initiative_id = charts.suggested_initiative(name, running)
         line = charts.suggested_line(ledger, found.chart, key, known)
-        if initiative_id and not charts.says_direction(ledger, key):
+        if initiative_id and not charts.names_direction(ledger, key):
             line = kinds[initiative_id]
         places[key] = Place(line, initiative_id)
         row = charts.suggested_initiative(name, {one: one for one in planned})

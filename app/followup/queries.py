@@ -229,11 +229,9 @@ def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
 def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
     """Return its signed agreements that still say something, in the order they were signed."""
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
-    rows = session.scalars(
-        select(Agreement)
-        .where(Agreement.id.in_(ids))
-        .options(selectinload(Agreement.reports), selectinload(Agreement.payments))
-    )
+    parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
+    asked = select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
+    rows = db.remembered(session, f"agreements {ids}", lambda: session.scalars(asked).all())
     known = {one.id: one for one in rows}
     return counting([known[one] for one in ids])
 
@@ -262,6 +260,10 @@ def in_force(session: Session, application_id: int) -> InForce | None:
     found = initiative_of(session, application_id)
     if found is None:
         return None
+    return db.remembered(session, f"in force {found.id}", lambda: _in_force(session, found))
+
+
+def _in_force(session: Session, found: Initiative) -> InForce:
     signed = _counting(session, found)
     lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
     number = owners_application(found).organisation_number

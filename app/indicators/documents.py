@@ -23,7 +23,7 @@ from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.reports import queries as reports
 from app.reports.domain.results import COLUMNS
-from app.reports.queries.results import SoFar, openly
+from app.reports.queries import SoFar, openly
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative

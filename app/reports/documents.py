@@ -17,11 +17,9 @@ from app.kernel.money import kronor
 from app.kernel.notation import keys_for
 from app.kernel.spreadsheets import Ore, Row
 from app.kernel.words import day_words, listed
-from app.reports.domain.checking import remarks
 from app.reports.domain.results import COLUMNS, NOT_PERSONS, Line
-from app.reports.domain.sheet import Sheet
-from app.reports.queries import Schedule
-from app.reports.queries.results import Situation
+from app.reports.domain.sheet import Sheet, remarks
+from app.reports.queries import Schedule, Situation
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative

@@ -23,8 +23,7 @@ from app.registry.domain import Direction
 from app.reminders.services.arriving import arrived
 from app.reports import documents, domain, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
-from app.reports.domain.checking import faults
-from app.reports.domain.sheet import Sheet, touched
+from app.reports.domain.sheet import Sheet, faults, touched
 from app.reports.models import ProgressReport, ReportVersion
 from app.reports.queries import Schedule
 

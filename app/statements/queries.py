@@ -21,7 +21,7 @@ from app.kernel import clock, db
 from app.kernel.hooks import Hook
 from app.kernel.words import day_words
 from app.reports import queries as reports
-from app.reports.queries.results import situation
+from app.reports.queries import situation
 from app.statements import domain
 from app.statements.domain import accounts, checks, fields, operations
 from app.statements.domain.accounts import Books

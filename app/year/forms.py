@@ -5,8 +5,7 @@ from typing import Any
 from wtforms.validators import NumberRange, Optional
 
 from app.kernel.forms import Form, Money, Text, Whole
-from app.year.domain.export_forms import Kind
-from app.year.domain.exports import Value
+from app.year.domain.exports import Kind, Value
 
 _LABEL = "Eget värde"
 _HELP = "Lämna tomt för att använda det som Klubba har."

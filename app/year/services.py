@@ -7,8 +7,7 @@ from sqlalchemy.orm import Session
 from app.kernel import counters, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.year.domain.export_forms import TOOLS
-from app.year.domain.exports import siblings
+from app.year.domain.exports import TOOLS, siblings
 from app.year.models import ExportTool, ExportValue
 from app.year.queries import exports as queries
 

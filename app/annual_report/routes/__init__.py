@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
@@ -20,8 +21,8 @@ from app.annual_report.domain import (
     journey,
     outline,
 )
-from app.annual_report.domain.composing import Draft, Flaw, Written
 from app.annual_report.domain.journey import Stage
+from app.annual_report.domain.outline import Draft, Flaw, Written
 from app.annual_report.models import YearDocument
 from app.annual_report.services.writing import begin
 from app.association import queries as association
@@ -73,6 +74,12 @@ def _at(found: YearDocument) -> dict[str, Any]:
 def address(found: YearDocument, page: str = "document", **more: Any) -> str:
     """Return the address of one of a document's pages."""
     return url_for(f"annual_report.{page}", **_at(found), **more)
+
+
+def act(service: Callable[..., object], found: YearDocument, **more: Any) -> None:
+    """Do what a button asks for; what refuses it gets a page of its own."""
+    with db.transaction() as session:
+        service(session, actor=acting(), document_id=found.id, **more)
 
 
 def done(sentence: str, found: YearDocument, page: str = "document", **more: Any) -> Answer:

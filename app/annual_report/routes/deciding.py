@@ -58,8 +58,7 @@ def reopen(year: int, name: str) -> Answer:
     found = _in(year, name, DocumentState.PROPOSED)
     if request.method != "POST":
         return render_template("annual_report/reopen.html", found=found)
-    with db.transaction() as session:
-        adopting.reopen(session, actor=acting(), document_id=found.id)
+    routes.act(adopting.reopen, found)
     return done("Dokumentet är upplåst och följer dagens siffror igen.", found)
 
 
@@ -148,8 +147,7 @@ def excuse(year: int, name: str) -> Answer:
 def take_back(year: int, name: str, signature_id: int) -> Answer:
     """Take back what the office has noted about a signature."""
     found = load(year, name, WRITE_DOCUMENT)
-    with db.transaction() as session:
-        signing.take_back(session, actor=acting(), document_id=found.id, signature_id=signature_id)
+    routes.act(signing.take_back, found, signature_id=signature_id)
     return done("Anteckningen är borttagen, och underskriften väntas igen.", found)
 
 
@@ -258,8 +256,7 @@ def discharge(year: int, name: str, member_id: int) -> Answer:
 def publish(year: int, name: str) -> Answer:
     """Put the document on the web, or take it off."""
     found, shown = load(year, name, WRITE_DOCUMENT), request.form.get("public") == "yes"
-    with db.transaction() as session:
-        sending.publish(session, actor=acting(), document_id=found.id, public=shown)
+    routes.act(sending.publish, found, public=shown)
     return done("Dokumentet är publicerat." if shown else "Dokumentet visas inte längre.", found)
 
 

@@ -2,9 +2,9 @@
 
 from flask import jsonify, render_template, request
 
-from app.annual_report import forms, queries, services
+from app.annual_report import forms, queries, routes, services
 from app.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
-from app.annual_report.domain.composing import Draft, Written
+from app.annual_report.domain.outline import Draft, Written
 from app.annual_report.models import YearDocument
 from app.annual_report.routes import ONE, done, load, only_in, pages, section_state
 from app.annual_report.services import writing
@@ -102,8 +102,7 @@ def remove_section(year: int, name: str, section_id: int) -> Answer:
     if request.method != "POST":
         told = "Texten går att läsa under Händelser efteråt."
         return _asking(found, f"Ta bort avsnittet ”{heading}”?", told, "Ta bort avsnittet")
-    with db.transaction() as session:
-        writing.remove_section(session, actor=acting(), document_id=found.id, section_id=section_id)
+    routes.act(writing.remove_section, found, section_id=section_id)
     return done(f"Avsnittet ”{heading}” är borttaget.", found)
 
 
@@ -115,8 +114,7 @@ def discard(year: int, name: str) -> Answer:
     if request.method != "POST":
         told = "All text i utkastet försvinner. Bokföring, budget och rapporter påverkas inte."
         return _asking(found, "Ta bort utkastet?", told, "Ta bort utkastet")
-    with db.transaction() as session:
-        writing.discard(session, actor=acting(), document_id=found.id)
+    routes.act(writing.discard, found)
     return web.see_done("Utkastet är borttaget.", "annual_report.index")
 
 
@@ -135,10 +133,9 @@ def order(year: int, name: str) -> Answer:
     if not wanted:
         one = queries.section(found, chosen_id(number)).id
         wanted = outline.moved([row.id for row in found.sections], one, -1 if act == "up" else 1)
-    with db.transaction() as session:
-        writing.order_sections(session, actor=acting(), document_id=found.id, order=wanted)
+    routes.act(writing.order_sections, found, order=wanted)
     if web.wants_json():
-        numbers = services.draft_of(session, found, annexes=False).numbers
+        numbers = services.draft_of(db.session(), found, annexes=False).numbers
         return jsonify(rows={one: {"number": numbers.get(one, "")} for one in wanted})
     anchor = f"avsnitt-{number}" if number else None
     return web.see_other("annual_report.document", year=year, name=name, _anchor=anchor)
@@ -163,8 +160,7 @@ def annexes(year: int, name: str) -> Answer:
 def period(year: int, name: str) -> Answer:
     """Choose which part of the year a delårsrapport is about."""
     found, until = _draft(year, name), request.form.get("until", "")
-    with db.transaction() as session:
-        writing.choose_period(session, actor=acting(), document_id=found.id, until=until)
+    routes.act(writing.choose_period, found, until=until)
     return done("Perioden är ändrad. Läs att texten stämmer med de nya siffrorna.", found)
 
 

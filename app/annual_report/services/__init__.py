@@ -11,8 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, queries
 from app.annual_report.domain import DOCUMENT_MACHINE, DocumentState, Kind
-from app.annual_report.domain.composing import Draft, Written
-from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex
+from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex, Draft, Written
 from app.annual_report.models import YearDocument
 from app.budget import queries as budget
 from app.documents.services import check_upload, store

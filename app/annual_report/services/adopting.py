@@ -47,7 +47,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
     if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
         raise DomainError("year_document.holds_number", field="release_reason")
     if found.kind is Kind.PLAN:
-        found.budget_id = budget.hold(session, actor=actor, year=found.year)
+        found.budget_id = budget.freeze(session, actor=actor, year=found.year)
         draft = draft_of(session, found)  # the budget is no longer called a draft
     found.case = found.case or registry.open_case(session, actor=actor, heading=found.title)
     today = clock.today()
@@ -106,7 +106,7 @@ def _reopen(
     session: Session, actor: Actor | None, found: YearDocument, sentence: str, sent_back: str = ""
 ) -> None:
     if found.budget_id is not None:
-        budget.release(session, actor=actor, budget_id=found.budget_id)
+        budget.unlock(session, actor=actor, budget_id=found.budget_id)
     found.budget_id = found.meeting_on = None
     advance(session, actor, found, DocumentEvent.REOPEN, sentence, sent_back=sent_back)
 

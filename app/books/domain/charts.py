@@ -172,7 +172,7 @@ def _stems(name: str) -> set[str]:
     return {word.removesuffix("s") for word in re.findall(r"\w+", name.lower())}
 
 
-def says_direction(ledger: Ledger, key: str) -> bool:
+def names_direction(ledger: Ledger, key: str) -> bool:
     """Say whether the books themselves call a cost individinriktad or strukturell."""
     accounts = [key, *(one for year in ledger.years.values() for one in year.parts.get(key, ()))]
     return any(re.search("(?i)individ|struktur", ledger.names.get(one, "")) for one in accounts)

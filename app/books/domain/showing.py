@@ -1,4 +1,4 @@
-"""The tables of the pages about the books: lines in kronor, and accounts to the öre. Pure."""
+"""The tables about the books: lines in kronor, and accounts to the öre. Pure."""
 
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
@@ -7,7 +7,8 @@ from app.books.domain.lines import ASSETS, DEBTS, NOTES, RESULTS, SECTION_WORDS,
 from app.books.domain.outcome import Outcome, Post, period_words, whole_kronor
 from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
 from app.figures.domain.showing import number
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
+from app.kernel.words import day_words
 
 # The path of the accounts behind a line, a section or an initiative in one of the outcomes.
 Way = Callable[[Outcome, str], str]
@@ -144,3 +145,36 @@ def every_account(year: Outcome, initiatives: Mapping[int, str]) -> Table:
         for post in year.posts
     )
     return Table("posts", "Konton", ("Konto", "Objekt", "Rad", "Insats", "Saldo"), tuple(rows))
+
+
+_Key = tuple[str, str]  # an account, and the key of a line that it stands on
+
+
+def _booked(outcome: Outcome | None) -> Counter[_Key]:
+    """Return öre as they are booked: credit has a minus."""
+    posts = outcome.posts if outcome else ()
+    return summed(((one.account, one.line.key), one.line.section.sign * one.ore) for one in posts)
+
+
+def balances(outcome: Outcome) -> Table:
+    """Return every account with the line that it is printed on, to the öre."""
+    opening, closing = _booked(outcome.opening), _booked(outcome)
+    began = outcome.opening.posts if outcome.opening else ()
+    posts = {(one.account, one.line.key): one for one in (*began, *outcome.posts)}
+    rows = []
+    for key, post in sorted(posts.items()):
+        known = outcome.opening is not None and post.line.section.is_balance
+        printed = post.line.section is not Section.CLOSING
+        cells = (
+            Cell(post.line.name),
+            to_the_ore(opening[key] if known else None),
+            to_the_ore(
+                closing[key], f"/bokforing/{outcome.year}/rader/{key[1]}" if printed else ""
+            ),
+        )
+        rows.append(Row("-".join(key), post.account_words, cells))
+    sums = (to_the_ore(opening.total() if outcome.opening else None), to_the_ore(closing.total()))
+    rows.append(Row("total", "Summa", (Cell(""), *sums), Weight.SUM))
+    columns = ("Konto", "Står på raden", "Ingående balans", "Saldo")
+    remark = f"Kronor den {day_words(outcome.ends_on)}. Kredit har minustecken."
+    return Table("balances", f"Saldon {outcome.year}", columns, tuple(rows), remark)

@@ -218,7 +218,7 @@ def _set_frame(session: Session, actor: Actor | None, year: int, changed: int) -
     calls.write_frame(session, actor=actor, year=year, ore=ore, source=source, version=version)
 
 
-def hold(session: Session, *, actor: Actor | None, year: int) -> int | None:
+def freeze(session: Session, *, actor: Actor | None, year: int) -> int | None:
     """Lock the open version for a verksamhetsplan that prints it; return its id, if any."""
     found, row = locked(session, year), queries.open_version(session, year)
     if row is None:
@@ -229,7 +229,7 @@ def hold(session: Session, *, actor: Actor | None, year: int) -> int | None:
     return row.id
 
 
-def release(session: Session, *, actor: Actor | None, budget_id: int) -> None:
+def unlock(session: Session, *, actor: Actor | None, budget_id: int) -> None:
     """Let a version be changed again, now that the verksamhetsplan can be."""
     row = session.get_one(Budget, budget_id)
     year = locked(session, row.year)

@@ -15,7 +15,7 @@ from app.kernel.actor import Actor, Role
 from app.social_accounts import queries, services
 from app.social_accounts.domain import goals
 from app.social_accounts.models import GoalYear, GoodExample
-from app.social_accounts.queries.sources import questions
+from app.social_accounts.queries import questions
 from app.social_accounts.services import equivalents, examples
 
 _WRITTEN = read("goals")

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from typing import Any
 
 from flask import Blueprint, request
 
@@ -25,8 +26,8 @@ from app.kernel.web import (
 )
 from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries, services
-from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, checking, closed
-from app.reports.domain.sheet import marks
+from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
+from app.reports.domain.sheet import changes, faults, live_texts, marks
 from app.reports.forms import ActForm, report_form, shown_as
 from app.reports.models import ReportVersion
 from app.reports.queries import Schedule
@@ -57,6 +58,10 @@ def _version(own: Schedule, number: int) -> int:
     return own.rows[number].version_id if number in own.rows else 0
 
 
+def _does(form: ActForm, act: Callable[..., None], own: Schedule, number: int, **more: Any) -> bool:
+    return form.does(act, actor=acting(), initiative=own.initiative, number=number, **more)
+
+
 def _readable(own: Schedule, number: int) -> list[ReportVersion]:
     """Return the sent versions; what may be secret is for the owner and the register (rule O3)."""
     versions = own.rows[number].versions if number in own.rows else []
@@ -82,17 +87,17 @@ def _page(own: Schedule, number: int, form: ActForm) -> Answer:
     versions, writes = _readable(own, number), _writes(own)
     form.version.data = _version(own, number)
     form.asks("Varför behövs den inte?" if period.unsent else "Vad behöver ändras?")
-    changes = []
+    changed = []
     if len(versions) > 1:
         sheet = replace(queries.sheet(session, own, number), answers=versions[-1].answers)
-        changes = checking.changes(sheet, versions[-2].answers)
+        changed = changes(sheet, versions[-2].answers)
     return form.rendered(
         "reports/report.html",
         initiative=own.initiative,
         period=period,
         row=row,
         versions=versions,
-        changes=changes,
+        changes=changed,
         outdated=versions
         and any(at < number and one.id > versions[-1].id for at, one in own.sent.items()),
         first=next((one for one in own.periods if one.unsent), None),
@@ -127,7 +132,7 @@ def write(initiative_id: int, number: int) -> Answer:
             )
     unread = {one["name"]: one["text"] for one in (*form.left, *wrong_in(form))}
     if row and wants_json():
-        told = checking.told(replace(sheet, answers=row.answers), unread)
+        told = live_texts(replace(sheet, answers=row.answers), unread)
         seen = marks({name: form[name].data for name in sheet.questions})
         # A page that lacks another's answers keeps its old version, and is asked before it
         # writes over them.
@@ -152,7 +157,7 @@ def write(initiative_id: int, number: int) -> Answer:
         period=sheet.period,
         row=own.rows.get(number),
         sheet=sheet,
-        told=checking.told(replace(sheet, answers=typed), unread),
+        told=live_texts(replace(sheet, answers=typed), unread),
         genders=GENDERS,
     )
 
@@ -166,9 +171,7 @@ def check(initiative_id: int, number: int) -> Answer:
     if _closed(own, number):
         return see_other("reports.report", **here)
     form = ActForm()
-    if form.validate_on_submit() and form.does(
-        services.send, actor=acting(), initiative=own.initiative, number=number, version=form.seen
-    ):
+    if form.validate_on_submit() and _does(form, services.send, own, number, version=form.seen):
         return see_done("Rapporten är inskickad och diarieförd.", "reports.report", **here)
     session, today = db.session(), clock.today()
     sheet, head = queries.sheet(session, own, number), association.get_association(session)
@@ -178,7 +181,7 @@ def check(initiative_id: int, number: int) -> Answer:
         "reports/check.html",
         initiative=own.initiative,
         period=sheet.period,
-        faults=[(one.field, sentence(one)) for one in checking.faults(sheet)],
+        faults=[(one.field, sentence(one)) for one in faults(sheet)],
         d=documents.report_context(
             sheet, own.initiative, head, by=acting().name, serial=serial, today=today
         ),
@@ -193,9 +196,7 @@ def correct(initiative_id: int, number: int) -> Answer:
     own, form = _opened(initiative_id, to_write=True), ActForm()
     drops = request.form.get("do") == "drop"
     act = services.drop_correction if drops else services.correct
-    if not form.does(
-        act, actor=acting(), initiative=own.initiative, number=number, version=form.seen
-    ):
+    if not _does(form, act, own, number, version=form.seen):
         return _page(own, number, form)
     return see_other(
         "reports.report" if drops else "reports.write", initiative_id=initiative_id, number=number
@@ -215,9 +216,7 @@ def handle(initiative_id: int, number: int) -> Answer:
         "ask": (services.ask_again, read, "väntas igen"),
     }
     act, values, done = db.required(acts.get(request.form.get("do", "")))
-    if form.validate_on_submit() and form.does(
-        act, actor=acting(), initiative=own.initiative, number=number, **values
-    ):
+    if form.validate_on_submit() and _does(form, act, own, number, **values):
         return see_done(
             f"{own.period(number).name}en om {own.initiative.name} {done}.", "results.index"
         )

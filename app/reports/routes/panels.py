@@ -21,8 +21,7 @@ from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries
 from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
 from app.reports.notifications import awaited_of
-from app.reports.queries import Schedule
-from app.reports.queries.results import SoFar, openly, so_far
+from app.reports.queries import Schedule, SoFar, openly, so_far
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative

@@ -20,7 +20,7 @@ from app.reminders import services as reminders
 from app.reports import documents, queries
 from app.reports.domain import HANDLE_REPORTS, SEE_ALL
 from app.reports.notifications import awaited_of
-from app.reports.queries import Schedule, results
+from app.reports.queries import Schedule
 
 pages = Blueprint("results", __name__, url_prefix="/rapporter")
 _QUARTERS = (
@@ -32,7 +32,7 @@ _QUARTERS = (
 
 
 def _years(every: Sequence[Schedule]) -> list[int]:
-    return sorted({year for own in every for year in results.years_of(own)}, reverse=True)
+    return sorted({year for own in every for year in queries.years_of(own)}, reverse=True)
 
 
 def _year(every: Sequence[Schedule]) -> int:
@@ -111,14 +111,14 @@ def remind() -> Answer:
     return see_done(counted(letters, "Ett brev är skickat.", "brev är skickade."), "results.index")
 
 
-def _situation(every: Sequence[Schedule], *, exact: bool = False) -> results.Situation:
+def _situation(every: Sequence[Schedule], *, exact: bool = False) -> queries.Situation:
     """Return the year; files are passed on, so they hide small groups for all (rule SMALL)."""
     session = db.session()
     least = 0 if exact else association.charter(session).smallest_group
-    return results.situation(session, every, year=_year(every), today=clock.today(), least=least)
+    return queries.situation(session, every, year=_year(every), today=clock.today(), least=least)
 
 
-def _context(found: results.Situation) -> documents.Context:
+def _context(found: queries.Situation) -> documents.Context:
     session = db.session()
     head, body = association.get_association(session), association.board(session).name
     return documents.situation_context(found, head, body=body, today=clock.today())

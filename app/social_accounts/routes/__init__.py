@@ -16,7 +16,7 @@ from app.social_accounts import forms, queries, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, USUAL_AREAS, chapters, goals
 from app.social_accounts.domain.goals import Area, Scale
 from app.social_accounts.models import GoalYear
-from app.social_accounts.queries.sources import Sources, questions
+from app.social_accounts.queries import Sources, questions
 
 pages = Blueprint("social_accounts", __name__)
 NUMBER = "<int(fixed_digits=4, min=2000, max=2100):year>"

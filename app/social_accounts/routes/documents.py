@@ -18,7 +18,7 @@ from app.kernel.web import Answer, download, download_xlsx
 from app.social_accounts import queries, routes
 from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
 from app.social_accounts.models import GoalYear
-from app.social_accounts.queries.sources import Sources
+from app.social_accounts.queries import Sources
 
 pages = Blueprint("social_documents", __name__)
 _NAME = f"<any({', '.join(repr(one.value) for one in Document)}):name>"

@@ -14,7 +14,7 @@ from app.kernel.web import BOTH, Answer, see_done
 from app.social_accounts import forms, queries, routes
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
 from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
-from app.social_accounts.queries.sources import places
+from app.social_accounts.queries import places
 from app.social_accounts.services import examples as services
 
 pages = Blueprint("good_examples", __name__)

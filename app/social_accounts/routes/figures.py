@@ -10,7 +10,6 @@ from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
 from app.social_accounts import forms, queries, routes, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
 from app.social_accounts.domain.goals import Yardstick
-from app.social_accounts.queries import sources
 from app.social_accounts.services import equivalents as files
 
 pages = Blueprint("social_figures", __name__)
@@ -39,7 +38,7 @@ def measure(year: int, measure_id: int | None = None) -> Answer:
     plan = routes.begun(year)
     row = None if measure_id is None else routes.one_of(plan.measures, measure_id)
     form = forms.MeasureForm(obj=row, **routes.version_of(row))
-    offered = gender.SOURCES | sources.questions(db.session(), year, by_gender=True)
+    offered = gender.SOURCES | queries.questions(db.session(), year, by_gender=True)
     if row and row.source not in offered:
         offered[row.source] = Yardstick(row.source, row.name, goals.SURVEYS)
     form.offer(offered)
@@ -64,11 +63,11 @@ def remove_measure(year: int, measure_id: int) -> Answer:
 def scb(year: int) -> Answer:
     """Show a year's helårsekvivalenter, and the files that they come from."""
     session = db.session()
-    saved = sources.saved_files(session)
-    found = sources.figures_of(saved)
+    saved = queries.saved_files(session)
+    found = queries.figures_of(saved)
     return render_template(
         "social_accounts/equivalents.html",
-        shown=equivalents.exhibits(found, sources.places(session), year),
+        shown=equivalents.exhibits(found, queries.places(session), year),
         months=equivalents.by_month(found, year),
         known=equivalents.years_in(found),
         files=[*saved, *queries.unsaved_files(session)],
@@ -80,9 +79,9 @@ def scb(year: int) -> Answer:
 @requires(SEE_GOALS)
 def scb_excel(year: int) -> Answer:
     """Answer with a year's helårsekvivalenter, month by month too."""
-    found = sources.figures_of(sources.saved_files(db.session()))
+    found = queries.figures_of(queries.saved_files(db.session()))
     title = f"Helårsekvivalenter {year}"
-    shown = db.required(equivalents.exhibits(found, sources.places(db.session()), year) or None)
+    shown = db.required(equivalents.exhibits(found, queries.places(db.session()), year) or None)
     tables = [*tables_in([Chapter(title, shown)]), *equivalents.by_month(found, year)]
     return download_xlsx(figures.as_workbook(title, tables), title)
 
@@ -106,14 +105,14 @@ def file(year: int, file_id: int) -> Answer:
     """Show a file as it was understood."""
     session = db.session()
     row = queries.equivalents_file(session, file_id)
-    saved = sources.saved_files(session)
-    found, before, after = map(sources.figures_of, ([row], saved, [*saved, row]))
+    saved = queries.saved_files(session)
+    found, before, after = map(queries.figures_of, ([row], saved, [*saved, row]))
     return render_template(
         "social_accounts/file.html",
         year=year,
         file=row,
         contents=equivalents.contents(found),
-        shown=equivalents.exhibits(found, sources.places(session), equivalents.years_in(found)[-1]),
+        shown=equivalents.exhibits(found, queries.places(session), equivalents.years_in(found)[-1]),
         replaces=sum(after.get(key) != numbers for key, numbers in before.items()),
     )
 
@@ -125,7 +124,7 @@ def save_file(year: int, file_id: int) -> Answer:
     with db.transaction() as session:
         row = queries.equivalents_file(session, file_id)
         files.save(session, actor=acting(), file=row)
-    known = equivalents.years_in(sources.figures_of([row]))
+    known = equivalents.years_in(queries.figures_of([row]))
     shown = year if year in known else known[-1]
     return see_done("Helårsekvivalenterna är sparade.", ".scb", year=shown)
 

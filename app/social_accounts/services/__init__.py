@@ -14,14 +14,14 @@ from app.social_accounts import queries
 from app.social_accounts.domain import USUAL_AREAS, check_texts, gender, goals
 from app.social_accounts.domain.goals import Aim
 from app.social_accounts.models import GenderMeasure, GoalArea, GoalYear, YearGoal
-from app.social_accounts.queries.sources import Sources
+from app.social_accounts.queries import Sources
 
 _note = history.Noting("social")
 R = TypeVar("R", GoalArea, YearGoal)
 LAST_YEAR = "förra"
 
 
-def hold_open(session: Session, plan: GoalYear) -> None:
+def lock_open(session: Session, plan: GoalYear) -> None:
     """Refuse a final year, and keep others from making it final meanwhile."""
     session.flush()
     session.refresh(plan, with_for_update=True)
@@ -75,7 +75,7 @@ def _copy(area: GoalArea) -> GoalArea:
 
 def write_intro(session: Session, *, actor: Actor, plan: GoalYear, version: int, text: str) -> None:
     """Save the introduction of the socialt bokslut."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     check_texts(text=text)
     labels = {"text": "Inledning"}
     if earlier := editing.save(session, plan, {"text": text}, version=version, labels=labels):
@@ -94,7 +94,7 @@ def save_area(
     place: int | None = None,
 ) -> GoalArea:
     """Add an area, or change its name, prose or place."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     check_texts(name=name, text=text)
     refuse_twice(name, (one.name for one in plan.areas if one is not area), "name")
     values, earlier = {"name": name, "text": text}, None
@@ -113,7 +113,7 @@ def save_area(
 
 def remove_area(session: Session, *, actor: Actor, plan: GoalYear, area: GoalArea) -> None:
     """Remove an area that has no goals."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     if area.goals:
         raise DomainError("social.area_in_use")
     plan.areas.remove(area)
@@ -133,7 +133,7 @@ def save_goal(
     place: int | None = None,
 ) -> YearGoal:
     """Add a goal or change it; a typed result stays as long as it is of the same kind."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     check_texts(text=aim.text)
     refuse_twice(aim.text, (one.text for one in plan.goals if one is not goal), "text")
     details = {}
@@ -158,7 +158,7 @@ def save_goal(
 
 def remove_goal(session: Session, *, actor: Actor, plan: GoalYear, goal: YearGoal) -> None:
     """Remove a goal with its result."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     said = "\n".join(filter(None, [goal.aim.target_words, goal.comment]))
     session.delete(goal)
     sentence = f"tog bort målet ”{goal.text}”"
@@ -176,7 +176,7 @@ def follow_up(
     comment: str = "",
 ) -> None:
     """Save a goal's comment, and its result where that is typed (rules SHARE, GOAL)."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     check_texts(result=result, comment=comment)
     by_hand = goal.aim.yardstick.origin == goals.TYPED
     aim = replace(goal.aim, result=result if by_hand else "", comment=comment)
@@ -202,7 +202,7 @@ def save_measure(
     numbers: Mapping[str, int | None],
 ) -> GenderMeasure:
     """Add or change a measure of the gender index; ``numbers`` count where its source is typed."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     check_texts(name=name)
     refuse_twice(name, (one.name for one in plan.measures if one is not measure), "name")
     pair = gender.typed(source, numbers)
@@ -223,14 +223,14 @@ def remove_measure(
     session: Session, *, actor: Actor, plan: GoalYear, measure: GenderMeasure
 ) -> None:
     """Take a measure out of the gender index."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     plan.measures.remove(measure)
     _note(session, actor, plan, "measure_removed", f"tog bort måttet {measure.name}")
 
 
 def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
     """Freeze the goals and both documents at once, so that they never disagree (rule GOAL)."""
-    hold_open(session, plan)
+    lock_open(session, plan)
     sources = Sources(session, plan)
     areas = queries.live_areas(sources)
     outcomes = goals.goals_in(areas)

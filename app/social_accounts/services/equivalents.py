@@ -10,7 +10,7 @@ from app.kernel.reading import UnreadableError
 from app.social_accounts import queries
 from app.social_accounts.domain import scb
 from app.social_accounts.models import EquivalentsFile
-from app.social_accounts.queries.sources import places
+from app.social_accounts.queries import places
 
 MOST_BYTES = 5 * 1024 * 1024
 _note = history.Noting("equivalents")

@@ -10,7 +10,7 @@ from app.kernel.errors import DomainError
 from app.social_accounts import domain, notifications, queries, services
 from app.social_accounts.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
 from app.social_accounts.models import GoodExample
-from app.social_accounts.queries.sources import places
+from app.social_accounts.queries import places
 
 _note = history.Noting("example")
 
@@ -26,7 +26,7 @@ def _refuse_frozen(session: Session, example: GoodExample) -> None:
     """Refuse to take back what a final socialt bokslut would go on showing."""
     plan = queries.plan(session, example.year)
     if plan and example.state is ExampleState.PASSED:
-        services.hold_open(session, plan)
+        services.lock_open(session, plan)
 
 
 def write(

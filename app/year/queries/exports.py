@@ -23,12 +23,11 @@ from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.kernel.money import kronor, summed
 from app.reports import queries as reports
-from app.reports.queries.results import Situation, situation
+from app.reports.queries import Situation, situation
 from app.statements import queries as statements
 from app.statements.domain.checks import OVERTAKEN
 from app.year.domain import exports
-from app.year.domain.export_forms import INITIATIVE, TOOLS
-from app.year.domain.exports import Fact, Facts, Layout, of_books
+from app.year.domain.exports import INITIATIVE, TOOLS, Fact, Facts, Layout, of_books
 from app.year.models import ExportTool, ExportValue
 
 _METHODS = {"sus": "Med uppgifter om deltagarna", "sus_volume": "Bara antal", "own": "Egen"}

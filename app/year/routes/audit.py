@@ -8,6 +8,7 @@ from flask import Blueprint, render_template
 from app.annual_report import queries as documents
 from app.annual_report.domain import DocumentState
 from app.books import queries as books
+from app.books.domain import showing
 from app.budget.queries import known_year
 from app.figures.services import as_workbook
 from app.kernel import db
@@ -20,7 +21,6 @@ from app.registry.services import places_of
 from app.statements import queries as statements
 from app.statements.domain import Kind
 from app.year import domain, queries, routes
-from app.year.domain import audit
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
 
@@ -53,7 +53,7 @@ def show(year: int) -> Answer:
         withdrawn=documents.withdrawn(session, written.get(Kind.ANNUAL)),
         papers=[routes.document_link(frozen[kind]) for kind in Kind if kind in frozen],
         found=statements.closing(session, year, overview=False) if booked else None,
-        balances=audit.balances(booked) if booked else None,
+        balances=showing.balances(booked) if booked else None,
         payments=payments,
         places={key: places.get(one, "") for key, one in cited.items()},
         minutes=[
@@ -70,5 +70,5 @@ def workbook(year: int) -> Answer:
     booked = books.outcome(db.session(), known_year(year))
     if booked is None:
         raise NotFound(f"Bokföringen för {year} är inte inläst.")
-    table = audit.balances(booked)
+    table = showing.balances(booked)
     return download_xlsx(as_workbook(table.caption, [table]), f"saldon-{year}")

@@ -13,7 +13,7 @@ from app.kernel.errors import DomainError, sentence
 from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, wants_json, year_tabs
 from app.year import services
 from app.year.domain import exports
-from app.year.domain.export_forms import TOOLS
+from app.year.domain.exports import TOOLS
 from app.year.forms import own_form
 from app.year.queries import exports as queries
 

@@ -4,7 +4,7 @@ from datetime import date
 
 import pytest
 
-from app.budget import queries, services
+from app.budget import queries
 from app.budget.domain.plan import Item
 from app.budget.services import adopting
 from app.kernel.actor import Role
@@ -168,20 +168,20 @@ def test_of_two_who_write_the_second_sees_both_amounts(desk):
 
 def test_the_paragraph_that_adopts_the_verksamhetsplan_adopts_the_version_that_it_held(desk):
     session, who = desk.session, {"actor": desk.actor}
-    assert adopting.hold(session, year=2018, **who) is None
+    assert adopting.freeze(session, year=2018, **who) is None
     desk.draft()
-    held = adopting.hold(session, year=2018, **who)
+    held = adopting.freeze(session, year=2018, **who)
     assert "Lås upp dokumentet först" in desk.press("las-upp").words
-    adopting.release(session, budget_id=held, **who)
+    adopting.unlock(session, budget_id=held, **who)
     assert desk.plan().state == "draft"
 
-    adopting.hold(session, year=2018, **who)
+    adopting.freeze(session, year=2018, **who)
     case = registry.open_case(session, heading="Verksamhetsplan", **who)
     record = decide(desk, "anta planen", case_id=case.id)
     came = DecisionRecorded(case.id, record.id, record.dated, "Styrelsen", "§ 9", ())
     for _ in range(2):
         adopting.adopt_by(session, actor=None, budget_id=held, decision=came)
-    adopting.release(session, budget_id=held, **who)
+    adopting.unlock(session, budget_id=held, **who)
 
     assert (desk.plan().words, desk.frames()) == (
         "version 1, fastställd 2017-02-15, § 9",
@@ -193,9 +193,9 @@ def test_services_refuse_what_the_forms_let_through_to_nobody(desk):
     desk.draft()
     own = {"actor": desk.actor, "row": queries.version(desk.session, 2018, 1), "version": None}
     with pytest.raises(DomainError, match=r"budget\.no_meeting"):
-        services.adopting.propose(desk.session, meeting_id=99, **own)
+        adopting.propose(desk.session, meeting_id=99, **own)
     with pytest.raises(DomainError, match=r"budget\.no_reference"):
-        services.adopting.enter_decision(desk.session, day=date(2017, 1, 1), reference=" ", **own)
+        adopting.enter_decision(desk.session, day=date(2017, 1, 1), reference=" ", **own)
 
 
 def test_the_board_reads_and_only_the_office_writes(desk, new_client, sign_in):

@@ -15,7 +15,7 @@ from app.applications.domain.tailoring import Rhythm
 from app.figures.domain.goals import summary
 from app.kernel.errors import DomainError, sentence
 from app.reports import queries, services
-from app.reports.queries.results import situation
+from app.reports.queries import situation
 from tests.factories.reports import create_initiative
 
 REASONS = ("work", "studies", "other_lasting", "back_to_referrer")

@@ -8,17 +8,8 @@ from datetime import date
 import pytest
 
 from app.annual_report import domain
-from app.annual_report.domain import (
-    DocumentState,
-    Kind,
-    Meaning,
-    Signatory,
-    composing,
-    journey,
-    outline,
-)
-from app.annual_report.domain.composing import Draft, Written
-from app.annual_report.domain.outline import Annex
+from app.annual_report.domain import DocumentState, Kind, Meaning, Signatory, journey, outline
+from app.annual_report.domain.outline import Annex, Draft, Written
 from app.figures.domain import keeping, prose
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Signer, Table, Unit
 from app.figures.domain.prose import Field
@@ -111,7 +102,7 @@ def test_rule_add_a_failed_check_stops_until_it_is_explained_after_the_notes():
     explained = replace(made, explanations={"k": "Det är 1 kr.", "gone": "Gammal."})
     assert explained.flaws == []
     assert explained.chapters[1] == Chapter(
-        composing.EXPLAINED, ("Summan är 2 och 3. Det är 1 kr.",), 2
+        outline.EXPLAINED, ("Summan är 2 och 3. Det är 1 kr.",), 2
     )
     assert replace(made, explanations={"k": "{{fel}}"}).flaws[0].stops
 

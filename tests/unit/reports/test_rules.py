@@ -12,9 +12,8 @@ from app.figures.domain import Choice, Listing, with_usual
 from app.figures.domain.goals import reaches, recounted, summary, typed
 from app.figures.domain.showing import without_small
 from app.reports.domain import SENTENCES, Period
-from app.reports.domain.checking import faults, money_remarks
 from app.reports.domain.results import results
-from app.reports.domain.sheet import Sheet
+from app.reports.domain.sheet import Sheet, faults, money_remarks
 
 SPRING = Period(1, date(2024, 1, 1), date(2024, 6, 30), date(2024, 8, 15), final=False)
 USUAL = with_usual(())

@@ -11,7 +11,7 @@ from app.figures.domain import Gender
 from app.kernel.errors import DomainError
 from app.social_accounts.domain import equivalents
 from app.social_accounts.models import EquivalentsFile
-from app.social_accounts.queries.sources import figures_of
+from app.social_accounts.queries import figures_of
 from app.social_accounts.services.equivalents import MOST_BYTES, understood
 
 OURS = ["Bodens", "Piteå"]

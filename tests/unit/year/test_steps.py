@@ -7,11 +7,11 @@ from datetime import date
 import pytest
 
 from app.annual_report.domain import DocumentState as State
+from app.books.domain.showing import balances
 from app.planning.domain import NOT_OURS, DutyKind, duties
 from app.statements.domain import Kind
 from app.year import domain
 from app.year.domain import Facts, Stage, Written
-from app.year.domain.audit import balances
 from tests.factories.statements import booked, printed
 
 DAY = date(2025, 11, 20)
