@@ -6,7 +6,7 @@ from datetime import date
 
 from app.accounts.domain import assurance_words
 from app.annual_report import domain
-from app.annual_report.domain import KIND_WORDS, Kind, Signatory, Way
+from app.annual_report.domain import KIND_WORDS, PaperKind, Signatory, Way
 from app.annual_report.domain.outline import Draft
 from app.annual_report.models import YearDocument, YearSignature
 from app.figures.domain.exhibits import Paper, Signer
@@ -20,7 +20,7 @@ def paper(
     found: YearDocument, draft: Draft, board: Sequence[Signatory], day: date, state: str = ""
 ) -> Paper:
     """Return the document with lines to sign on; the frozen one says nothing of its state."""
-    signers = board if found.kind is Kind.ANNUAL else ()
+    signers = board if found.kind is PaperKind.ANNUAL else ()
     return Paper(
         KIND_WORDS[found.kind],
         found.title,
@@ -42,9 +42,9 @@ def _stating(state: str, found: YearDocument) -> str:
 
 def _period(found: YearDocument, draft: Draft) -> str:
     """Return the line under the title: what time the document is about."""
-    if found.kind is Kind.PLAN:
+    if found.kind is PaperKind.PLAN:
         return f"Med plan för {found.year + 1} och {found.year + 2}"
-    if found.kind is Kind.INTERIM:
+    if found.kind is PaperKind.INTERIM:
         return capfirst(draft.computed.fields["period"].value or "")
     return f"Räkenskapsåret 1 januari–31 december {found.year}"
 

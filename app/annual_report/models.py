@@ -8,7 +8,7 @@ from sqlalchemy import JSON, CheckConstraint, ForeignKey, Index, UniqueConstrain
 from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.annual_report import domain
-from app.annual_report.domain import DocumentState, Kind, Way
+from app.annual_report.domain import DocumentState, PaperKind, Way
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, stay_once_set
 from app.kernel.db import Base, in_enum
@@ -23,7 +23,7 @@ class YearDocument(Base):
 
     __tablename__ = "year_document"
     __table_args__ = (
-        in_enum("kind", Kind),
+        in_enum("kind", PaperKind),
         in_enum("state", DocumentState),
         Index(
             "uq_year_document_current",
@@ -42,7 +42,7 @@ class YearDocument(Base):
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
-    kind: Mapped[Kind]
+    kind: Mapped[PaperKind]
     year: Mapped[int]  # that it is about
     state: Mapped[DocumentState] = mapped_column(default=DocumentState.DRAFTING)
     until: Mapped[date | None]  # the last day of a delårsrapport's books, which newer ones leave

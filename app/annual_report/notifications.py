@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.annual_report import domain, queries
-from app.annual_report.domain import DocumentState, Kind, Signatory
+from app.annual_report.domain import DocumentState, PaperKind, Signatory
 from app.annual_report.models import YearDocument, YearSending
 from app.association.queries import get_association, seats_at
 from app.association.services import name_of
@@ -69,7 +69,7 @@ def covering(
 
 
 def _asked(session: Session, found: YearDocument, member_id: int | None) -> str:
-    if found.kind is not Kind.ANNUAL:
+    if found.kind is not PaperKind.ANNUAL:
         return ""
     if found.audit_id:
         done = member_id in {None, *(one.member_id for one in found.discharges)}
@@ -97,7 +97,9 @@ def _answer(session: Session, found: YearDocument) -> str:
 
 def withdrawn(old: YearDocument, why: str) -> Letter:
     """Return the letter to those who have been sent a document that is to be corrected."""
-    wait = " Vänta med revision och ansvarsfrihet till dess." if old.kind is Kind.ANNUAL else ""
+    wait = (
+        " Vänta med revision och ansvarsfrihet till dess." if old.kind is PaperKind.ANNUAL else ""
+    )
     return Letter(
         [(one.name, one.address) for one in old.sendings],
         f"{old.title} rättas",

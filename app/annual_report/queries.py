@@ -8,7 +8,7 @@ from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.annual_report import domain
-from app.annual_report.domain import REGULARS, DocumentState, Kind, Signatory, Way
+from app.annual_report.domain import REGULARS, DocumentState, PaperKind, Signatory, Way
 from app.annual_report.domain.journey import Standing
 from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
@@ -37,7 +37,7 @@ def _of_year(*, year: int) -> Select[YearDocument]:
     return _current().where(YearDocument.year == year)
 
 
-def find(session: Session, kind: Kind, year: int) -> YearDocument | None:
+def find(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
     """Return the document of a kind about a year, or None before somebody has begun it."""
     return of_year(session, year).get(kind)
 
@@ -57,10 +57,10 @@ def document(session: Session, document_id: int, *, locked: bool = False) -> Yea
     return db.required(found)
 
 
-def of_year(session: Session, year: int) -> dict[Kind, YearDocument]:
+def of_year(session: Session, year: int) -> dict[PaperKind, YearDocument]:
     """Return the documents about a year that somebody has begun."""
 
-    def ask() -> dict[Kind, YearDocument]:
+    def ask() -> dict[PaperKind, YearDocument]:
         return {one.kind: one for one in db.ask(session, _of_year(year=year)).scalars()}
 
     return db.remembered(session, f"documents of {year}", ask)
@@ -72,7 +72,7 @@ def documents(session: Session) -> Sequence[YearDocument]:
     return session.scalars(ordered).all()
 
 
-def before(session: Session, kind: Kind, year: int) -> YearDocument | None:
+def before(session: Session, kind: PaperKind, year: int) -> YearDocument | None:
     """Return the latest document of a kind about an earlier year."""
     earlier = _current().where(YearDocument.kind == kind, YearDocument.year < year)
     return session.scalar(earlier.order_by(YearDocument.year.desc()).limit(1))
@@ -110,7 +110,7 @@ def _rank(seat: association.SeatRow) -> int:
 
 def awaited(session: Session, found: YearDocument) -> list[Signatory]:
     """Return who has yet to sign; nobody but for an adopted årsredovisning (rule F22)."""
-    if found.kind is not Kind.ANNUAL or found.adopted_on is None or found.signed_on:
+    if found.kind is not PaperKind.ANNUAL or found.adopted_on is None or found.signed_on:
         return []
     return domain.awaited(
         regulars(session, found.adopted_on),
@@ -135,7 +135,7 @@ class DischargeRow:
 
 def discharges(session: Session, year: int) -> list[DischargeRow]:
     """Return one row for each member of the year, whether it has answered or not."""
-    current = select(YearDocument.id).filter_by(kind=Kind.ANNUAL, year=year, replaced_on=None)
+    current = select(YearDocument.id).filter_by(kind=PaperKind.ANNUAL, year=year, replaced_on=None)
     report = current.scalar_subquery()
     member = MemberOrganisation
     sent_on = select(func.max(YearSending.sent_on)).where(
@@ -193,7 +193,7 @@ def _under_way() -> Select[YearDocument]:
         .where(
             YearDocument.frozen_id.is_not(None),
             YearDocument.state != DocumentState.CLOSED,
-            (YearDocument.kind == Kind.ANNUAL) | ~YearDocument.sendings.any(),
+            (YearDocument.kind == PaperKind.ANNUAL) | ~YearDocument.sendings.any(),
         )
         .order_by(YearDocument.id)
     )
@@ -254,13 +254,13 @@ def frozen_paper(found: YearDocument) -> Paper:
 
 def signed_tables(session: Session, year: int) -> tuple[Table, ...]:
     """Return the tables of a year's signed årsredovisning, or none (rule LAST)."""
-    found = find(session, Kind.ANNUAL, year)
+    found = find(session, PaperKind.ANNUAL, year)
     if found is None or found.signed_on is None:
         return ()
     return tuple(tables_in(frozen_paper(found).chapters))
 
 
-def frozen_tables(session: Session, kind: Kind, year: int) -> Frozen | None:
+def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
     """Return the tables that a document was frozen with, while they should be today's."""
     found = find(session, kind, year)
     if found is None or not domain.follows_books(kind, found.state):

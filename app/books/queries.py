@@ -21,7 +21,7 @@ from app.books.domain.ledger import Balances
 from app.books.domain.lines import (
     INDIVIDUAL,
     STRUCTURAL,
-    Line,
+    BookLine,
     Section,
     all_lines,
     member_line,
@@ -34,12 +34,12 @@ from app.followup.models import Initiative
 from app.kernel import db
 
 
-def lines(session: Session) -> dict[str, Line]:
+def lines(session: Session) -> dict[str, BookLine]:
     """Return every line by its key, in the order of print: the members' and the own ones too."""
 
-    def added() -> Iterator[Line]:
+    def added() -> Iterator[BookLine]:
         for one in db.rows(session, _added_lines()):
-            own = one.section and Line(own_key(one.id), one.name, one.section)
+            own = one.section and BookLine(own_key(one.id), one.name, one.section)
             yield own or member_line(one.id, one.name)
 
     return db.remembered(session, "book lines", lambda: all_lines(added()))
@@ -99,18 +99,20 @@ def _in_use(session: Session, first: int, last: int) -> list[_Placed]:
     return [one for year in range(first, last + 1) for one in read[year]]
 
 
-def of_book(book: Book, known: dict[str, Line], *, before: bool = False) -> Outcome | None:
+def of_book(book: Book, known: dict[str, BookLine], *, before: bool = False) -> Outcome | None:
     """Return what a book says of its year, or of the year ``before``; None if it says nothing."""
     return _outcome(_Placed(book, book.places), known, before=before)
 
 
-def _outcome(placed: _Placed, known: dict[str, Line], *, before: bool = False) -> Outcome | None:
+def _outcome(
+    placed: _Placed, known: dict[str, BookLine], *, before: bool = False
+) -> Outcome | None:
     if before not in placed.outcomes:
         placed.outcomes[before] = _read(placed, known, before=before)
     return placed.outcomes[before]
 
 
-def _read(placed: _Placed, known: dict[str, Line], *, before: bool) -> Outcome | None:
+def _read(placed: _Placed, known: dict[str, BookLine], *, before: bool) -> Outcome | None:
     book = placed.book
     balances = book.ledger.years.get(book.year_index - before)
     if balances is None or book.ends_on is None:
@@ -321,7 +323,7 @@ def paid(session: Session, until: date) -> dict[int, int]:
 class PlaceNames:
     """What lines and initiatives are called; those of the same name are told apart by the start."""
 
-    lines: dict[str, Line]
+    lines: dict[str, BookLine]
     initiatives: dict[int, str]
 
     @classmethod

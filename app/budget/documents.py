@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.association.domain import letterhead
 from app.budget import queries
-from app.budget.domain.sharing import Request, Standing
+from app.budget.domain.sharing import MemberShare, Request
 from app.budget.models import Budget, BudgetYear, ContributionYear
 from app.budget.queries import outlook
 from app.documents.engine import prose
@@ -57,7 +57,7 @@ def views_paper(session: Session, year: int) -> Paper:
 
 
 def request_context(
-    session: Session, found: ContributionYear, member: Standing, request: Request, by: str
+    session: Session, found: ContributionYear, member: MemberShare, request: Request, by: str
 ) -> dict[str, Any]:
     """Return the data of one member's letter, in the vocabulary of MEDLEMSBIDRAG."""
     every, (ore, _) = queries.standings(found), request.asked[member.member_id]

@@ -7,11 +7,11 @@ from werkzeug.datastructures import MultiDict
 from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
-from app.books.domain.lines import Line
+from app.books.domain.lines import BookLine
 from app.budget.domain import SENTENCES, pasting, plan, sharing
 from app.budget.domain.consulting import STANCE_WORDS, Answer, Stance
 from app.budget.domain.plan import Amounts, Item
-from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, Request, Standing
+from app.budget.domain.sharing import BASIS_WORDS, Basis, Member, MemberShare, Request
 from app.economy.domain import GIROS
 from app.kernel import clock, money, reading
 from app.kernel.forms import (
@@ -49,7 +49,7 @@ class BudgetForm(VersionForm):
     stated = HiddenField()  # the result that a pasted table says it has, in öre
 
     items: Sequence[Item]
-    lines: Mapping[str, Line]
+    lines: Mapping[str, BookLine]
     extra: range
     planned: Sequence[Item]
 
@@ -135,7 +135,7 @@ def _cell(label: str, ore: int = 0) -> Field:
 def budget_form(
     year: int,
     amounts: Amounts,
-    lines: Mapping[str, Line],
+    lines: Mapping[str, BookLine],
     sent: Sent,
     more: int,
     reserved: Collection[str],
@@ -243,7 +243,7 @@ class RequestForm(VersionForm):
     giro = Text("Kontonummer", "Skriv förbundets bankgiro eller plusgiro.", limit=_NAME)
     message = LongText("Egna ord i brevet", limit=_MESSAGE)
 
-    def asking(self, standings: Iterable[Standing]) -> Request:
+    def asking(self, standings: Iterable[MemberShare]) -> Request:
         """Return the request; a member without an amount is not asked."""
         asked = {
             one.member_id: (ore, self[f"email-{one.member_id}"].data or "")
@@ -255,7 +255,7 @@ class RequestForm(VersionForm):
 
 
 def request_form(
-    standings: Iterable[Standing], emails: Mapping[int, str], parts: int, **data: Any
+    standings: Iterable[MemberShare], emails: Mapping[int, str], parts: int, **data: Any
 ) -> RequestForm:
     """Return the form filled with the next of some equal parts of each contribution."""
     fields: dict[str, Field] = {}

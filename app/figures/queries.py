@@ -8,11 +8,11 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from app.figures.domain import Choice, Count, with_usual
-from app.figures.domain.goals import Outcome
+from app.figures.domain.goals import JudgedGoal
 from app.figures.models import Breakdown, Figure, Goal
 from app.kernel import db
 
-V = TypeVar("V", Choice, Count, Outcome)
+V = TypeVar("V", Choice, Count, JudgedGoal)
 
 
 def _columns(model: type, value: type[V]) -> list[Any]:
@@ -40,9 +40,9 @@ def counts(session: Session, batch_ids: Collection[int]) -> dict[int, list[Count
     return _by_batch(session, Figure, Count, batch_ids)
 
 
-def goals(session: Session, batch_ids: Collection[int]) -> dict[int, list[Outcome]]:
+def goals(session: Session, batch_ids: Collection[int]) -> dict[int, list[JudgedGoal]]:
     """Return the goals of each batch."""
-    return _by_batch(session, Goal, Outcome, batch_ids)
+    return _by_batch(session, Goal, JudgedGoal, batch_ids)
 
 
 def _by_batch(

@@ -17,7 +17,7 @@ from app.figures import queries
 from app.figures.documents import Block, context, workbook
 from app.figures.domain import UNKNOWN, Choice, Count
 from app.figures.domain.exhibits import Paper, Table
-from app.figures.domain.goals import Outcome
+from app.figures.domain.goals import JudgedGoal
 from app.figures.models import Breakdown, Figure, FigureBatch, Goal
 from app.kernel import clock, history
 from app.kernel.actor import Actor
@@ -38,7 +38,7 @@ def save_batch(
     subject: HasIdentity,
     source: str,
     counts: Iterable[Count],
-    goals: Iterable[Outcome],
+    goals: Iterable[JudgedGoal],
     replaces_id: int | None,
     reason: str,
 ) -> FigureBatch:

@@ -10,14 +10,14 @@ from app.association.domain import Letterhead, letterhead
 from app.documents.engine import prose
 from app.figures import domain
 from app.figures.domain import Choice, Count, Listing, Measure
-from app.figures.domain.goals import VERDICT_WORDS, Outcome, Verdict, summary
+from app.figures.domain.goals import VERDICT_WORDS, JudgedGoal, Verdict, summary
 from app.figures.domain.showing import HIDDEN, number
 from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.notation import keys_for
 from app.kernel.spreadsheets import Ore, Row
 from app.kernel.words import day_words, listed
-from app.reports.domain.results import COLUMNS, NOT_PERSONS, Line
+from app.reports.domain.results import COLUMNS, NOT_PERSONS, Counted
 from app.reports.domain.sheet import Sheet, remarks
 from app.reports.queries import Schedule, Situation
 
@@ -125,7 +125,7 @@ def _participants(
     }
 
 
-def goal_row(goal: Outcome) -> Context:
+def goal_row(goal: JudgedGoal) -> Context:
     """Return a goal as it is printed."""
     return {
         "mal": goal.text,
@@ -161,7 +161,7 @@ def _money(sheet: Sheet) -> Context:
     }
 
 
-def _line(label: str, line: Line) -> Context:
+def _line(label: str, line: Counted) -> Context:
     return {"rad": label, **{field: number(line[name]) for field, name in _FIELDS.items()}}
 
 

@@ -18,7 +18,7 @@ from app.applications.models import AgreementReport, Collaborator
 from app.applications.queries import changing
 from app.figures import queries as figures
 from app.figures.domain import Count, Measure, total
-from app.figures.domain.goals import Outcome, recounted
+from app.figures.domain.goals import JudgedGoal, recounted
 from app.followup import queries as followup
 from app.followup.domain import InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
@@ -264,7 +264,7 @@ class Standing:
     latest: Period | None
     reporting: str
     settled_to: date  # the last day that nothing is left to report or accept about
-    goals: Sequence[Outcome]
+    goals: Sequence[JudgedGoal]
     attended: int
     granted: int
     used: int | None
@@ -414,7 +414,7 @@ class SoFar:
     final: bool
     results: Results
     attended: int
-    goals: Sequence[Outcome]
+    goals: Sequence[JudgedGoal]
 
 
 def so_far(

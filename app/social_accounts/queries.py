@@ -19,7 +19,7 @@ from app.budget.domain.plan import is_contribution
 from app.figures import queries as figures
 from app.figures.domain import Gender, keeping, prose, showing
 from app.figures.domain.exhibits import Chapter, Paper, Table
-from app.figures.domain.goals import Outcome, Verdict
+from app.figures.domain.goals import JudgedGoal, Verdict
 from app.indicators import queries as indicators
 from app.indicators.domain import KeyFigure
 from app.kernel import clock, db
@@ -267,8 +267,8 @@ def areas(session: Session, year: int) -> list[Area]:
     ]
 
 
-def _outcome(kept: dict[str, Any]) -> Outcome:
-    return Outcome(**kept | {"verdict": Verdict(kept["verdict"])})
+def _outcome(kept: dict[str, Any]) -> JudgedGoal:
+    return JudgedGoal(**kept | {"verdict": Verdict(kept["verdict"])})
 
 
 def measures(session: Session, found: GoalYear) -> list[Compared]:

@@ -31,12 +31,12 @@ from app.statements.domain.operations import OVERVIEW_YEARS, Expected
 # The tables of a year's signed årsredovisning (rule LAST).
 signed_tables: Hook[[Session, int], Sequence[Table]] = Hook("signed_tables")
 # Those of a frozen document that should agree with today's.
-frozen_tables: Hook[[Session, domain.Kind, int], domain.Frozen | None] = Hook("frozen_tables")
+frozen_tables: Hook[[Session, domain.PaperKind, int], domain.Frozen | None] = Hook("frozen_tables")
 
 
 def statements(
     session: Session,
-    kind: domain.Kind,
+    kind: domain.PaperKind,
     year: int,
     *,
     signed: Sequence[Table] = (),
@@ -46,11 +46,11 @@ def statements(
 
     ``signed`` are the tables signed for last year; ``until`` picks a delårsrapport's books.
     """
-    if kind is domain.Kind.PLAN:
+    if kind is domain.PaperKind.PLAN:
         return _plan(session, year)
     made = of_money(session, kind, year, signed=signed, until=until)
     found = _participation(session, year)
-    parts, money = annex(found), _books(session, year, until, whole=kind is domain.Kind.ANNUAL)
+    parts, money = annex(found), _books(session, year, until, whole=kind is domain.PaperKind.ANNUAL)
     return replace(
         made,
         exhibits={**made.exhibits, "initiatives": parts} if parts else made.exhibits,
@@ -65,7 +65,7 @@ def closing(session: Session, year: int, *, overview: bool = True) -> domain.Sta
     A page that shows no tables does without the ``overview``, which reads five years' books.
     """
     found = booked(session, year)
-    kind = domain.Kind.INTERIM if found and not found.whole_year else domain.Kind.ANNUAL
+    kind = domain.PaperKind.INTERIM if found and not found.whole_year else domain.PaperKind.ANNUAL
     signed = [table for tables in signed_tables(session, year - 1) for table in tables]
     made = of_money(session, kind, year, signed=signed, overview=overview)
     frozen = filter(None, frozen_tables(session, kind, year))
@@ -75,7 +75,7 @@ def closing(session: Session, year: int, *, overview: bool = True) -> domain.Sta
 
 def of_money(
     session: Session,
-    kind: domain.Kind,
+    kind: domain.PaperKind,
     year: int,
     *,
     signed: Sequence[Table],
@@ -83,7 +83,7 @@ def of_money(
     until: date | None = None,
 ) -> domain.Statements:
     """Return what the books and the budget give an årsredovisning or a delårsrapport."""
-    whole = kind is domain.Kind.ANNUAL
+    whole = kind is domain.PaperKind.ANNUAL
     found, plan = _books(session, year, until, whole=whole), budget.plan(session, year)
     planned = _expected(plan, year) if plan and plan.adopted else None
     # Without a budget the forecast would only be what is booked so far.
@@ -115,7 +115,7 @@ def of_money(
     )
 
 
-def _printed(part: domain.Part) -> domain.Part:
+def _printed(part: domain.Exhibit) -> domain.Exhibit:
     if isinstance(part, Chart):
         return replace(part, table=checks.with_rounding(part.table))
     return (
@@ -192,7 +192,7 @@ def _exhibits(
     planned: Expected | None,
     forecast: Expected | None,
     names: Mapping[int, str],
-) -> dict[str, tuple[domain.Part, ...]]:
+) -> dict[str, tuple[domain.Exhibit, ...]]:
     return {
         "operating": (operations.operating(found, planned, forecast),),
         "investments": (accounts.investments(found),),
@@ -299,7 +299,7 @@ def _participation(session: Session, year: int) -> Participation:
 def _plan(session: Session, year: int) -> domain.Statements:
     """Return the newest version of a budget, which is the one that a plan would adopt."""
     plan = budget.plan(session, year, newest=True)
-    exhibits: dict[str, tuple[domain.Part, ...]] = {}
+    exhibits: dict[str, tuple[domain.Exhibit, ...]] = {}
     lacks, ore = [], {}
     if plan:
         years = [_expected(plan, one) for one in plan.years]
@@ -321,5 +321,5 @@ def _plan(session: Session, year: int) -> domain.Statements:
         text = f"Medlemmarnas bidrag för {year} är inte fördelade."
         lacks.append(domain.Lack(text, f"/bidrag/{year}", stops=False))
     named = _by_name(*fields.of_year(year), *fields.expected("Budget", ore))
-    made = domain.Statements(domain.Kind.PLAN, year, exhibits, named, lacks=tuple(lacks))
+    made = domain.Statements(domain.PaperKind.PLAN, year, exhibits, named, lacks=tuple(lacks))
     return replace(made, faults=tuple(checks.added(made.tables)))

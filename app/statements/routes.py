@@ -10,13 +10,13 @@ from app.kernel.authz import requires
 from app.kernel.errors import NotFound
 from app.kernel.web import Answer, download_xlsx
 from app.statements import queries
-from app.statements.domain import SEE_STATEMENTS, Kind, Statements, operations
+from app.statements.domain import SEE_STATEMENTS, PaperKind, Statements, operations
 
 pages = Blueprint("statements", __name__, url_prefix="/aret/<int:year>")
 
 
 def _title(found: Statements) -> str:
-    return f"{'Bokslut' if found.kind is Kind.ANNUAL else 'Delårsbokslut'} {found.year}"
+    return f"{'Bokslut' if found.kind is PaperKind.ANNUAL else 'Delårsbokslut'} {found.year}"
 
 
 @pages.get("/bokslut")

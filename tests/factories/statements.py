@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date
 
-from app.books.domain.lines import Line, Section, all_lines, member_line
+from app.books.domain.lines import BookLine, Section, all_lines, member_line
 from app.books.domain.outcome import Outcome, Post
 from app.figures.domain.exhibits import Chart, Table, Unit
 from app.statements.domain import accounts, operations
@@ -15,11 +15,11 @@ MEMBERS = ("Region Norrbotten", "Luleå kommun", "Piteå kommun", "Bodens kommun
 LINES = all_lines(
     [
         *(member_line(number, name) for number, name in enumerate(MEMBERS, 1)),
-        Line("own-vat", "Momsfordran förra året", Section.RECEIVABLES),
-        Line("own-salaries", "Upplupna löner", Section.LIABILITIES),
-        Line("own-10", "Arena Ungdom", Section.COST),
-        Line("own-20", "Rehab Team 30+", Section.COST),
-        Line("own-30", "På rätt väg", Section.COST),
+        BookLine("own-vat", "Momsfordran förra året", Section.RECEIVABLES),
+        BookLine("own-salaries", "Upplupna löner", Section.LIABILITIES),
+        BookLine("own-10", "Arena Ungdom", Section.COST),
+        BookLine("own-20", "Rehab Team 30+", Section.COST),
+        BookLine("own-30", "På rätt väg", Section.COST),
     ]
 )
 

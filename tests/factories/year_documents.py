@@ -8,7 +8,7 @@ from datetime import date
 from sqlalchemy.orm import Session
 
 from app.annual_report import domain, queries, services
-from app.annual_report.domain import Kind, outline
+from app.annual_report.domain import PaperKind, outline
 from app.annual_report.models import YearDocument
 from app.annual_report.services import adopting, signing, writing
 from app.books import queries as book_queries
@@ -58,7 +58,7 @@ def write(session: Session, world: World, found: YearDocument, key: str, text: s
 
 
 def written(
-    session: Session, world: World, kind: Kind = Kind.ANNUAL, year: int = 2016
+    session: Session, world: World, kind: PaperKind = PaperKind.ANNUAL, year: int = 2016
 ) -> YearDocument:
     """Begin a document and write the sections that it must have."""
     found = writing.begin(session, actor=office(world), kind=kind, year=year)

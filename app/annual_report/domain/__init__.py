@@ -9,31 +9,31 @@ from enum import Enum, StrEnum, auto
 from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
 from app.kernel.machine import Machine, Transition
 from app.kernel.words import day_words
-from app.statements.domain import Kind
+from app.statements.domain import PaperKind
 
 KIND_WORDS = {
-    Kind.PLAN: "Verksamhetsplan och budget",
-    Kind.INTERIM: "Delårsrapport",
-    Kind.ANNUAL: "Årsredovisning",
+    PaperKind.PLAN: "Verksamhetsplan och budget",
+    PaperKind.INTERIM: "Delårsrapport",
+    PaperKind.ANNUAL: "Årsredovisning",
 }
 KIND_PATHS = {
-    Kind.PLAN: "verksamhetsplan",
-    Kind.INTERIM: "delarsrapport",
-    Kind.ANNUAL: "arsredovisning",
+    PaperKind.PLAN: "verksamhetsplan",
+    PaperKind.INTERIM: "delarsrapport",
+    PaperKind.ANNUAL: "arsredovisning",
 }
 THE_KIND = {
-    Kind.PLAN: "verksamhetsplanen",
-    Kind.INTERIM: "delårsrapporten",
-    Kind.ANNUAL: "årsredovisningen",
+    PaperKind.PLAN: "verksamhetsplanen",
+    PaperKind.INTERIM: "delårsrapporten",
+    PaperKind.ANNUAL: "årsredovisningen",
 }
 
 
-def title(kind: Kind, year: int) -> str:
+def title(kind: PaperKind, year: int) -> str:
     """Return "Årsredovisning 2024"."""
     return f"{KIND_WORDS[kind]} {year}"
 
 
-def path(kind: Kind, year: int) -> str:
+def path(kind: PaperKind, year: int) -> str:
     """Return the address of a document's page."""
     return f"/aret/{year}/{KIND_PATHS[kind]}"
 
@@ -69,19 +69,19 @@ def has_reached(state: DocumentState, wanted: DocumentState) -> bool:
     return order.index(state) >= order.index(wanted)
 
 
-def follows_books(kind: Kind, state: DocumentState) -> bool:
+def follows_books(kind: PaperKind, state: DocumentState) -> bool:
     """Say whether a frozen document should agree with today's figures.
 
     An adopted plan or delårsrapport is meant to be overtaken by the year.
     """
-    if kind is Kind.ANNUAL:
+    if kind is PaperKind.ANNUAL:
         return state is not DocumentState.DRAFTING
     return state is DocumentState.PROPOSED
 
 
-def last_year_to_begin(kind: Kind, today: date) -> int:
+def last_year_to_begin(kind: PaperKind, today: date) -> int:
     """Return the latest year that a document can be about: only a plan looks ahead."""
-    return today.year + (kind is Kind.PLAN)
+    return today.year + (kind is PaperKind.PLAN)
 
 
 class DocumentEvent(StrEnum):
@@ -111,9 +111,9 @@ DOCUMENT_MACHINE: Machine[DocumentState, DocumentEvent, None] = Machine(
 )
 
 
-def proposal(kind: Kind, year: int) -> tuple[str, ...]:
+def proposal(kind: PaperKind, year: int) -> tuple[str, ...]:
     """Return the att-satser that the board is proposed; the first is the one that adopts."""
-    if kind is Kind.PLAN:
+    if kind is PaperKind.PLAN:
         return (
             f"fastställa verksamhetsplan och budget för {year}",
             "skicka verksamhetsplanen och budgeten till medlemmarna",
@@ -124,12 +124,14 @@ def proposal(kind: Kind, year: int) -> tuple[str, ...]:
     )
 
 
-def background(kind: Kind, year: int) -> str:
+def background(kind: PaperKind, year: int) -> str:
     """Return what stands above the proposal on the agenda."""
     after = {
-        Kind.PLAN: "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna.",
-        Kind.INTERIM: "Rapporten visar utfallet hittills och en prognos för hela året.",
-        Kind.ANNUAL: (
+        PaperKind.PLAN: (
+            "Budgeten ska fastställas senast den 30 november, efter samråd med medlemmarna."
+        ),
+        PaperKind.INTERIM: "Rapporten visar utfallet hittills och en prognos för hela året.",
+        PaperKind.ANNUAL: (
             "När den är fastställd skriver ledamöterna under den. Därefter granskar revisorerna "
             "den, och varje medlem prövar frågan om ansvarsfrihet för styrelsen."
         ),
@@ -149,13 +151,13 @@ class Meaning(Enum):
 _RETURNS = re.compile(r"(återremittera|avslå|(inte|ej) (fastställa|godkänna|anta))\b")
 _ADOPTS = r"(fastställa|godkänna|anta) (förbundets )?{what}( för)?( år)?( {year})?"
 _NAMES = {
-    Kind.PLAN: r"verksamhetsplan(en)? (och|med) budget(en)?",
-    Kind.INTERIM: r"delårsrapport(en)?",
-    Kind.ANNUAL: r"årsredovisning(en)?",
+    PaperKind.PLAN: r"verksamhetsplan(en)? (och|med) budget(en)?",
+    PaperKind.INTERIM: r"delårsrapport(en)?",
+    PaperKind.ANNUAL: r"årsredovisning(en)?",
 }
 
 
-def meaning(kind: Kind, year: int, clauses: Iterable[str]) -> Meaning:
+def meaning(kind: PaperKind, year: int, clauses: Iterable[str]) -> Meaning:
     """Read a §. Only plain words adopt; what else a board may write, a person reads (rule DEC)."""
     said = [" ".join(clause.split()).rstrip(".,").casefold() for clause in clauses]
     adopting = re.compile(_ADOPTS.format(what=_NAMES[kind], year=year))

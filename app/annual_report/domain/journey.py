@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from datetime import date
 from enum import Enum
 
-from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain import DocumentState, PaperKind
 from app.kernel.words import counted, day_words, listed
 
 
@@ -27,7 +27,7 @@ _OF_ANNUAL_ONLY = (Stage.SIGN, Stage.AUDIT, Stage.DISCHARGE)
 class Standing:
     """What tells how far a document has come."""
 
-    kind: Kind
+    kind: PaperKind
     state: DocumentState
     meeting_on: date | None = None
     unread: str = ""  # the § that waits for the office to say what it means
@@ -48,9 +48,9 @@ class Next:
     page: str = ""
 
 
-def stages(kind: Kind) -> list[Stage]:
+def stages(kind: PaperKind) -> list[Stage]:
     """Return the steps that a kind of document takes."""
-    return [one for one in Stage if kind is Kind.ANNUAL or one not in _OF_ANNUAL_ONLY]
+    return [one for one in Stage if kind is PaperKind.ANNUAL or one not in _OF_ANNUAL_ONLY]
 
 
 def next_step(now: Standing) -> Next:
@@ -60,7 +60,7 @@ def next_step(now: Standing) -> Next:
         return Next(Stage.WRITE, text, "Granska och lås", "las")
     if now.state is DocumentState.PROPOSED:
         return _before_decision(now)
-    if now.kind is Kind.ANNUAL:
+    if now.kind is PaperKind.ANNUAL:
         return _after_decision(now)
     if now.sent:
         return Next(None, "Dokumentet är fastställt och skickat.")

@@ -10,7 +10,7 @@ from app.figures.domain import prose
 from app.figures.domain.exhibits import Chapter, Table, tables_in
 from app.kernel import finding
 from app.kernel.words import listed
-from app.statements.domain import HEADINGS, Fault, Kind, Part, Statements
+from app.statements.domain import HEADINGS, Exhibit, Fault, PaperKind, Statements
 
 T = TypeVar("T")
 
@@ -58,7 +58,7 @@ _ECONOMY = _asked(
 _NOTES = _computed("notes", "Noterna räknas fram. Skriv här om någon post behöver förklaras.")
 
 OUTLINES = {
-    Kind.ANNUAL: (
+    PaperKind.ANNUAL: (
         Usual("foreword", "Ordföranden har ordet", "Ett förord, om ni vill ha ett."),
         _ADMINISTRATION,
         _computed("overview", level=2),
@@ -106,7 +106,7 @@ OUTLINES = {
         _computed("operating"),
         _computed("investments"),
     ),
-    Kind.INTERIM: (
+    PaperKind.INTERIM: (
         _ADMINISTRATION,
         _EVENTS,
         _ECONOMY,
@@ -120,7 +120,7 @@ OUTLINES = {
         _computed("balance_sheet"),
         _NOTES,
     ),
-    Kind.PLAN: (
+    PaperKind.PLAN: (
         _asked(
             "purpose", "Förbundets uppdrag", "Medlemmarna, ändamålet och målgrupperna.", level=1
         ),
@@ -138,13 +138,13 @@ OWN = Usual("", "", "Ett eget avsnitt. Det följer med till nästa års dokument
 
 # Without these there is no document, whatever a note says.
 ESSENTIAL = {
-    Kind.ANNUAL: ("income_statement", "balance_sheet"),
-    Kind.INTERIM: ("income_statement",),
-    Kind.PLAN: ("budget",),
+    PaperKind.ANNUAL: ("income_statement", "balance_sheet"),
+    PaperKind.INTERIM: ("income_statement",),
+    PaperKind.PLAN: ("budget",),
 }
 
 
-def usual(kind: Kind, key: str) -> Usual:
+def usual(kind: PaperKind, key: str) -> Usual:
     """Return what a section is; one without a known key is the association's own."""
     return next((one for one in OUTLINES[kind] if one.key == key), OWN)
 
@@ -167,9 +167,9 @@ ANNEX_WORDS = {
     Annex.VIEWS: "Medlemmarnas synpunkter vid samrådet",
 }
 ANNEXES = {  # a first document has the first of them
-    Kind.ANNUAL: (Annex.INITIATIVES, Annex.INDICATORS, Annex.SOCIAL, Annex.SCORECARD),
-    Kind.INTERIM: (Annex.INITIATIVES, Annex.SCORECARD),
-    Kind.PLAN: (Annex.VIEWS, Annex.SCORECARD),
+    PaperKind.ANNUAL: (Annex.INITIATIVES, Annex.INDICATORS, Annex.SOCIAL, Annex.SCORECARD),
+    PaperKind.INTERIM: (Annex.INITIATIVES, Annex.SCORECARD),
+    PaperKind.PLAN: (Annex.VIEWS, Annex.SCORECARD),
 }
 
 
@@ -225,7 +225,7 @@ class Draft:
         )
         return (*lacking, *self.computed.faults)
 
-    def parts(self, section: Written) -> tuple[Part, ...]:
+    def parts(self, section: Written) -> tuple[Exhibit, ...]:
         """Return what is printed under a heading: the prose, then its tables."""
         known = {**self.computed.exhibits, GOALS: (self.goals,) if self.goals else ()}
         keys = usual(self.computed.kind, section.key).exhibits

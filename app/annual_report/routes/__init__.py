@@ -17,7 +17,7 @@ from app.annual_report.domain import (
     STATE_WORDS,
     WRITE_DOCUMENT,
     DocumentState,
-    Kind,
+    PaperKind,
     journey,
     outline,
 )
@@ -99,11 +99,16 @@ def index() -> Answer:
     session, now = db.session(), clock.today().year
     rows = {(one.year, one.kind): state_tag(one) for one in queries.documents(session)}
     if acting().may(WRITE_DOCUMENT):
-        due = [(now - 1, Kind.ANNUAL), (now, Kind.PLAN), (now, Kind.ANNUAL), (now + 1, Kind.PLAN)]
-        due += [(now, Kind.INTERIM)] if association.charter(session).interim_report else []
+        due = [
+            (now - 1, PaperKind.ANNUAL),
+            (now, PaperKind.PLAN),
+            (now, PaperKind.ANNUAL),
+            (now + 1, PaperKind.PLAN),
+        ]
+        due += [(now, PaperKind.INTERIM)] if association.charter(session).interim_report else []
         rows = {key: {"state": "Inte påbörjad"} for key in due} | rows
     years: dict[int, list[dict[str, str]]] = {}
-    for year, kind in sorted(rows, key=lambda key: (-key[0], list(Kind).index(key[1]))):
+    for year, kind in sorted(rows, key=lambda key: (-key[0], list(PaperKind).index(key[1]))):
         link = {"text": domain.title(kind, year), "href": domain.path(kind, year)}
         years.setdefault(year, []).append(link | rows[year, kind])
     return render_template("annual_report/index.html", years=years)
@@ -194,7 +199,7 @@ def _drafted(session: Session, found: YearDocument) -> dict[str, Any]:
         )
     # What the list of sections says already is not said twice.
     flaws = [one for one in draft.flaws if one.stops or not one.section_id]
-    days = part_years(session, found.year) if found.kind is Kind.INTERIM else []
+    days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
     return {
         "rows": rows,
         "periods": days,

@@ -10,7 +10,7 @@ from app.annual_report.domain import (
     SIGN_DOCUMENT,
     WRITE_DOCUMENT,
     DocumentState,
-    Kind,
+    PaperKind,
 )
 from app.annual_report.models import YearDocument
 from app.annual_report.routes import ONE, done, flaw_lines, load, only_in, pages
@@ -178,7 +178,7 @@ def _send_form(found: YearDocument) -> forms.SendForm:
         for one in queries.auditors(session)
     }
     have = {one.name for one in found.sendings if one.audit_id == found.audit_id}
-    usual = members if found.audit_id or found.kind is Kind.PLAN else members | auditors
+    usual = members if found.audit_id or found.kind is PaperKind.PLAN else members | auditors
     ticked = [key for key, one in usual.items() if one.name not in have]
     return forms.send_form(members | auditors, ticked)
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, queries
-from app.annual_report.domain import DOCUMENT_MACHINE, DocumentState, Kind
+from app.annual_report.domain import DOCUMENT_MACHINE, DocumentState, PaperKind
 from app.annual_report.domain.outline import ANNEX_WORDS, ANNEXES, Annex, Draft, Written
 from app.annual_report.models import YearDocument
 from app.budget import queries as budget
@@ -110,8 +110,8 @@ def draft_of(session: Session, found: YearDocument, *, annexes: bool = True) -> 
     """Return the text with today's figures; a page about one section does without ``annexes``."""
     signed = queries.signed_tables(session, found.year - 1)
     computed = statements(session, found.kind, found.year, signed=signed, until=found.until)
-    goals = social.goals_table(session, found.year, results=found.kind is not Kind.PLAN)
-    if goals and found.kind is Kind.ANNUAL and not social.is_final(session, found.year):
+    goals = social.goals_table(session, found.year, results=found.kind is not PaperKind.PLAN)
+    if goals and found.kind is PaperKind.ANNUAL and not social.is_final(session, found.year):
         text = f"Resultaten av förbundets mål för {found.year} är inte fastställda."
         open_goals = Lack(text, f"/mal/{found.year}", stops=False)
         computed = replace(computed, lacks=(*computed.lacks, open_goals))
@@ -152,7 +152,7 @@ def paper_of(session: Session, found: YearDocument) -> Paper:
 
 def plan_for_members(session: Session, year: int) -> Paper | None:
     """Return a year's verksamhetsplan for samråd, unless something would stop its freezing."""
-    found = queries.of_year(session, year).get(Kind.PLAN)
+    found = queries.of_year(session, year).get(PaperKind.PLAN)
     if found is None:
         return None
     if found.state is DocumentState.DRAFTING:

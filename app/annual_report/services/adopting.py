@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, notifications, queries
-from app.annual_report.domain import DocumentEvent, DocumentState, Kind, Meaning
+from app.annual_report.domain import DocumentEvent, DocumentState, Meaning, PaperKind
 from app.annual_report.models import YearDocument
 from app.annual_report.services import advance, draft_of, locked_in, note, signing
 from app.association import queries as association
@@ -46,7 +46,7 @@ def freeze(session: Session, *, actor: Actor, document_id: int, release_reason: 
     finds = draft.finds(found.path)
     if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
         raise DomainError("year_document.holds_number", field="release_reason")
-    if found.kind is Kind.PLAN:
+    if found.kind is PaperKind.PLAN:
         found.budget_id = budget.freeze(session, actor=actor, year=found.year)
         draft = draft_of(session, found)  # the budget is no longer called a draft
     found.case = found.case or registry.open_case(session, actor=actor, heading=found.title)
@@ -266,7 +266,7 @@ def _adopt(
     advance(session, actor, found, DocumentEvent.ADOPT, sentence)
     if found.budget_id is not None:
         budget.adopt_by(session, actor=actor, budget_id=found.budget_id, decision=came)
-    if found.kind is Kind.ANNUAL:
+    if found.kind is PaperKind.ANNUAL:
         board = queries.awaited(session, found)
         queue_letter(session, notifications.to_sign(session, found, board), found)
     else:

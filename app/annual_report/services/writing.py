@@ -8,7 +8,7 @@ from sqlalchemy.exc import IntegrityError
 from sqlalchemy.orm import Session
 
 from app.annual_report import domain, notifications, queries
-from app.annual_report.domain import DocumentState, Kind, outline
+from app.annual_report.domain import DocumentState, PaperKind, outline
 from app.annual_report.domain.outline import Usual
 from app.annual_report.models import YearDocument, YearSection
 from app.annual_report.services import draft_of, locked_in, note
@@ -25,7 +25,7 @@ _LABELS = {"heading": "Rubrik", "text": "Text"}
 _SAME_SITTING = timedelta(minutes=15)
 
 
-def begin(session: Session, *, actor: Actor, kind: Kind, year: int) -> YearDocument:
+def begin(session: Session, *, actor: Actor, kind: PaperKind, year: int) -> YearDocument:
     """Begin a document from the latest one of its kind, or from the usual headings; twice is once.
 
     Raises:
@@ -57,7 +57,7 @@ def begin(session: Session, *, actor: Actor, kind: Kind, year: int) -> YearDocum
 
 def _keep_period(session: Session, found: YearDocument) -> None:
     """Tie a delårsrapport to the latest books, so that newer ones change nothing under its text."""
-    if found.kind is Kind.INTERIM and found.until is None:
+    if found.kind is PaperKind.INTERIM and found.until is None:
         found.until = max(part_years(session, found.year), default=None)
 
 
@@ -69,7 +69,7 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
         NotFound: when there are no such books.
     """
     found = locked_in(session, document_id, DocumentState.DRAFTING)
-    days = part_years(session, found.year) if found.kind is Kind.INTERIM else []
+    days = part_years(session, found.year) if found.kind is PaperKind.INTERIM else []
     found.until = day = db.required({str(one): one for one in days}.get(until))
     note(session, actor, found, "period_chosen", f"valde perioden till den {day_words(day)}")
 
@@ -290,6 +290,6 @@ def begin_correction(
     sentence = f"började på en rättad version av den från {made.replaces}: {reason.strip()}"
     note(session, actor, made, "begun", sentence, reason=reason.strip())
     queue_letter(session, notifications.withdrawn(old, queries.withdrawn(session, made)), old)
-    if old.kind is Kind.ANNUAL and old.signed_on:
+    if old.kind is PaperKind.ANNUAL and old.signed_on:
         unmark_duty(session, actor=actor, year=old.year + 1, kind=DutyKind.ANNUAL_REPORT)
     return made

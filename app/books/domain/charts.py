@@ -6,7 +6,7 @@ from typing import TypeVar
 
 from app.books.domain import Chart
 from app.books.domain.ledger import Ledger, dimension_of, is_balance
-from app.books.domain.lines import NOTES, Line, Section, all_lines, is_member
+from app.books.domain.lines import NOTES, BookLine, Section, all_lines, is_member
 
 K = TypeVar("K")
 # How an account's number begins, by line; the longest beginning wins.
@@ -112,13 +112,13 @@ def section_of(ledger: Ledger, chart: Chart, key: str) -> Section | None:
     return line.section if line else None
 
 
-def _by_number(chart: Chart, account: str) -> Line | None:
+def _by_number(chart: Chart, account: str) -> BookLine | None:
     starts = _BEGINNINGS[chart]
     found = (starts[account[:size]] for size in (3, 2, 1) if account[:size] in starts)
     return _STANDARD.get(next(found, ""))
 
 
-def fitting(ledger: Ledger, key: str, lines: Mapping[str, Line]) -> list[Line]:
+def fitting(ledger: Ledger, key: str, lines: Mapping[str, BookLine]) -> list[BookLine]:
     """Return the lines that an account or an object can stand on (rule PLACE)."""
     if dimension_of(key):
         return [line for line in lines.values() if line.section in (Section.INCOME, Section.COST)]
@@ -128,7 +128,9 @@ def fitting(ledger: Ledger, key: str, lines: Mapping[str, Line]) -> list[Line]:
     return [line for line in lines.values() if line.section.is_balance == balance]
 
 
-def suggested_line(ledger: Ledger, chart: Chart, key: str, lines: Mapping[str, Line]) -> str | None:
+def suggested_line(
+    ledger: Ledger, chart: Chart, key: str, lines: Mapping[str, BookLine]
+) -> str | None:
     """Return the key of a line; an object gets one by its name only."""
     section, name = section_of(ledger, chart, key), ledger.names.get(key, "").lower()
     if section is Section.RECEIVABLES and "koncernkonto" in name:  # a kommun is the bank
@@ -140,7 +142,7 @@ def suggested_line(ledger: Ledger, chart: Chart, key: str, lines: Mapping[str, L
     return _named(name, _among(section, lines)) or ("state" if is_state else None)
 
 
-def line_by_name(name: str, section: Section | None, lines: Mapping[str, Line]) -> str | None:
+def line_by_name(name: str, section: Section | None, lines: Mapping[str, BookLine]) -> str | None:
     """Return the line of a section that a name in lower case points at."""
     among = _among(section, lines)
     keys = {line.key for line in among}
@@ -148,16 +150,16 @@ def line_by_name(name: str, section: Section | None, lines: Mapping[str, Line]) 
     return _named(name, among) or next(worded, None)
 
 
-def _among(section: Section | None, lines: Mapping[str, Line]) -> list[Line]:
+def _among(section: Section | None, lines: Mapping[str, BookLine]) -> list[BookLine]:
     return [line for line in lines.values() if line.section is section and section in NOTES]
 
 
-def _named(name: str, among: list[Line]) -> str | None:
+def _named(name: str, among: list[BookLine]) -> str | None:
     named = [line.key for line in among if line.name.lower() == name] or _members(name, among)
     return named[0] if len(named) == 1 else None
 
 
-def _members(name: str, among: list[Line]) -> list[str]:
+def _members(name: str, among: list[BookLine]) -> list[str]:
     """Return the members that a name points at: by their own names, or else by their kind."""
     members = {line.key: _stems(line.name) for line in among if is_member(line.key)}
     said = _stems(name)

@@ -66,7 +66,7 @@ NOTES = {
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class BookLine:
     """One line; its key is stored, and never changes."""
 
     key: str
@@ -78,35 +78,35 @@ STATE, INDIVIDUAL, STRUCTURAL = "state", "individual", "structural"
 EQUITY_BROUGHT = "equity_brought"
 
 _FIRST = (
-    Line(STATE, "Driftbidrag från staten", Section.INCOME),
-    Line(INDIVIDUAL, "Individinriktade insatser", Section.COST),
-    Line(STRUCTURAL, "Strukturella insatser", Section.COST),
-    Line("staff", "Personalkostnader", Section.COST),
-    Line("board", "Styrelsens arvoden och kostnader", Section.COST),
-    Line("administration", "Administration", Section.COST),
-    Line("rent", "Lokalhyra", Section.COST),
-    Line("audit", "Revisionsarvoden", Section.COST),
-    Line("accounting", "Redovisningstjänster", Section.COST),
-    Line("education", "Utbildningar och konferenser", Section.COST),
-    Line("customers", "Kundfordringar", Section.RECEIVABLES),
-    Line("vat", "Momsfordran", Section.RECEIVABLES),
-    Line("accrued_income", "Förutbetalda kostnader och upplupna intäkter", Section.RECEIVABLES),
-    Line(EQUITY_BROUGHT, "Balanserat resultat", Section.EQUITY),
-    Line("suppliers", "Leverantörsskulder", Section.LIABILITIES),
-    Line("taxes", "Skatter, moms och avgifter", Section.LIABILITIES),
-    Line("prepaid", "Förutbetalda bidrag", Section.LIABILITIES),
-    Line("accrued_projects", "Upplupna projektkostnader", Section.LIABILITIES),
-    Line("accrued_consultants", "Upplupna konsultarvoden", Section.LIABILITIES),
+    BookLine(STATE, "Driftbidrag från staten", Section.INCOME),
+    BookLine(INDIVIDUAL, "Individinriktade insatser", Section.COST),
+    BookLine(STRUCTURAL, "Strukturella insatser", Section.COST),
+    BookLine("staff", "Personalkostnader", Section.COST),
+    BookLine("board", "Styrelsens arvoden och kostnader", Section.COST),
+    BookLine("administration", "Administration", Section.COST),
+    BookLine("rent", "Lokalhyra", Section.COST),
+    BookLine("audit", "Revisionsarvoden", Section.COST),
+    BookLine("accounting", "Redovisningstjänster", Section.COST),
+    BookLine("education", "Utbildningar och konferenser", Section.COST),
+    BookLine("customers", "Kundfordringar", Section.RECEIVABLES),
+    BookLine("vat", "Momsfordran", Section.RECEIVABLES),
+    BookLine("accrued_income", "Förutbetalda kostnader och upplupna intäkter", Section.RECEIVABLES),
+    BookLine(EQUITY_BROUGHT, "Balanserat resultat", Section.EQUITY),
+    BookLine("suppliers", "Leverantörsskulder", Section.LIABILITIES),
+    BookLine("taxes", "Skatter, moms och avgifter", Section.LIABILITIES),
+    BookLine("prepaid", "Förutbetalda bidrag", Section.LIABILITIES),
+    BookLine("accrued_projects", "Upplupna projektkostnader", Section.LIABILITIES),
+    BookLine("accrued_consultants", "Upplupna konsultarvoden", Section.LIABILITIES),
 )
 # After the members' lines and the association's own.
 _LAST = (
-    Line("contributions", "Medlemmarnas bidrag, ej uppdelade", Section.INCOME),
-    Line("other_income", "Övriga intäkter", Section.INCOME),
-    Line("other_cost", "Övriga externa kostnader", Section.COST),
-    Line("other_receivables", "Övriga fordringar", Section.RECEIVABLES),
-    Line("other_accrued", "Övriga upplupna kostnader", Section.LIABILITIES),
-    Line("other_liabilities", "Övriga kortfristiga skulder", Section.LIABILITIES),
-    *(Line(one.value, name, one) for one, name in SECTION_WORDS.items() if one not in NOTES),
+    BookLine("contributions", "Medlemmarnas bidrag, ej uppdelade", Section.INCOME),
+    BookLine("other_income", "Övriga intäkter", Section.INCOME),
+    BookLine("other_cost", "Övriga externa kostnader", Section.COST),
+    BookLine("other_receivables", "Övriga fordringar", Section.RECEIVABLES),
+    BookLine("other_accrued", "Övriga upplupna kostnader", Section.LIABILITIES),
+    BookLine("other_liabilities", "Övriga kortfristiga skulder", Section.LIABILITIES),
+    *(BookLine(one.value, name, one) for one, name in SECTION_WORDS.items() if one not in NOTES),
 )
 
 
@@ -120,9 +120,9 @@ def is_member(key: str) -> bool:
     return key.startswith("member-")
 
 
-def member_line(member_id: int, name: str) -> Line:
+def member_line(member_id: int, name: str) -> BookLine:
     """Return that line; the state's two members share ``STATE``."""
-    return Line(member_key(member_id), f"Driftbidrag från {name}", Section.INCOME)
+    return BookLine(member_key(member_id), f"Driftbidrag från {name}", Section.INCOME)
 
 
 def own_key(line_id: int) -> str:
@@ -130,7 +130,7 @@ def own_key(line_id: int) -> str:
     return f"own-{line_id}"
 
 
-def all_lines(added: Iterable[Line] = ()) -> dict[str, Line]:
+def all_lines(added: Iterable[BookLine] = ()) -> dict[str, BookLine]:
     """Return the lines that everybody has and those added, by key, in the order of print."""
     order = list(Section)
     found = sorted([*_FIRST, *added, *_LAST], key=lambda line: order.index(line.section))

@@ -12,7 +12,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from app.books.domain.ledger import Balances, dimension_of
-from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, Line, Section
+from app.books.domain.lines import ASSETS, DEBTS, EQUITY_BROUGHT, RESULTS, BookLine, Section
 from app.kernel.money import kronor, summed
 from app.kernel.words import day_words
 
@@ -55,7 +55,7 @@ class Post(NamedTuple):
 
     account: str
     name: str
-    line: Line
+    line: BookLine
     ore: int
     initiative_id: int | None = None
     object_name: str = ""
@@ -146,7 +146,7 @@ class Placing:
     """How one book is read. One dimension only: each of them parts the same kronor."""
 
     places: Mapping[str, Place]
-    lines: Mapping[str, Line]
+    lines: Mapping[str, BookLine]
     names: Mapping[str, str]
     dimension: str
 

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
-from app.books.domain.lines import ASSETS, DEBTS, NOTES, RESULTS, SECTION_WORDS, Line, Section
+from app.books.domain.lines import ASSETS, DEBTS, NOTES, RESULTS, SECTION_WORDS, BookLine, Section
 from app.books.domain.outcome import Outcome, Post, period_words, whole_kronor
 from app.figures.domain.exhibits import Cell, Row, Table, Unit, Weight
 from app.figures.domain.showing import number
@@ -36,7 +36,7 @@ def _columns(first: str, years: Sequence[Outcome]) -> tuple[str, ...]:
     return (first, *(period_words(one.ends_on) for one in years))
 
 
-def by_line(years: Sequence[Outcome], lines: Mapping[str, Line], way: Way) -> list[Table]:
+def by_line(years: Sequence[Outcome], lines: Mapping[str, BookLine], way: Way) -> list[Table]:
     """Return resultat and balans line by line, a column for each outcome."""
     amounts = [one.lines for one in years]
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from datetime import date
 from enum import StrEnum
 
-from app.books.domain.lines import RESULTS, Line, Section
+from app.books.domain.lines import RESULTS, BookLine, Section
 from app.books.domain.outcome import rounded
 from app.books.domain.showing import printed
 from app.budget.domain import plan
@@ -62,7 +62,7 @@ class Entry:
     """One row with its posts."""
 
     item: Item
-    line: Line
+    line: BookLine
     label: str
     posts: list[Post] = field(default_factory=list)
 
@@ -81,7 +81,7 @@ class Entry:
         return sum(one.ore for one in posts) if posts else None
 
 
-def _entries(posts: Iterable[Post], lines: Mapping[str, Line]) -> list[Entry]:
+def _entries(posts: Iterable[Post], lines: Mapping[str, BookLine]) -> list[Entry]:
     """Sort posts into rows: one for each initiative, and one for each line or the rest of it."""
     found: dict[Item, Entry] = {}
     rows: dict[Item, Item] = {}
@@ -298,7 +298,7 @@ class Outlook:
 def outlook(
     year: int,
     posts: Iterable[Post],
-    lines: Mapping[str, Line],
+    lines: Mapping[str, BookLine],
     booked_to: date | None = None,
     budget: str = "",
 ) -> Outlook:
@@ -317,7 +317,7 @@ def outlook(
     return Outlook(year, entries, booked_to, closed, budget)
 
 
-def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, Line], day: date) -> str:
+def hindsight(now: Outlook, known: Iterable[Post], lines: Mapping[str, BookLine], day: date) -> str:
     """Say how wrong a year's forecast of the costs was on a day, by what was known then.
 
     Until the whole year is booked, only the initiatives are compared, with what they were paid.

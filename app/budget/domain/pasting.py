@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from itertools import dropwhile
 
 from app.books.domain import charts, outcome
-from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, Line, Section
+from app.books.domain.lines import INDIVIDUAL, STATE, STRUCTURAL, BookLine, Section
 from app.budget.domain import plan
 from app.budget.domain.plan import FRAME_LINES, LUMP, MOST_ROWS, YEARS, Item, Plan, folded
 from app.kernel import reading
@@ -190,7 +190,7 @@ def _mark_odd(block: Sequence[PastedRow]) -> Iterator[str]:
             )
 
 
-def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, Line]) -> Item | None:
+def likely(row: PastedRow, items: Iterable[Item], lines: Mapping[str, BookLine]) -> Item | None:
     """Return the initiative or the line that a row of an unknown name probably belongs to."""
     name = folded(row.label)
     if row.odd:
@@ -228,7 +228,7 @@ def apart(stated: str, budget: Plan) -> str:
     )
 
 
-def names(items: Iterable[Item], lines: Mapping[str, Line]) -> dict[str, Item]:
+def names(items: Iterable[Item], lines: Mapping[str, BookLine]) -> dict[str, Item]:
     """Return the rows of a budget by what a spreadsheet may call them, folded."""
     found = {name: Item(line) for line, called in _ALSO_CALLED.items() for name in called}
     for item in items:

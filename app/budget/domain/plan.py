@@ -10,7 +10,15 @@ from datetime import date
 from enum import StrEnum
 from typing import NamedTuple, TypeVar
 
-from app.books.domain.lines import INDIVIDUAL, RESULTS, STATE, STRUCTURAL, Line, Section, is_member
+from app.books.domain.lines import (
+    INDIVIDUAL,
+    RESULTS,
+    STATE,
+    STRUCTURAL,
+    BookLine,
+    Section,
+    is_member,
+)
 from app.books.domain.showing import printed
 from app.figures.domain.exhibits import Row, Table, Weight
 from app.kernel.errors import DomainError
@@ -56,14 +64,14 @@ GROUP_WORDS = {
 }
 
 
-def group_of(line: Line) -> Group:
+def group_of(line: BookLine) -> Group:
     """Return where a line of the resultaträkning stands."""
     if line.section is Section.COST:
         return Group.INITIATIVES if line.key in FRAME_LINES else Group.OWN
     return Group.INCOME if line.section is Section.INCOME else Group.OTHER
 
 
-def shown_sign(line: Line) -> int:
+def shown_sign(line: BookLine) -> int:
     """Return −1 for a cost that stands among incomes."""
     return -line.section.sign if group_of(line) is Group.OTHER else 1
 
@@ -73,7 +81,7 @@ def is_contribution(line: str) -> bool:
     return line in {STATE, LUMP} or is_member(line)
 
 
-def budgeted(lines: Mapping[str, Line]) -> dict[str, Line]:
+def budgeted(lines: Mapping[str, BookLine]) -> dict[str, BookLine]:
     """Return the lines that a budget has; nobody plans what is extraordinary."""
     wanted = set(RESULTS) - {Section.EXTRAORDINARY}
     return {key: one for key, one in lines.items() if one.section in wanted}
@@ -110,7 +118,7 @@ class Item(NamedTuple):
         """Return the name of its field for one of the three years."""
         return f"{self.key}-{at}"
 
-    def label(self, lines: Mapping[str, Line]) -> str:
+    def label(self, lines: Mapping[str, BookLine]) -> str:
         """Return what it is called."""
         whole = lines[self.line].name
         return self.name or (f"{whole}, ej fördelat" if self.line in FRAME_LINES else whole)
@@ -132,26 +140,26 @@ class Item(NamedTuple):
 Amounts = Mapping[Item, tuple[int, ...]]
 
 
-def in_order(items: Iterable[Item], lines: Mapping[str, Line]) -> list[Item]:
+def in_order(items: Iterable[Item], lines: Mapping[str, BookLine]) -> list[Item]:
     """Return rows as they are printed: by line, named parts before the rest of it."""
     order = list(lines)
     return sorted(items, key=lambda one: (order.index(one.line), not one.name, folded(one.name)))
 
 
-def grouped(items: Iterable[Item], lines: Mapping[str, Line]) -> dict[Group, list[Item]]:
+def grouped(items: Iterable[Item], lines: Mapping[str, BookLine]) -> dict[Group, list[Item]]:
     """Return the same under their headings."""
     every = in_order(items, lines)
     return {one: [item for item in every if group_of(lines[item.line]) is one] for one in Group}
 
 
-def to_write(amounts: Amounts, granted: Iterable[Item], lines: Mapping[str, Line]) -> Amounts:
+def to_write(amounts: Amounts, granted: Iterable[Item], lines: Mapping[str, BookLine]) -> Amounts:
     """Return a draft with an empty row for every line, and for each initiative that it lacks."""
     found = dict.fromkeys(map(Item, lines), NOTHING) | dict(amounts)
     lacking = [item for item in granted if not any(one.is_same(item) for one in found)]
     return dict.fromkeys(lacking, NOTHING) | found
 
 
-def sums(lines: Mapping[str, Line]) -> dict[str, dict[str, int]]:
+def sums(lines: Mapping[str, BookLine]) -> dict[str, dict[str, int]]:
     """Return the sums that are watched while a budget is written, each with its lines' signs."""
     return {
         "Intäkter": {key: 1 for key, one in lines.items() if one.section is Section.INCOME},
@@ -161,7 +169,7 @@ def sums(lines: Mapping[str, Line]) -> dict[str, dict[str, int]]:
     }
 
 
-def check(amounts: Amounts, lines: Mapping[str, Line]) -> None:
+def check(amounts: Amounts, lines: Mapping[str, BookLine]) -> None:
     """Refuse amounts that no budget has."""
     if len(amounts) > MOST_ROWS:
         raise DomainError("budget.many", most=MOST_ROWS)
@@ -185,7 +193,7 @@ class Plan:
     reference: str  # "§ 45"
     decided_on: date | None
     amounts: Amounts
-    lines: Mapping[str, Line]
+    lines: Mapping[str, BookLine]
     reserved: Collection[str] = ()  # the names of the planned initiatives that nobody applies for
 
     @property

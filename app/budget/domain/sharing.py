@@ -148,7 +148,7 @@ def share_words(member: Member, key: int, basis: Basis) -> str:
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
+class MemberShare:
     """One member's contribution of one year; ``requests`` are (last day to pay, öre)."""
 
     member_id: int
@@ -206,7 +206,7 @@ class Request:
     message: str = ""
 
 
-def check_entry(kind: EntryKind, ore: int, standing: Standing, field: str) -> None:
+def check_entry(kind: EntryKind, ore: int, standing: MemberShare, field: str) -> None:
     """Refuse to request or receive more than is left of what was decided."""
     requested = kind is EntryKind.REQUESTED
     left = standing.to_request if requested else standing.to_receive
@@ -215,7 +215,7 @@ def check_entry(kind: EntryKind, ore: int, standing: Standing, field: str) -> No
         raise DomainError(code, field=field, member=standing.name, left=kronor(left))
 
 
-def table(year: int, standings: Sequence[Standing], *, money: bool = True) -> Table:
+def table(year: int, standings: Sequence[MemberShare], *, money: bool = True) -> Table:
     """Return the contributions of a year; without ``money`` only what is decided."""
     columns = ("Medlem", "Andel", "Beslutat", "Begärt", "Inbetalt", "Återstår")
     shown = len(columns) - 2 if money else 1

@@ -16,12 +16,12 @@ from app.applications.queries.deciding import IN_EFFECT
 from app.association import queries as association
 from app.association.models import MemberOrganisation
 from app.books import queries as books
-from app.books.domain.lines import Line
+from app.books.domain.lines import BookLine
 from app.books.models import Book
 from app.budget import models
 from app.budget.domain import FIRST_YEAR, YEARS_AHEAD, consulting, sharing, weighing
 from app.budget.domain.plan import BudgetState, Item, Plan
-from app.budget.domain.sharing import EntryKind, Member, Standing
+from app.budget.domain.sharing import EntryKind, Member, MemberShare
 from app.budget.models import Budget, BudgetYear, Consultation, Contribution, ContributionYear
 from app.figures.domain.exhibits import Chapter, Table
 from app.kernel import clock, db
@@ -106,7 +106,7 @@ def latest_until(session: Session, year: int) -> Budget | None:
     return session.scalar(asked.order_by(Budget.year.desc(), Budget.number.desc()).limit(1))
 
 
-def as_plan(row: Budget, lines: Mapping[str, Line]) -> Plan:
+def as_plan(row: Budget, lines: Mapping[str, BookLine]) -> Plan:
     """Return a version as the rules read it."""
     amounts = {one.item: (one.ore, one.next_ore, one.last_ore) for one in row.lines}
     decided = row.state, row.reference, row.decided_on
@@ -216,11 +216,11 @@ def contribution(found: ContributionYear, member_id: int) -> Contribution:
     return db.required(next((c for c in found.contributions if c.member_id == member_id), None))
 
 
-def standing(found: ContributionYear, row: Contribution) -> Standing:
+def standing(found: ContributionYear, row: Contribution) -> MemberShare:
     """Return how far one member's contribution has come."""
     member = Member(row.member_id, row.member.name, row.member.party_type)
     asked = row.standing(EntryKind.REQUESTED)
-    return Standing(
+    return MemberShare(
         member_id=member.id,
         name=member.name,
         share=sharing.share_words(member, row.key, found.basis),
@@ -232,7 +232,7 @@ def standing(found: ContributionYear, row: Contribution) -> Standing:
     )
 
 
-def standings(found: ContributionYear | None) -> list[Standing]:
+def standings(found: ContributionYear | None) -> list[MemberShare]:
     """Return the same of every member who pays."""
     if found is None:
         return []
@@ -240,7 +240,7 @@ def standings(found: ContributionYear | None) -> list[Standing]:
     return [standing(found, one) for one in paying]
 
 
-def contributions(session: Session, year: int) -> list[Standing]:
+def contributions(session: Session, year: int) -> list[MemberShare]:
     """Return a year's contributions: decided, requested and received, by member."""
     return standings(contribution_year(session, year))
 

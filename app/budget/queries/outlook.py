@@ -13,7 +13,7 @@ from sqlalchemy.orm import InstrumentedAttribute, Session
 from app.applications.models import Application, GrantLine
 from app.applications.queries import frame as frame_queries
 from app.books import queries as books
-from app.books.domain.lines import RESULTS, Line, Section
+from app.books.domain.lines import RESULTS, BookLine, Section
 from app.books.domain.outcome import Outcome
 from app.budget import queries
 from app.budget.domain import outlook as rules
@@ -219,7 +219,7 @@ class Money:
 
     session: Session
     known: _Initiatives
-    lines: Mapping[str, Line]
+    lines: Mapping[str, BookLine]
     own: Mapping[int, Sequence[Post]]  # the posts that are neither the budget's nor the books'
     booked: Mapping[date, Outcome]  # by the last day, in order
 

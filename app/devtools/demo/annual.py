@@ -8,7 +8,7 @@ from typing import Any
 from PIL import Image, ImageDraw
 
 from app.annual_report import queries, services
-from app.annual_report.domain import Kind, outline
+from app.annual_report.domain import PaperKind, outline
 from app.annual_report.models import YearDocument
 from app.annual_report.services import adopting, sending, signing, writing
 from app.association import queries as association
@@ -35,7 +35,7 @@ def account_for_the_year(player: Player) -> None:
     session, office = player.session, player.cast.director
     with at(ADOPTED_ON - timedelta(days=14)):
         documents.take_stationery(session, actor=office, files={domain.LOGOTYPE: _logotype()})
-        found = writing.begin(session, actor=office, kind=Kind.ANNUAL, year=YEAR)
+        found = writing.begin(session, actor=office, kind=PaperKind.ANNUAL, year=YEAR)
         which: dict[str, Any] = {**player.cast.office, "document_id": found.id}
         _write(found, which)
         adopting.freeze(**which)
@@ -73,7 +73,7 @@ def _write(found: YearDocument, which: dict[str, Any]) -> None:
                 text=text,
                 **which,
             )
-    writing.choose_annexes(annexes=outline.ANNEXES[Kind.ANNUAL], **which)
+    writing.choose_annexes(annexes=outline.ANNEXES[PaperKind.ANNUAL], **which)
 
 
 def _adopt(player: Player, which: dict[str, Any]) -> None:

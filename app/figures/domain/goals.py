@@ -32,7 +32,7 @@ _CLASSES = {"work": WORK_OR_STUDIES, "lasting": WORK_OR_STUDIES | {Common.OTHER_
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
+class JudgedGoal:
     """A goal as it was reported; ``value`` and ``whole`` where the result is a number."""
 
     text: str
@@ -122,7 +122,7 @@ def reaches(target: str, result: Result) -> bool | None:
     return value <= limit if found[1] in {"högst", "max"} else value >= limit
 
 
-def recounted(goal: Outcome, counts: Collection[Count], choices: Iterable[Choice]) -> Outcome:
+def recounted(goal: JudgedGoal, counts: Collection[Count], choices: Iterable[Choice]) -> JudgedGoal:
     """Return a computed goal as the figures are now: an earlier report may have been corrected."""
     now = computed(goal.measure, counts, choices)
     if not goal.measure or (now.value, now.whole) == (goal.value, goal.whole):
@@ -139,7 +139,7 @@ def recounted(goal: Outcome, counts: Collection[Count], choices: Iterable[Choice
     )
 
 
-def summary(goals: Sequence[Outcome]) -> str:
+def summary(goals: Sequence[JudgedGoal]) -> str:
     """Write "3 av 5 uppnådda"; nothing without goals."""
     reached = sum(one.verdict is Verdict.REACHED for one in goals)
     early = sum(one.verdict is Verdict.OPEN for one in goals)

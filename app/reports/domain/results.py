@@ -25,7 +25,7 @@ _SUMS = (
     ("ended", ("to_work", "elsewhere")),
 )
 _Key = tuple[int | str, str]
-Line = Mapping[str, int | None]
+Counted = Mapping[str, int | None]
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,8 +42,8 @@ class Bar:
 class Results:
     """Participants by initiative and in all; None is a group that is hidden."""
 
-    lines: Mapping[int, Line]
-    whole: Line
+    lines: Mapping[int, Counted]
+    whole: Counted
     reasons: Sequence[Bar]
     referrers: Sequence[Bar]
     least: int

@@ -13,7 +13,7 @@ from app.applications.domain.agreeing import GrantedLine
 from app.figures import domain
 from app.figures.domain import GENDERS, Choice, Count, Gender, Listing, Measure, ongoing, total
 from app.figures.domain import goals as judging
-from app.figures.domain.goals import COMPUTED, VERDICT_WORDS, Outcome, Result, Verdict, reaches
+from app.figures.domain.goals import COMPUTED, VERDICT_WORDS, JudgedGoal, Result, Verdict, reaches
 from app.figures.domain.showing import number
 from app.kernel.errors import DomainError, sentence
 from app.kernel.money import kronor
@@ -279,10 +279,10 @@ class Sheet:
             return judging.computed(measure, [*self.before, *self.counts], self.choices)
         return judging.typed(self.text(f"{key}-result"))
 
-    def outcome(self, key: str) -> Outcome:
+    def outcome(self, key: str) -> JudgedGoal:
         """Return a goal with what is said of it."""
         goal, result, verdict = self.goals[key], self.result(key), self.text(f"{key}-verdict")
-        return Outcome(
+        return JudgedGoal(
             text=goal["goal"],
             indicator=goal.get("indicator") or "",
             target=goal.get("target") or "",

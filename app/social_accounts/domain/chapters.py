@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from app.figures.domain import Gender, showing
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Row, Table, Weight
-from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, Verdict
+from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, Verdict
 from app.figures.domain.prose import Field
 from app.kernel.words import counted
 from app.social_accounts.domain import gender
@@ -21,14 +21,14 @@ _EQUIVALENTS = (
 )
 
 
-def light(goal: Outcome) -> Cell:
+def light(goal: JudgedGoal) -> Cell:
     """Return green or red, always as a word with a shape."""
     if goal.verdict in {Verdict.REACHED, Verdict.MISSED}:
         return Cell(VERDICT_WORDS[goal.verdict], mark=VERDICT_MARKS[goal.verdict])
     return Cell("Inte bedömt", mark="coming")
 
 
-def summary(goals: Sequence[Outcome]) -> str:
+def summary(goals: Sequence[JudgedGoal]) -> str:
     """Count the goals, so that no text has to: "3 av 5 mål är uppnådda."."""
     reached = sum(one.verdict is Verdict.REACHED for one in goals)
     left = sum(one.verdict is Verdict.OPEN for one in goals)
@@ -41,11 +41,11 @@ def summary(goals: Sequence[Outcome]) -> str:
     return f"{said} {rest}" if left else said
 
 
-def _row(key: str, goal: Outcome) -> Row:
+def _row(key: str, goal: JudgedGoal) -> Row:
     return Row(key, goal.text, (Cell(goal.target), Cell(goal.result), light(goal)))
 
 
-def _planned(key: str, goal: Outcome) -> Row:
+def _planned(key: str, goal: JudgedGoal) -> Row:
     return Row(
         key, goal.text, (Cell(goal.indicator or "Förbundets egen uppföljning"), Cell(goal.target))
     )
@@ -62,7 +62,7 @@ def goals_table(areas: Sequence[Area], year: int, *, results: bool) -> Table:
     return Table("goals", f"Förbundets mål {year}", ("Mål", *columns), tuple(rows))
 
 
-def comments(goals: Sequence[Outcome], *, every: bool = False) -> tuple[str, ...]:
+def comments(goals: Sequence[JudgedGoal], *, every: bool = False) -> tuple[str, ...]:
     """Return the comments as a list: those of goals that are not reached, or ``every`` one."""
     lines = [
         f"- **{one.text.rstrip('.').replace('*', '')}:** {' '.join(one.comment.split())}"
@@ -79,12 +79,12 @@ def scorecard(areas: Sequence[Area], year: int) -> list[Chapter]:
     return [Chapter(table.caption, (summary(goals), table, *comments(goals)))] if goals else []
 
 
-def _measured(goal: Outcome) -> tuple[str, str]:
+def _measured(goal: JudgedGoal) -> tuple[str, str]:
     """Know a goal from year to year: a computed one by its measure, a typed one by its text."""
     return goal.measure, "" if goal.indicator else goal.text
 
 
-def _area_table(area: Area, before: Sequence[Outcome], year: int) -> Table:
+def _area_table(area: Area, before: Sequence[JudgedGoal], year: int) -> Table:
     earlier = {_measured(one): one.result for one in before if one.result != NOTHING.words}
     columns = ["Mål", "Målvärde", "Resultat", "Läge"]
     rows = [_row(str(n), goal) for n, goal in enumerate(area.goals)]
@@ -97,7 +97,7 @@ def _area_table(area: Area, before: Sequence[Outcome], year: int) -> Table:
     return Table(area.name, area.name, tuple(columns), tuple(rows), remark)
 
 
-def _area(area: Area, before: Sequence[Outcome], year: int) -> Chapter:
+def _area(area: Area, before: Sequence[JudgedGoal], year: int) -> Chapter:
     text = [area.text] if area.text else []
     table = [_area_table(area, before, year)] if area.goals else []
     return Chapter(area.name, (*text, *table, *comments(area.goals, every=True)), level=2)
@@ -151,7 +151,7 @@ _COUNTED = {
 
 def fields(
     year: int,
-    goals: Mapping[int, Outcome],
+    goals: Mapping[int, JudgedGoal],
     participants: Participants | None,
     measures: Sequence[Compared],
 ) -> dict[str, Field]:

@@ -5,7 +5,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from app.figures.domain import goals
-from app.figures.domain.goals import Outcome, Result, Verdict
+from app.figures.domain.goals import JudgedGoal, Result, Verdict
 from app.figures.domain.showing import number
 from app.kernel import reading
 from app.kernel.errors import DomainError
@@ -118,7 +118,7 @@ class Area:
 
     name: str
     text: str
-    goals: tuple[Outcome, ...]
+    goals: tuple[JudgedGoal, ...]
 
 
 def aim(text: str, by: Yardstick, bound: Bound, target: int | None) -> Aim:
@@ -175,7 +175,7 @@ def _counted(text: str) -> Reading:
     return Reading(number(value), value)
 
 
-def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> Outcome:
+def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> JudgedGoal:
     """Hold a goal's result against its target, as both are printed."""
     by_hand = goal.yardstick.origin == TYPED
     found = typed(goal, least) if by_hand else readings.get(goal.measure, NOTHING)
@@ -187,7 +187,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> Outcome:
     else:
         met = goals.reaches(goal.target_words, Result("", found.value, found.whole))
     shown = replace(found, value=None, whole=None) if found.hidden else found
-    return Outcome(
+    return JudgedGoal(
         text=goal.text,
         indicator=found.of or goal.indicator,
         target=goal.target_words,
@@ -200,7 +200,7 @@ def outcome(goal: Aim, readings: Mapping[str, Reading], least: int) -> Outcome:
     )
 
 
-def lack(goal: Outcome) -> str:
+def lack(goal: JudgedGoal) -> str:
     """Return what must be written about a goal before the year is final (rule GOAL)."""
     if goal.comment or goal.verdict is Verdict.REACHED or goal.result == TOO_FEW.words:
         return ""
@@ -210,6 +210,6 @@ def lack(goal: Outcome) -> str:
     return f"”{text}” behöver ett resultat, eller en kommentar om varför det inte kan bedömas."
 
 
-def goals_in(areas: Iterable[Area]) -> list[Outcome]:
+def goals_in(areas: Iterable[Area]) -> list[JudgedGoal]:
     """Return the goals of all areas."""
     return [goal for area in areas for goal in area.goals]

@@ -11,10 +11,10 @@ from app.kernel.actor import auditor, board, office, permission
 
 SEE_STATEMENTS = permission("statements.see", office, board, auditor)
 
-Part = str | Table | Chart
+Exhibit = str | Table | Chart
 
 
-class Kind(StrEnum):
+class PaperKind(StrEnum):
     """The documents of a year; a plan is of the year that it plans."""
 
     ANNUAL = "annual"
@@ -38,11 +38,11 @@ HEADINGS = {
 }
 _OF_THE_BOOKS = ("operating", "income_statement", "balance_sheet", "notes", "costs", "initiatives")
 EXHIBITS = {
-    Kind.ANNUAL: tuple(
+    PaperKind.ANNUAL: tuple(
         key for key in HEADINGS if key in {"overview", "investments", "cash_flow", *_OF_THE_BOOKS}
     ),
-    Kind.INTERIM: _OF_THE_BOOKS,
-    Kind.PLAN: ("budget", "contributions", "planned"),
+    PaperKind.INTERIM: _OF_THE_BOOKS,
+    PaperKind.PLAN: ("budget", "contributions", "planned"),
 }
 
 
@@ -79,9 +79,9 @@ class Frozen:
 class Statements:
     """All that is computed for one document; ``exhibits`` has those of ``EXHIBITS`` that can be."""
 
-    kind: Kind
+    kind: PaperKind
     year: int
-    exhibits: Mapping[str, tuple[Part, ...]] = field(default_factory=dict)
+    exhibits: Mapping[str, tuple[Exhibit, ...]] = field(default_factory=dict)
     fields: Mapping[str, Field] = field(default_factory=dict)
     faults: tuple[Fault, ...] = ()
     lacks: tuple[Lack, ...] = ()

@@ -4,12 +4,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from datetime import date
 
-from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, Line, Section
+from app.books.domain.lines import NOTES, RESULTS, SECTION_WORDS, BookLine, Section
 from app.books.domain.outcome import Outcome
 from app.budget.domain.plan import LUMP, is_contribution
 from app.figures.domain.exhibits import Table
 from app.kernel.words import day_words
-from app.statements.domain import HEADINGS, Column, Item, Part, heading, table, total
+from app.statements.domain import HEADINGS, Column, Exhibit, Item, heading, table, total
 
 _OF_THE_YEAR = {"opening", "direct", "equity_brought", "result"}  # which no balances tell
 _PRINTED = tuple(one.value for one in Section if one is not Section.CLOSING)
@@ -21,7 +21,7 @@ class Books:
 
     now: Outcome
     before: Outcome | None
-    lines: Mapping[str, Line]
+    lines: Mapping[str, BookLine]
     same_period: Outcome | None = None  # of last year, beside the first part of this one
 
     def opening(self, booked: Outcome) -> Outcome | None:
@@ -219,7 +219,7 @@ def cash_flow(books: Books) -> Table:
     return table("cash_flow", HEADINGS["cash_flow"], items, columns, remark)
 
 
-def investments(books: Books) -> Part:
+def investments(books: Books) -> Exhibit:
     """Return the investeringsredovisning: one sentence when nothing is owned or bought."""
 
     def amounts(booked: Outcome) -> dict[str, int]:

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from app.books.domain.checks import Break
 from app.books.domain.outcome import Outcome, rounded, whole_kronor
 from app.budget.domain.plan import LUMP, is_contribution
-from app.budget.domain.sharing import Standing
+from app.budget.domain.sharing import MemberShare
 from app.figures.domain import keeping
 from app.figures.domain.exhibits import Table, Weight
 from app.figures.domain.showing import number, percent
@@ -335,7 +335,7 @@ def unbooked(booked: Outcome, paid: Mapping[int, int], names: Mapping[int, str])
             yield Fault(f"PAID:{key}:{difference}", "PAID", text, f"/insatser/{key}/pengar")
 
 
-def unreceived(booked: Outcome, decided: Iterable[Standing]) -> Iterator[Fault]:
+def unreceived(booked: Outcome, decided: Iterable[MemberShare]) -> Iterator[Fault]:
     """Yield where a member's contribution is booked otherwise than it is decided (rule PAID)."""
     ore, href = booked.lines, f"/bidrag/{booked.year}"
     every = [(one.line, one.name, one.decided, ore.get(one.line, 0)) for one in decided]

@@ -6,11 +6,11 @@ from datetime import date
 
 from app.books.domain.outcome import is_year_end
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Weight, count_cell
-from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, Outcome, summary
+from app.figures.domain.goals import VERDICT_MARKS, VERDICT_WORDS, JudgedGoal, summary
 from app.figures.domain.showing import HIDDEN, number, share
 from app.kernel.words import day_words
-from app.reports.domain.results import COLUMNS, NOT_PERSONS, Line, Results
-from app.statements.domain import UNKNOWN, Lack, Part
+from app.reports.domain.results import COLUMNS, NOT_PERSONS, Counted, Results
+from app.statements.domain import UNKNOWN, Exhibit, Lack
 
 _RARE = {"others", "volume"}
 
@@ -22,7 +22,7 @@ class Reported:
     id: int
     name: str
     reporting: str
-    goals: Sequence[Outcome]
+    goals: Sequence[JudgedGoal]
     has_reported: bool
     settled_to: date = date.max  # the last day that nothing is left to report or accept about
 
@@ -54,7 +54,7 @@ def _participants(found: Participation) -> Table:
 
     last = found.before.results if found.before else None
 
-    def cells(line: Line | None, before: Line | None) -> tuple[Cell, ...]:
+    def cells(line: Counted | None, before: Counted | None) -> tuple[Cell, ...]:
         own = [count_cell(line[key]) if line else UNKNOWN for key in shown]
         return (
             (*own, count_cell(before["participants"]) if before else UNKNOWN) if last else (*own,)
@@ -86,7 +86,7 @@ def _charts(results: Results) -> Iterator[Chart]:
         yield Chart(table, (0,), f"Staplar för antalet deltagare per {word.lower()}.")
 
 
-def _result(goal: Outcome, least: int, *, telling: bool) -> str:
+def _result(goal: JudgedGoal, least: int, *, telling: bool) -> str:
     """Write a result in numbers only, and none that is or gives away a small group (rule SMALL).
 
     The annex may be published, so it never holds an owner's own words.
@@ -126,14 +126,14 @@ def _goals(one: Reported, results: Results) -> Table:
     return Table(f"goals-{one.id}", f"Mål för {one.name}", columns, rows, remark)
 
 
-def annex(found: Participation) -> tuple[Part, ...]:
+def annex(found: Participation) -> tuple[Exhibit, ...]:
     """Return participants, reasons and goals, and which initiatives the figures lack."""
     silent: Mapping[str, Sequence[str]] = {
         "Utan rapport för året": [one.name for one in found.initiatives if not one.has_reported],
         "Rapporterat utanför Klubba": found.outside,
     }
     words = [found.summary, *(f"{why}: {', '.join(who)}." for why, who in silent.items() if who)]
-    counted: tuple[Part, ...] = (
+    counted: tuple[Exhibit, ...] = (
         (_participants(found), *_charts(found.results)) if found.results.lines else ()
     )
     goals = (_goals(one, found.results) for one in found.initiatives if one.goals)

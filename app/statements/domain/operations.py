@@ -5,7 +5,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from app.books.domain.lines import ASSETS, DEBTS, RESULTS, Line, Section
+from app.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, Section
 from app.books.domain.outcome import KeyFigures, Outcome, Post
 from app.budget.domain import plan
 from app.budget.domain.plan import is_contribution
@@ -44,7 +44,7 @@ class Expected:
         """Return what goes to initiatives, named or not."""
         return [(item, ore) for item, ore in self.ore.items() if item.line in plan.FRAME_LINES]
 
-    def operations(self, lines: Mapping[str, Line]) -> dict[str, int]:
+    def operations(self, lines: Mapping[str, BookLine]) -> dict[str, int]:
         """Return it on the rows of the driftredovisning."""
         by_line = [(item.line, ore) for item, ore in self.ore.items()]
         return _operations(lines, by_line, sum(ore for _, ore in self.initiatives))
@@ -103,7 +103,7 @@ def _spent(booked: Outcome) -> list[tuple[plan.Item, int]]:
 
 
 def _operations(
-    lines: Mapping[str, Line], ore: Collection[tuple[str, int]], initiatives: int
+    lines: Mapping[str, BookLine], ore: Collection[tuple[str, int]], initiatives: int
 ) -> dict[str, int]:
     """Return the rows of the driftredovisning; what is spent has a minus."""
     sums = summed((lines[key].section, value) for key, value in ore)

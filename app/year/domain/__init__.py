@@ -9,7 +9,7 @@ from app.annual_report.domain import DocumentState, has_reached, path
 from app.kernel.actor import auditor, board, office, permission
 from app.kernel.words import day_words
 from app.planning.domain import NOT_OURS, Duty, DutyKind
-from app.statements.domain import Kind
+from app.statements.domain import PaperKind
 
 SEE_YEAR = permission("year.see", office, board, auditor)
 HANDLE_YEAR = permission("year.handle", office)
@@ -47,11 +47,11 @@ DUTY_OF = {
     Stage.REPORT: DutyKind.ANNUAL_REPORT,
 }
 DOCUMENT_OF = {
-    Stage.BUDGET: Kind.PLAN,
-    Stage.INTERIM: Kind.INTERIM,
-    Stage.REPORT: Kind.ANNUAL,
-    Stage.AUDIT: Kind.ANNUAL,
-    Stage.DISCHARGE: Kind.ANNUAL,
+    Stage.BUDGET: PaperKind.PLAN,
+    Stage.INTERIM: PaperKind.INTERIM,
+    Stage.REPORT: PaperKind.ANNUAL,
+    Stage.AUDIT: PaperKind.ANNUAL,
+    Stage.DISCHARGE: PaperKind.ANNUAL,
 }
 
 
@@ -78,7 +78,7 @@ class Facts:
     year: int
     today: date
     duties: Mapping[DutyKind, Duty]
-    documents: Mapping[Kind, Written]
+    documents: Mapping[PaperKind, Written]
     wants_interim: bool = True
     has_budget: bool = False  # some version, adopted or not
     budget_adopted_on: date | None = None
@@ -97,7 +97,7 @@ class Facts:
         """Say whether the books of the whole year are in."""
         return self.booked_to == date(self.year, 12, 31)
 
-    def reached(self, kind: Kind, state: DocumentState) -> bool:
+    def reached(self, kind: PaperKind, state: DocumentState) -> bool:
         """Say whether a document has come at least so far."""
         return kind in self.documents and has_reached(self.documents[kind].state, state)
 
@@ -139,7 +139,7 @@ def _by_duty(stage: Stage, duty: Duty, *, begun: bool, passed: bool) -> Step:
 
 def _planning(facts: Facts) -> Iterator[Step]:
     asked, adopted = facts.duties[DutyKind.BUDGET], facts.budget_adopted_on
-    written = Kind.PLAN in facts.documents
+    written = PaperKind.PLAN in facts.documents
     begun = facts.has_budget or written
     if facts.has_budget and not facts.is_over:  # it says itself how far it has come
         asked = replace(asked, done_on=None, reference="")
@@ -166,7 +166,7 @@ def _planning(facts: Facts) -> Iterator[Step]:
 
 
 def _interim(facts: Facts) -> Step:
-    written = facts.documents.get(Kind.INTERIM)
+    written = facts.documents.get(PaperKind.INTERIM)
     if written and written.adopted_on:
         return Step(Stage.INTERIM, "done", written.adopted_on)
     if not (written or facts.wants_interim):
@@ -181,12 +181,12 @@ def _interim(facts: Facts) -> Step:
 
 
 def _reporting(facts: Facts) -> Iterator[Step]:
-    asked, written = facts.duties[DutyKind.ANNUAL_REPORT], facts.documents.get(Kind.ANNUAL)
+    asked, written = facts.duties[DutyKind.ANNUAL_REPORT], facts.documents.get(PaperKind.ANNUAL)
     if written:  # it says itself how far it has come
         asked = replace(asked, done_on=None, reference="")
     report = _by_duty(Stage.REPORT, asked, begun=bool(written), passed=False)
     report = replace(report, opens_on=date(facts.year + 1, 1, 1))
-    frozen = facts.reached(Kind.ANNUAL, DocumentState.PROPOSED)
+    frozen = facts.reached(PaperKind.ANNUAL, DocumentState.PROPOSED)
     if frozen or (facts.is_booked and not facts.disagrees) or report.state == "done":
         yield Step(Stage.CLOSING, "done")
     else:
@@ -196,8 +196,8 @@ def _reporting(facts: Facts) -> Iterator[Step]:
         (Stage.AUDIT, DocumentState.AUDITED, written and written.audited_on),
         (Stage.DISCHARGE, DocumentState.CLOSED, None),
     ):
-        if facts.reached(Kind.ANNUAL, state):
-            denied = stage is Stage.DISCHARGE and facts.documents[Kind.ANNUAL].denied
+        if facts.reached(PaperKind.ANNUAL, state):
+            denied = stage is Stage.DISCHARGE and facts.documents[PaperKind.ANNUAL].denied
             yield Step(stage, "done", day or None, "Inte beviljad av alla" if denied else "")
         elif report.state == "coming":
             yield Step(stage, "coming")
@@ -230,9 +230,9 @@ def most_pressing(years: Sequence[Facts], today: date) -> int:
 def can_be_waived(facts: Facts, stage: Stage) -> bool:
     """Say whether "gäller inte oss" can be said of a step: nothing of it may be begun."""
     begun = {
-        DutyKind.BUDGET: facts.has_budget or Kind.PLAN in facts.documents,
+        DutyKind.BUDGET: facts.has_budget or PaperKind.PLAN in facts.documents,
         DutyKind.CONSULTATION: facts.consulting,
-        DutyKind.ANNUAL_REPORT: Kind.ANNUAL in facts.documents,
+        DutyKind.ANNUAL_REPORT: PaperKind.ANNUAL in facts.documents,
     }
     kind = DUTY_OF.get(stage)
     return kind is not None and not begun[kind] and facts.duties[kind].done_on is None
@@ -273,22 +273,24 @@ def wants(facts: Facts, stage: Stage) -> Iterator[Want]:
             else ("Medlemmarna har inte fått budgetförslaget.", "Skicka förslaget på samråd")
         )
         yield Want(text, f"/samrad/{year}", label)
-    if stage in {Stage.PLAN, Stage.BUDGET} and Kind.PLAN not in facts.documents:
-        yield Want("Verksamhetsplanen är inte påbörjad.", path(Kind.PLAN, year), "Skriv planen")
-    if stage is Stage.BUDGET and Kind.PLAN not in facts.documents:
+    if stage in {Stage.PLAN, Stage.BUDGET} and PaperKind.PLAN not in facts.documents:
+        yield Want(
+            "Verksamhetsplanen är inte påbörjad.", path(PaperKind.PLAN, year), "Skriv planen"
+        )
+    if stage is Stage.BUDGET and PaperKind.PLAN not in facts.documents:
         yield Want(f"Budgeten för {year} är inte fastställd.", f"/budget/{year}")
     if stage is Stage.INTERIM and facts.booked_to is None:
         text = f"Ingen bokföring för {year} är inläst."
         yield Want(text, "/bokforing", "Läs in bokföringen")
-    if stage is Stage.INTERIM and Kind.INTERIM not in facts.documents:
+    if stage is Stage.INTERIM and PaperKind.INTERIM not in facts.documents:
         text = "Delårsrapporten är inte påbörjad."
-        yield Want(text, path(Kind.INTERIM, year), "Skriv delårsrapporten")
+        yield Want(text, path(PaperKind.INTERIM, year), "Skriv delårsrapporten")
     if stage is Stage.CLOSING and not facts.is_booked:
         text = f"Bokföringen för hela {year} är inte inläst."
         yield Want(text, "/bokforing", "Läs in bokföringen")
     if stage is Stage.CLOSING and facts.disagrees:
         text = "Tabellerna stämmer inte. Rätta, eller förklara i årsredovisningen."
         yield Want(text, f"/aret/{year}/bokslut", "Se vad som inte stämmer")
-    if stage in {Stage.CLOSING, Stage.REPORT} and Kind.ANNUAL not in facts.documents:
+    if stage in {Stage.CLOSING, Stage.REPORT} and PaperKind.ANNUAL not in facts.documents:
         text = "Årsredovisningen är inte påbörjad."
-        yield Want(text, path(Kind.ANNUAL, year), "Skriv årsredovisningen")
+        yield Want(text, path(PaperKind.ANNUAL, year), "Skriv årsredovisningen")

@@ -25,7 +25,7 @@ from app.meetings.models import Meeting
 from app.planning import queries as planning
 from app.planning.domain import DutyKind
 from app.planning.models import DutyDone
-from app.statements.domain import Kind
+from app.statements.domain import PaperKind
 from app.year.domain import Facts, Written, duty_year
 
 _EVENTS = 100
@@ -36,7 +36,7 @@ class Year:
     """A year's facts, and the rows that they were read from."""
 
     facts: Facts
-    documents: Mapping[Kind, YearDocument]
+    documents: Mapping[PaperKind, YearDocument]
     budgets: Sequence[Budget]  # the newest first
     consultation: Consultation | None
 

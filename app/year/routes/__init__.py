@@ -24,7 +24,7 @@ from app.kernel.words import day_words, listed
 from app.planning import services as planning
 from app.planning.domain import NOT_OURS
 from app.statements import queries as statements
-from app.statements.domain import Kind, Statements, checks
+from app.statements.domain import PaperKind, Statements, checks
 from app.year import domain, queries
 from app.year.domain import AUDIT_YEAR, HANDLE_YEAR, SEE_YEAR, Facts, Stage, Want
 from app.year.queries import Year
@@ -147,7 +147,7 @@ def _besides(found: Year, closing: Statements | None, stage: Stage | None) -> It
     for own in () if facts.is_over else (Stage.BUDGET, Stage.INTERIM):
         kind = domain.DOCUMENT_OF[own]
         decided = facts.reached(kind, life.DocumentState.ADOPTED)
-        if decided or (kind is Kind.PLAN and facts.budget_adopted_on):
+        if decided or (kind is PaperKind.PLAN and facts.budget_adopted_on):
             for want in _of_document(found, own):
                 text = f"{want.label}: {life.KIND_WORDS[kind].lower()}."
                 yield replace(want, text=text, kind="warning")
@@ -191,11 +191,11 @@ def unwaive(year: int, stage: str) -> Answer:
     return see_done("Noteringen är tillbakatagen.", "year.show", year=year)
 
 
-def _document(found: Year, kind: Kind) -> PanelLink:
+def _document(found: Year, kind: PaperKind) -> PanelLink:
     """Return a document; the office is led to begin one, unless its time is over."""
     if kind in found.documents:
         return document_link(found.documents[kind])
-    in_time = kind is Kind.ANNUAL or not found.facts.is_over
+    in_time = kind is PaperKind.ANNUAL or not found.facts.is_over
     path = life.path(kind, found.facts.year) if in_time and acting().may(HANDLE_YEAR) else ""
     return PanelLink(life.KIND_WORDS[kind], path, state="Inte påbörjad")
 
@@ -222,7 +222,7 @@ def _before(found: Year) -> Iterator[PanelLink]:
         yield PanelLink("Medlemssamråd", f"/samrad/{year}", note, word, mark)
     elif found.budgets and not found.facts.budget_adopted_on:
         yield PanelLink("Medlemssamråd", f"/samrad/{year}", state="Inte utskickat")
-    yield _document(found, Kind.PLAN)
+    yield _document(found, PaperKind.PLAN)
 
 
 def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
@@ -233,18 +233,18 @@ def _during(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
         yield PanelLink("Bokföring", f"/bokforing/{year}", note)
     else:
         yield PanelLink("Bokföring", "/bokforing", state="Inte inläst")
-    if closing and closing.kind is Kind.INTERIM:
+    if closing and closing.kind is PaperKind.INTERIM:
         yield _tables("Delårsbokslut", year, closing)
     yield PanelLink("Indikatorer", way("indicators.year", year=year))
-    if facts.wants_interim or Kind.INTERIM in found.documents:
-        yield _document(found, Kind.INTERIM)
+    if facts.wants_interim or PaperKind.INTERIM in found.documents:
+        yield _document(found, PaperKind.INTERIM)
 
 
 def _after(found: Year, closing: Statements | None) -> Iterator[PanelLink]:
     year = found.facts.year
-    if closing is None or closing.kind is Kind.ANNUAL:
+    if closing is None or closing.kind is PaperKind.ANNUAL:
         yield _tables("Bokslut", year, closing)
-    yield _document(found, Kind.ANNUAL)
+    yield _document(found, PaperKind.ANNUAL)
     yield PanelLink("Revision", way("audit.show", year=year), "Underlag för revisorerna")
     yield PanelLink("Uppföljning Finsam", way("exports.page", year=year, name="finsam"))
     yield PanelLink("Räkenskapssammandrag till SCB", way("exports.page", year=year, name="scb"))

@@ -19,7 +19,7 @@ from app.kernel.words import day_words
 from app.minutes.domain.terms import ATTESTED
 from app.registry.services import places_of
 from app.statements import queries as statements
-from app.statements.domain import Kind
+from app.statements.domain import PaperKind
 from app.year import domain, queries, routes
 
 pages = Blueprint("audit", __name__, url_prefix="/aret/<int:year>/revision")
@@ -41,7 +41,7 @@ def show(year: int) -> Answer:
     session = db.session()
     written = documents.of_year(session, known_year(year))
     frozen = {kind: one for kind, one in written.items() if one.state is not DocumentState.DRAFTING}
-    report = frozen.get(Kind.ANNUAL)
+    report = frozen.get(PaperKind.ANNUAL)
     booked, payments = statements.booked(session, year), queries.payments(session, year)
     cited = {grant.id: grant.decision_cited for one in payments for grant in one.grants}
     places = places_of(session, acting(), set(cited.values()))
@@ -50,8 +50,8 @@ def show(year: int) -> Answer:
         year=year,
         years=year_tabs(queries.years(session, year), year, ".show"),
         report=report,
-        withdrawn=documents.withdrawn(session, written.get(Kind.ANNUAL)),
-        papers=[routes.document_link(frozen[kind]) for kind in Kind if kind in frozen],
+        withdrawn=documents.withdrawn(session, written.get(PaperKind.ANNUAL)),
+        papers=[routes.document_link(frozen[kind]) for kind in PaperKind if kind in frozen],
         found=statements.closing(session, year, overview=False) if booked else None,
         balances=showing.balances(booked) if booked else None,
         payments=payments,

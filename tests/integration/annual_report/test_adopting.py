@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from app.annual_report import queries
-from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain import DocumentState, PaperKind
 from app.annual_report.services import adopting, sending
 from app.books.domain.lines import STATE
 from app.budget import queries as budgets
@@ -129,7 +129,7 @@ def test_rule_f18_the_plans_paragraph_adopts_the_budget_that_it_printed(
     amounts = {Item(STATE): (100_000_000,) * 3}
     version = drafting.locked(db_session, 2018).version_id
     drafting.write(db_session, actor=director, row=row, version=version, amounts=amounts)
-    found = make.written(db_session, world, Kind.PLAN, 2018)
+    found = make.written(db_session, world, PaperKind.PLAN, 2018)
     at = {"actor": director, "document_id": found.id}
     adopting.freeze(db_session, **at)
     assert row.held
@@ -151,7 +151,7 @@ def test_a_delarsrapport_is_frozen_adopted_and_sent(
 ):
     make.book(db_session, world, 2016)
     make.book(db_session, world, 2017, month=1, equity=300_000)
-    found = make.written(db_session, world, Kind.INTERIM, 2017)
+    found = make.written(db_session, world, PaperKind.INTERIM, 2017)
     clock.stop("2017-04-10T12:00")
     make.book(db_session, world, 2017, month=3, equity=300_000)
     sign_in(office, world.director)

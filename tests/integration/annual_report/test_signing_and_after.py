@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import select
 
 from app.annual_report import notifications, queries, services
-from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain import DocumentState, PaperKind
 from app.annual_report.services import adopting, sending, signing, writing
 from app.archive import services as exporting
 from app.archive.services.papers import bundles
@@ -192,7 +192,7 @@ def test_books_that_change_are_told_of_and_a_corrected_version_takes_the_whole_w
     for path in (REPORT, "/aret/2016/revision"):
         assert why in browser_of(world.auditor).get(path).words
     db_session.expire_all()
-    new = queries.find(db_session, Kind.ANNUAL, 2016)
+    new = queries.find(db_session, PaperKind.ANNUAL, 2016)
     assert planning.duty_row(db_session, 2017, DutyKind.ANNUAL_REPORT) is None
     assert refusal(sending.publish, old, public=True) == "replaced"
     assert refusal(writing.begin_correction, new, reason="Igen") == "not_adopted"
@@ -286,7 +286,7 @@ def test_equity_leads_to_the_accounts_whose_sum_it_is(office, db_session, world)
 def test_an_unsigned_report_is_corrected_too(db_session, world, director):
     at = {"document_id": make.adopted(db_session, world).id, "reason": "Fel i not 2"}
     made = writing.begin_correction(db_session, actor=director, **at)
-    assert queries.find(db_session, Kind.ANNUAL, 2016) is made
+    assert queries.find(db_session, PaperKind.ANNUAL, 2016) is made
     assert notifications.awaited(db_session, TODAY) == []
 
 

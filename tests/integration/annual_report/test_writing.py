@@ -8,7 +8,7 @@ import pytest
 from docx import Document
 
 from app.annual_report import queries
-from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain import DocumentState, PaperKind
 from app.annual_report.services import adopting, writing
 from app.kernel import history
 from tests.factories import year_documents as make
@@ -104,7 +104,7 @@ def test_last_years_text_is_the_start_and_is_marked_until_touched(office, db_ses
     )
     assert "Texten från 2015 följer med" in office.get(REPORT).words
     office.post(REPORT)
-    found = queries.find(db_session, Kind.ANNUAL, 2016)
+    found = queries.find(db_session, PaperKind.ANNUAL, 2016)
     page = office.get(REPORT).words
     assert page.count("Från 2015") == 9
     assert "Tomma bilagor kommer inte med: Indikatorrapport, Socialt bokslut och Styrkort." in page

@@ -6,7 +6,7 @@ import re
 import docx
 from sqlalchemy import select
 
-from app.annual_report.domain import Kind
+from app.annual_report.domain import PaperKind
 from app.annual_report.services import writing
 from app.budget import queries
 from app.meetings import queries as meetings
@@ -96,7 +96,7 @@ def test_a_link_ends_with_a_new_one_and_the_samrad_with_the_decision(desk, clien
 def test_the_whole_verksamhetsplan_goes_out_once_nothing_stops_it(desk, outbox):
     desk.share()
     desk.draft()
-    found = writing.begin(desk.session, actor=desk.actor, kind=Kind.PLAN, year=2018)
+    found = writing.begin(desk.session, actor=desk.actor, kind=PaperKind.PLAN, year=2018)
 
     def write(text):
         for one in found.sections:

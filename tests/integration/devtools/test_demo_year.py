@@ -11,7 +11,7 @@ from openxml_audit import OpenXmlValidator
 from sqlalchemy import delete
 
 from app.annual_report import queries, services
-from app.annual_report.domain import DocumentState, Kind
+from app.annual_report.domain import DocumentState, PaperKind
 from app.devtools.demo import loading
 from app.documents import services as documents
 from app.sealing.models import PdfExport
@@ -30,7 +30,7 @@ def plain(text: str) -> str:
 def test_the_whole_year_is_made_from_books_reports_and_prose(db_session, clock, tmp_path):
     clock.stop("2026-10-14T09:30")
     loading.load(db_session)
-    found = queries.find(db_session, Kind.ANNUAL, 2024)
+    found = queries.find(db_session, PaperKind.ANNUAL, 2024)
     db_session.execute(delete(PdfExport).where(PdfExport.source_id != found.final_id))  # the queue
     db_session.commit()
 

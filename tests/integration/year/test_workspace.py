@@ -18,7 +18,7 @@ from app.planning import queries as planning
 from app.planning import services as duties
 from app.planning.domain import NOT_OURS, DutyKind
 from app.statements import queries as statements
-from app.statements.domain import EXHIBITS, Kind
+from app.statements.domain import EXHIBITS, PaperKind
 from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 from tests.factories.statements import plain, printed
@@ -124,34 +124,34 @@ def test_the_auditor_reads_balances_and_payments_and_gets_them_as_excel(client, 
 @pytest.mark.both_databases
 @pytest.mark.usefixtures("last_year")
 def test_each_kind_of_document_gets_its_tables_and_fields(db_session, office):
-    annual = statements.statements(db_session, Kind.ANNUAL, 2016)
-    assert tuple(annual.exhibits) == EXHIBITS[Kind.ANNUAL]
+    annual = statements.statements(db_session, PaperKind.ANNUAL, 2016)
+    assert tuple(annual.exhibits) == EXHIBITS[PaperKind.ANNUAL]
     assert (annual.faults, plain(annual.fields["resultat"].value)) == ((), "1 000 kr")
     assert [one.text.partition(", så")[0] for one in annual.lacks] == [
         "Bron 2016 saknar godkänd rapport för hela 2016",
         "Fyren 2016 saknar godkänd rapport för hela 2016",
     ]
 
-    plan = statements.statements(db_session, Kind.PLAN, 2016)
+    plan = statements.statements(db_session, PaperKind.PLAN, 2016)
     assert plain(plan.fields["budget.insatser"].value) == "1 000 000 kr"
     assert printed(plan.tables, "planned.total") == ["1 000 000", "0", "0"]
-    assert [one.stops for one in statements.statements(db_session, Kind.PLAN, 2018).lacks] == [
+    assert [one.stops for one in statements.statements(db_session, PaperKind.PLAN, 2018).lacks] == [
         True,
         False,
     ]
 
-    assert statements.statements(db_session, Kind.INTERIM, 2017).fields["period"].value is None
+    assert statements.statements(db_session, PaperKind.INTERIM, 2017).fields["period"].value is None
     part = "#FLAGGA 0\n#IB 0 1930 900\n#IB 0 2067 -900\n"
     part += "#UB 0 1930 950\n#UB 0 2067 -900\n#RES 0 3980 -50"
     book = read_in(db_session, office, part, date(2017, 1, 31))
     books.use(db_session, actor=office, book=book, version=book.version_id)
-    interim = statements.statements(db_session, Kind.INTERIM, 2017)
+    interim = statements.statements(db_session, PaperKind.INTERIM, 2017)
     assert interim.fields["period"].value == "1 januari–31 januari 2017"
     assert printed(interim.tables, "operating.result") == ["50", "1 000"]
     assert {one.rule for one in interim.faults} == {"ADD", "BOOKS"}
 
     bench_figures.adopt_budget(db_session, office, 2017, [])
-    foreseen = statements.statements(db_session, Kind.INTERIM, 2017)
+    foreseen = statements.statements(db_session, PaperKind.INTERIM, 2017)
     assert plain(foreseen.fields["prognos.intakter"].value) == "4 571 000 kr"
 
 

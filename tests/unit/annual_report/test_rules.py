@@ -8,7 +8,7 @@ from datetime import date
 import pytest
 
 from app.annual_report import domain
-from app.annual_report.domain import DocumentState, Kind, Meaning, Signatory, journey, outline
+from app.annual_report.domain import DocumentState, Meaning, PaperKind, Signatory, journey, outline
 from app.annual_report.domain.outline import Annex, Draft, Written
 from app.figures.domain import keeping, prose
 from app.figures.domain.exhibits import Cell, Chapter, Chart, Paper, Row, Signer, Table, Unit
@@ -26,7 +26,7 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
 @pytest.mark.parametrize(
     ("clauses", "meant"),
     [
-        (domain.proposal(Kind.ANNUAL, 2024), Meaning.ADOPTS),
+        (domain.proposal(PaperKind.ANNUAL, 2024), Meaning.ADOPTS),
         (["Godkänna  årsredovisning 2024."], Meaning.ADOPTS),
         (["fastställa årsredovisningen", "justera paragrafen omedelbart"], Meaning.ADOPTS),
         (["fastställa årsredovisningen för 2023"], Meaning.UNCLEAR),
@@ -39,10 +39,10 @@ TABLE = Table("t", "Resultat", ("", "2024"), (Row("r", "Rad", (Cell("1", 100, Un
     ],
 )
 def test_rule_dec_only_plain_words_adopt_a_document(clauses, meant):
-    assert domain.meaning(Kind.ANNUAL, 2024, clauses) is meant
+    assert domain.meaning(PaperKind.ANNUAL, 2024, clauses) is meant
 
 
-@pytest.mark.parametrize("kind", Kind)
+@pytest.mark.parametrize("kind", PaperKind)
 def test_what_is_proposed_adopts(kind):
     assert domain.meaning(kind, 2024, domain.proposal(kind, 2024)) is Meaning.ADOPTS
 
@@ -79,7 +79,7 @@ def test_days_and_counts_are_no_typed_figures_and_many_are_cut_short():
 
 def draft(*sections: Written, **computed) -> Draft:
     exhibits = dict.fromkeys(("income_statement", "balance_sheet", "notes"), (TABLE,))
-    made = Statements(Kind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed)
+    made = Statements(PaperKind.ANNUAL, 2024, **{"exhibits": exhibits, "fields": FIELDS} | computed)
     return Draft(sections, made, None, {}, {})
 
 
@@ -125,7 +125,7 @@ def test_a_section_is_not_moved_past_an_end():
 
 
 def test_a_plan_that_is_sent_has_come_to_its_end():
-    plan = journey.Standing(Kind.PLAN, DocumentState.ADOPTED, sent=True)
+    plan = journey.Standing(PaperKind.PLAN, DocumentState.ADOPTED, sent=True)
     assert journey.next_step(plan).stage is None
 
 

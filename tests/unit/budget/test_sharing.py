@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from app.association.domain import PartyType
 from app.budget.domain import sharing
-from app.budget.domain.sharing import Basis, Member, Standing
+from app.budget.domain.sharing import Basis, Member, MemberShare
 from app.kernel.errors import DomainError
 from app.kernel.reading import UnreadableError
 
@@ -83,7 +83,7 @@ def test_keys_are_read_and_written_as_people_have_them():
 
 
 def test_parts_of_a_contribution_add_up_and_are_late_one_by_one():
-    one = Standing(4, "Kommun A", "", 100_300, 100_300, 0, "member-4")
+    one = MemberShare(4, "Kommun A", "", 100_300, 100_300, 0, "member-4")
     today = date(2026, 5, 1)
     assert one.tag(today)[1] == "Inte begärt"
     for month in (2, 5, 8, 11):

@@ -10,12 +10,20 @@ import pytest
 from app.books.domain.checks import Break
 from app.books.domain.outcome import KeyFigures
 from app.budget.domain.plan import Item
-from app.budget.domain.sharing import Standing
+from app.budget.domain.sharing import MemberShare
 from app.figures.domain import Count, Gender, Measure, with_usual
-from app.figures.domain.goals import Outcome as Goal
+from app.figures.domain.goals import JudgedGoal as Goal
 from app.figures.domain.goals import Verdict
 from app.reports.domain.results import results
-from app.statements.domain import Frozen, Kind, Statements, accounts, checks, fields, operations
+from app.statements.domain import (
+    Frozen,
+    PaperKind,
+    Statements,
+    accounts,
+    checks,
+    fields,
+    operations,
+)
 from app.statements.domain.initiatives import Earlier, Participation, Reported, annex, unsettled
 from app.statements.domain.operations import Expected
 from tests.factories.statements import KR, LINES, booked, on_initiative, plain, printed, tables
@@ -191,7 +199,7 @@ def reported(women, men, *, said=("", "10 av 10, bland dem Åsa", 10, 10)):
 
 def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_reported():
     parts = annex(reported(20, 8))
-    made = Statements(Kind.ANNUAL, 2024, {"initiatives": parts}).tables
+    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": parts}).tables
     assert parts[0] == "Utan rapport för året: Samkraft."
     assert printed(made, "participants.total") == ["28", "20", "8", "10", "10", "18"]
     assert printed(made, "reasons.Arbete") == ["10"]
@@ -202,7 +210,7 @@ def test_the_annex_has_participants_reasons_and_goals_and_names_who_has_not_repo
 
 
 def test_rule_small_holds_in_the_annex_and_in_the_fields():
-    made = Statements(Kind.ANNUAL, 2024, {"initiatives": annex(reported(20, 3))}).tables
+    made = Statements(PaperKind.ANNUAL, 2024, {"initiatives": annex(reported(20, 3))}).tables
     assert printed(made, "participants.total")[:3] == ["23", "dolt", "dolt"]
     assert checks.Cells(made).value("participants.total", 2) is None
     said = values(fields.of_reports(reported(20, 3)))
@@ -282,7 +290,9 @@ def test_costs_on_no_initiative_are_pointed_out_when_a_budgeted_one_has_none():
 
 def test_rule_paid_sets_the_decided_contributions_against_those_that_are_booked():
     def said(books, kronor):
-        return texts(checks.unreceived(books, [Standing(1, "FK", "", 0, kronor * KR, 0, "state")]))
+        return texts(
+            checks.unreceived(books, [MemberShare(1, "FK", "", 0, kronor * KR, 0, "state")])
+        )
 
     assert said(NOW, 1000) == said(booked(2024, contributions=400, state=600), 1000) == []
     (told,) = said(NOW, 1200)

@@ -9,7 +9,7 @@ import pytest
 from app.annual_report.domain import DocumentState as State
 from app.books.domain.showing import balances
 from app.planning.domain import NOT_OURS, DutyKind, duties
-from app.statements.domain import Kind
+from app.statements.domain import PaperKind
 from app.year import domain
 from app.year.domain import Facts, Stage, Written
 from tests.factories.statements import booked, printed
@@ -27,7 +27,7 @@ def facts(today, *, year=2026, done=None, began=date.min, **given):
         for one in duties(during, {kind: (DAY, why) for kind, why in (done or {}).items()}, began)
         if domain.duty_year(year, one.kind) == during
     }
-    documents = {kind: given.pop(kind) for kind in Kind if kind in given}
+    documents = {kind: given.pop(kind) for kind in PaperKind if kind in given}
     return Facts(year, date.fromisoformat(today), asked, documents, **given)
 
 
