@@ -8,14 +8,12 @@ from sqlalchemy import Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from app.annual_report import domain
-from app.annual_report.domain import REGULARS, DocumentState, PaperKind, Signatory, Way
-from app.annual_report.domain.journey import Standing
+from app.annual_report.domain import REGULARS, DocumentState, PaperKind, Signatory, Way, journey
 from app.annual_report.models import Discharge, YearDocument, YearSection, YearSending
 from app.association import queries as association
 from app.association.models import MemberOrganisation
 from app.documents.models import FileVersion
-from app.figures.domain import keeping
-from app.figures.domain.exhibits import Paper, Table, tables_in
+from app.figures.domain import exhibits, keeping
 from app.kernel import clock, db, history
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
@@ -169,11 +167,11 @@ def members_answers(session: Session, found: YearDocument) -> list[DischargeRow]
     return [one for one in rows if one.decided_on or found.state is not DocumentState.CLOSED]
 
 
-def standing(session: Session, found: YearDocument) -> Standing:
+def standing(session: Session, found: YearDocument) -> journey.Standing:
     """Return how far a document has come."""
     rows = discharges(session, found.year) if found.audit_id else []
     unanswered = [one for one in rows if one.decided_on is None]
-    return Standing(
+    return journey.Standing(
         found.kind,
         found.state,
         meeting_on=found.meeting_on,
@@ -247,17 +245,17 @@ def section(found: YearDocument, section_id: int) -> YearSection:
     return db.required(next((one for one in found.sections if one.id == section_id), None))
 
 
-def frozen_paper(found: YearDocument) -> Paper:
+def frozen_paper(found: YearDocument) -> exhibits.Paper:
     """Return a frozen document as data."""
     return keeping.read(found.chapters)
 
 
-def signed_tables(session: Session, year: int) -> tuple[Table, ...]:
+def signed_tables(session: Session, year: int) -> tuple[exhibits.Table, ...]:
     """Return the tables of a year's signed årsredovisning, or none (rule LAST)."""
     found = find(session, PaperKind.ANNUAL, year)
     if found is None or found.signed_on is None:
         return ()
-    return tuple(tables_in(frozen_paper(found).chapters))
+    return tuple(exhibits.tables_in(frozen_paper(found).chapters))
 
 
 def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None:
@@ -265,7 +263,7 @@ def frozen_tables(session: Session, kind: PaperKind, year: int) -> Frozen | None
     found = find(session, kind, year)
     if found is None or not domain.follows_books(kind, found.state):
         return None
-    return Frozen(found.title, found.path, tuple(tables_in(frozen_paper(found).chapters)))
+    return Frozen(found.title, found.path, tuple(exhibits.tables_in(frozen_paper(found).chapters)))
 
 
 def sealed(session: Session, found: YearDocument) -> PdfExport | None:

@@ -8,10 +8,9 @@ import click
 from flask.cli import AppGroup
 
 from app.books import documents
-from app.books.domain import CHART_WORDS, charts, checks
+from app.books.domain import CHART_WORDS, charts, checks, outcome
 from app.books.domain.ledger import Balances, Ledger
 from app.books.domain.lines import all_lines
-from app.books.domain.outcome import Place
 from app.documents.domain import MAX_UPLOAD
 from app.kernel.errors import DomainError, sentence
 from app.kernel.money import kronor, to_kronor
@@ -34,10 +33,10 @@ def read(file: IO[bytes], *, as_json: bool) -> None:
         click.echo("\n".join(_as_text(ledger)))
 
 
-def _suggested(ledger: Ledger, accounts: Balances) -> dict[str, Place]:
+def _suggested(ledger: Ledger, accounts: Balances) -> dict[str, outcome.Place]:
     chart, lines = charts.chart_of(ledger), all_lines()
     keys = accounts.opening | accounts.amounts
-    return {key: Place(charts.suggested_line(ledger, chart, key, lines)) for key in keys}
+    return {key: outcome.Place(charts.suggested_line(ledger, chart, key, lines)) for key in keys}
 
 
 def _result(ledger: Ledger, year: Balances) -> int:

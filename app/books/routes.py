@@ -7,47 +7,26 @@ from typing import Any
 
 from flask import Blueprint, flash, render_template, request, url_for
 
-from app.books import forms, queries, services
-from app.books.domain import (
-    CHART_WORDS,
-    FETCH_FILE,
-    KEEP_BOOKS,
-    SEE_BOOKS,
-    SENTENCES,
-    WAITING,
-    BookState,
-    checks,
-    outcome,
-    showing,
-)
-from app.books.domain.checks import FIRST_YEAR
+from app.books import domain, forms, queries, services
+from app.books.domain import KEEP_BOOKS, SEE_BOOKS, WAITING, BookState, checks, outcome, showing
 from app.books.domain.lines import EQUITY_BROUGHT, NOTES, SECTION_WORDS, Section
 from app.books.domain.outcome import Outcome, Post, period_words
-from app.books.domain.showing import printed
 from app.books.models import Book
 from app.documents.domain import MAX_UPLOAD
 from app.figures.domain.exhibits import Table
 from app.figures.services import as_workbook
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, web
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
-from app.kernel.web import (
-    BOTH,
-    Answer,
-    download,
-    download_xlsx,
-    says_when_too_large,
-    see_done,
-    see_other,
-)
+from app.kernel.web import BOTH, Answer, download_xlsx, says_when_too_large, see_done, see_other
 from app.kernel.words import capfirst, counted, day_words
 
 pages = Blueprint("books", __name__, url_prefix="/bokforing")
 
 
 _FILE = "/filer/<int:book_id>"
-_TOO_LARGE = SENTENCES["books.too_large"]
+_TOO_LARGE = domain.SENTENCES["books.too_large"]
 
 
 @pages.get("")
@@ -168,19 +147,19 @@ def show(book_id: int) -> Answer:
         former=former if former is not book else None,
         breaks=queries.breaks_of(session, book),
         stranger=queries.stranger(session, book),
-        chart=CHART_WORDS[book.chart],
+        chart=domain.CHART_WORDS[book.chart],
         standing=checks.STANDING_WORDS[checks.standing(book.ledger.years[book.year_index])],
         events=history.events(session, book),
     )
 
 
 @pages.get(f"{_FILE}/fil")
-@requires(FETCH_FILE)
+@requires(domain.FETCH_FILE)
 def original(book_id: int) -> Answer:
     """Give the file as it came."""
     book = queries.book(db.session(), book_id)
     content = zlib.decompress(db.required(book.packed))
-    return download(content, filename=book.filename, media_type="application/octet-stream")
+    return web.download(content, filename=book.filename, media_type="application/octet-stream")
 
 
 def _did(act: Callable[..., Any], book_id: int) -> Book:
@@ -392,9 +371,9 @@ def key_figures() -> Answer:
     session, this = db.session(), clock.today().year
     booked, typed = queries.first_years(session)
     first = min((booked or this) - _OVERVIEW + 1, typed or this, this - _OVERVIEW - 1)
-    years = queries.key_figures(session, range(this, max(first, FIRST_YEAR) - 1, -1))
+    years = queries.key_figures(session, range(this, max(first, checks.FIRST_YEAR) - 1, -1))
     return render_template(
-        "books/key_figures.html", years=years.values(), this=this, printed=printed
+        "books/key_figures.html", years=years.values(), this=this, printed=showing.printed
     )
 
 
@@ -402,7 +381,7 @@ def key_figures() -> Answer:
 @requires(KEEP_BOOKS)
 def type_year(year: int) -> Answer:
     """Type a year's key figures; of a year with books only the employees."""
-    if not FIRST_YEAR <= year <= clock.today().year:
+    if not checks.FIRST_YEAR <= year <= clock.today().year:
         raise NotFound
     session = db.session()
     row = queries.typed_year(session, year)

@@ -11,10 +11,9 @@ from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
 from app.books import documents, queries
-from app.books.domain import BOOK, WAITING, BookEvent, BookState, Chart, charts, checks
+from app.books.domain import BOOK, WAITING, BookEvent, BookState, Chart, charts, checks, outcome
 from app.books.domain.ledger import Ledger, dimension_of
 from app.books.domain.lines import NOTES, Section, own_key
-from app.books.domain.outcome import KeyFigures, Place
 from app.books.domain.sie import LOST
 from app.books.models import Book, OwnLine, Placement, TypedYear
 from app.documents.domain import clean_filename
@@ -141,7 +140,7 @@ def confirm(session: Session, *, actor: Actor, book: Book, version: int, period:
     _placed_if_done(session, actor, book)
 
 
-def _put(book: Book, key: str, place: Place) -> None:
+def _put(book: Book, key: str, place: outcome.Place) -> None:
     row = next((one for one in book.placements if one.key == key), None)
     if row is None:
         book.placements.append(row := Placement(key=key))
@@ -159,7 +158,7 @@ def place(
     actor: Actor,
     book: Book,
     version: int,
-    places: Mapping[str, Place],
+    places: Mapping[str, outcome.Place],
     everywhere: bool = False,
 ) -> None:
     """Put accounts and objects on lines and initiatives (rule PLACE); one without a line waits.
@@ -201,7 +200,7 @@ def _line(session: Session, actor: Actor, book: Book, key: str, wanted: str | No
     return wanted
 
 
-def _move(session: Session, actor: Actor, book: Book, places: Mapping[str, Place]) -> None:
+def _move(session: Session, actor: Actor, book: Book, places: Mapping[str, outcome.Place]) -> None:
     if not places:
         return
     before, names = book.places, queries.PlaceNames.of(session)
@@ -284,7 +283,7 @@ def type_year(
 ) -> None:
     """Keep key figures of ``TYPED_WORDS`` as somebody has typed them from an årsredovisning."""
     _lock(session)
-    checks.check_typed(KeyFigures(year, **figures, booked=False))
+    checks.check_typed(outcome.KeyFigures(year, **figures, booked=False))
     row = queries.typed_year(session, year)
     if row is None:
         session.add(row := TypedYear(year=year))

@@ -2,15 +2,13 @@
 
 from flask import Blueprint, render_template
 
-from app.figures import domain, queries, services
-from app.figures.domain import Choice, Listing
-from app.figures.forms import BreakdownForm
+from app.figures import domain, forms, queries, services
 from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, see_done
 
 pages = Blueprint("figures", __name__, url_prefix="/indelningar")
-_NEW = {"ny-orsak": Listing.REASON, "ny-remittent": Listing.REFERRER}
+_NEW = {"ny-orsak": domain.Listing.REASON, "ny-remittent": domain.Listing.REFERRER}
 
 
 @pages.get("")
@@ -32,9 +30,9 @@ def index() -> Answer:
 def edit(key: str) -> Answer:
     """Add or change a breakdown."""
     known = {one.key: one for one in queries.choices(db.session())}
-    found = Choice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
-    form = BreakdownForm(obj=found)
-    if found.listing is Listing.REFERRER:
+    found = domain.Choice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
+    form = forms.BreakdownForm(obj=found)
+    if found.listing is domain.Listing.REFERRER:
         del form.common
     if form.validate_on_submit() and form.does(
         services.save_breakdown, actor=acting(), choice=form.choice(found)

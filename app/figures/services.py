@@ -13,9 +13,8 @@ from app.association import queries as association
 from app.documents import services as documents
 from app.documents.engine import Properties
 from app.documents.kinds import RAPPORT
-from app.figures import queries
+from app.figures import domain, queries
 from app.figures.documents import Block, context, workbook
-from app.figures.domain import UNKNOWN, Choice, Count
 from app.figures.domain.exhibits import Paper, Table
 from app.figures.domain.goals import JudgedGoal
 from app.figures.models import Breakdown, Figure, FigureBatch, Goal
@@ -37,7 +36,7 @@ def save_batch(
     actor: Actor,
     subject: HasIdentity,
     source: str,
-    counts: Iterable[Count],
+    counts: Iterable[domain.Count],
     goals: Iterable[JudgedGoal],
     replaces_id: int | None,
     reason: str,
@@ -59,7 +58,7 @@ def save_batch(
     return batch
 
 
-def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
+def save_breakdown(session: Session, *, actor: Actor, choice: domain.Choice) -> domain.Choice:
     """Change a breakdown, or add one that has no key yet.
 
     Raises:
@@ -67,7 +66,7 @@ def save_breakdown(session: Session, *, actor: Actor, choice: Choice) -> Choice:
     """
     others = {one.key: one for one in queries.choices(session)}
     before = others.pop(choice.key, None)
-    if choice.key in UNKNOWN:
+    if choice.key in domain.UNKNOWN:
         raise DomainError("breakdown.unknown_stays")
     names = {one.name.casefold() for one in others.values() if one.listing is choice.listing}
     if choice.name.casefold() in names:

@@ -21,8 +21,7 @@ from app.applications.models import (
     Application,
     Collaborator,
 )
-from app.applications.queries import TOPIC, deciding
-from app.applications.queries.changing import InForce
+from app.applications.queries import TOPIC, changing, deciding
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
 from app.kernel import clock, db
@@ -255,7 +254,7 @@ def granted_lines(session: Session, found: Initiative) -> tuple[GrantedLine, ...
     return agreeing.granted_lines(budget_of(one.budget) for one in _counting(session, found))
 
 
-def in_force(session: Session, application_id: int) -> InForce | None:
+def in_force(session: Session, application_id: int) -> changing.InForce | None:
     """Return all that a change begins from, of the initiative that an application belongs to."""
     found = initiative_of(session, application_id)
     if found is None:
@@ -263,7 +262,7 @@ def in_force(session: Session, application_id: int) -> InForce | None:
     return db.remembered(session, f"in force {found.id}", lambda: _in_force(session, found))
 
 
-def _in_force(session: Session, found: Initiative) -> InForce:
+def _in_force(session: Session, found: Initiative) -> changing.InForce:
     signed = _counting(session, found)
     lines = tuple(((one.text, one.year), one.ore) for one in granted_lines(session, found))
     number = owners_application(found).organisation_number
@@ -271,7 +270,7 @@ def _in_force(session: Session, found: Initiative) -> InForce:
         {line: ore for answer in hook(session, found) for line, ore in answer.items() if ore}
         for hook in (committed, moved, reported, released)
     )
-    return InForce(
+    return changing.InForce(
         grant=Grant(found.owner, number, found.starts_on, found.ends_on, lines).plus(moves),
         terms=Terms(
             budget=Budget(costs=tuple(c for one in signed for c in budget_of(one.budget).costs)),

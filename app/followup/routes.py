@@ -12,9 +12,8 @@ from sqlalchemy.orm import Session
 from app.applications.domain import applicants_word
 from app.applications.queries import applications, changing
 from app.applications.queries import granted as granted_queries
-from app.followup import domain, queries, services
+from app.followup import domain, forms, queries, services
 from app.followup.domain import InitiativeEvent, InitiativePanel, InitiativeState
-from app.followup.forms import DescriptionForm
 from app.followup.models import Initiative
 from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor, auditor, board, office
@@ -224,7 +223,7 @@ def _reasons(found: Initiative) -> list[str]:
 def describe(initiative_id: int) -> Answer:
     """Ask for what an office's list seldom says of an initiative: its direction and its goals."""
     found = queries.initiative_for(db.session(), acting(), initiative_id, domain.HANDLE_INITIATIVE)
-    form = DescriptionForm(data={"direction": found.direction, "goals": found.goals})
+    form = forms.DescriptionForm(data={"direction": found.direction, "goals": found.goals})
     if form.submits(services.describe, initiative_id=found.id):
         return see_done("Uppgifterna är sparade.", "followup.initiative", initiative_id=found.id)
     still = services.can_be_described(db.session(), found)

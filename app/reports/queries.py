@@ -12,8 +12,7 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications import queries as applications
-from app.applications.domain import Direction, Part
-from app.applications.domain.agreeing import GrantedLine
+from app.applications.domain import Direction, Part, agreeing
 from app.applications.models import AgreementReport, Collaborator
 from app.applications.queries import changing
 from app.figures import queries as figures
@@ -157,14 +156,14 @@ def used_by_final_report(session: Session, found: Initiative) -> dict[tuple[str,
     return used(figures.counts(session, batches)[batches[-1]]) if batches else None
 
 
-def _lines(session: Session, found: Initiative) -> list[GrantedLine]:
+def _lines(session: Session, found: Initiative) -> list[agreeing.GrantedLine]:
     """Return what the owner may use on each line."""
     ore = Counter({(one.text, one.year): one.ore for one in followup.granted_lines(session, found)})
     for answer in followup.moved(session, found):
         ore.update(answer)
     for answer in followup.released(session, found):
         ore.subtract(answer)
-    return [GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
+    return [agreeing.GrantedLine(text, year, amount) for (text, year), amount in ore.items()]
 
 
 def sheet(session: Session, own: Schedule, number: int) -> Sheet:

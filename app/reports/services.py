@@ -25,7 +25,6 @@ from app.reports import documents, domain, notifications, queries
 from app.reports.domain import REPORT_MACHINE, ReportEvent, ReportState, closed
 from app.reports.domain.sheet import Sheet, faults, touched
 from app.reports.models import ProgressReport, ReportVersion
-from app.reports.queries import Schedule
 
 if TYPE_CHECKING:
     from app.followup.models import Initiative
@@ -34,14 +33,14 @@ _note = history.Noting("report")
 _step = history.Stepping(REPORT_MACHINE)
 
 
-def _open(session: Session, initiative: Initiative, number: int) -> tuple[Schedule, Sheet]:
+def _open(session: Session, initiative: Initiative, number: int) -> tuple[queries.Schedule, Sheet]:
     own = queries.schedule(session, initiative)
     if code := closed(own.period(number), own.periods, clock.today()):
         raise DomainError(code)
     return own, queries.sheet(session, own, number)
 
 
-def _row(session: Session, own: Schedule, number: int) -> ProgressReport:
+def _row(session: Session, own: queries.Schedule, number: int) -> ProgressReport:
     """Return the report's row, made if need be, with the days that hold now."""
     period = own.period(number)
     row = own.rows.get(number) or ProgressReport(
@@ -53,7 +52,7 @@ def _row(session: Session, own: Schedule, number: int) -> ProgressReport:
     return row
 
 
-def _as_read(own: Schedule, number: int, version: int) -> ProgressReport:
+def _as_read(own: queries.Schedule, number: int, version: int) -> ProgressReport:
     """Return the row, unless it has changed since the person read it."""
     row = own.rows.get(number)
     if row is None or row.version_id != version:

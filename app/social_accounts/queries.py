@@ -27,21 +27,14 @@ from app.kernel.actor import OFFICE
 from app.kernel.words import listed
 from app.reports import queries as reports
 from app.reports.queries import Schedule, awaited, reported
+from app.social_accounts import models
 from app.social_accounts.domain import DOCUMENT_WORDS, Document, equivalents, gender, goals
 from app.social_accounts.domain import chapters as telling
-from app.social_accounts.domain.chapters import fields
-from app.social_accounts.domain.equivalents import Figures
 from app.social_accounts.domain.examples import CHAIRS, ExampleState
 from app.social_accounts.domain.gender import Compared, Pair
 from app.social_accounts.domain.goals import ASKED, Area, Reading, Yardstick
 from app.social_accounts.domain.participants import Participants, participants
-from app.social_accounts.models import (
-    EquivalentsFile,
-    GenderMeasure,
-    GoalArea,
-    GoalYear,
-    GoodExample,
-)
+from app.social_accounts.models import EquivalentsFile, GoalArea, GoalYear, GoodExample
 from app.surveys import queries as surveys
 from app.surveys.domain import catalogue
 
@@ -55,7 +48,7 @@ def places(session: Session) -> list[str]:
     return [equivalents.place_of(one.name) for one in own]
 
 
-def figures_of(files: Collection[EquivalentsFile]) -> Figures:
+def figures_of(files: Collection[EquivalentsFile]) -> equivalents.Figures:
     """Return what some files say together; of two that have the same month, the later holds."""
     latest = {(row[0], *row[2:4]): file for file in files for row in file.rows}
     return {
@@ -121,7 +114,7 @@ class Sources:
         return {ASKED + one.ask.key: one for one in found if one.genders}  # not riket's alone
 
     @cached_property
-    def equivalents(self) -> Figures:
+    def equivalents(self) -> equivalents.Figures:
         """Return SCB's figures."""
         return figures_of(saved_files(self.session))
 
@@ -139,7 +132,7 @@ class Sources:
             for one in self.plan.measures
         ]
 
-    def _pair(self, measure: GenderMeasure) -> Pair | None:
+    def _pair(self, measure: models.GenderMeasure) -> Pair | None:
         if measure.women is not None:
             return db.part(Pair, measure)
         if found := self.key_figures.get(measure.source):
@@ -298,7 +291,7 @@ def _participants(sources: Sources) -> list[str | Table]:
 def fields_of(sources: Sources, found: Sequence[Area]) -> dict[str, prose.Field]:
     """Return what the prose may hold, as today's figures make it."""
     by_id = dict(zip((one.id for one in sources.plan.goals), goals.goals_in(found), strict=True))
-    return fields(sources.year, by_id, sources.participants, sources.measures)
+    return telling.fields(sources.year, by_id, sources.participants, sources.measures)
 
 
 def remarks(sources: Sources, found: Sequence[Area]) -> list[tuple[GoalArea | None, prose.Remark]]:

@@ -10,19 +10,8 @@ from flask import Blueprint, abort, render_template, request, url_for
 from sqlalchemy.orm import Session
 
 from app.annual_report import documents, domain, queries, services
-from app.annual_report.domain import (
-    HAND_IN_AUDIT,
-    READ_DOCUMENT,
-    SIGN_DOCUMENT,
-    STATE_WORDS,
-    WRITE_DOCUMENT,
-    DocumentState,
-    PaperKind,
-    journey,
-    outline,
-)
+from app.annual_report.domain import READ_DOCUMENT, DocumentState, PaperKind, journey, outline
 from app.annual_report.domain.journey import Stage
-from app.annual_report.domain.outline import Draft, Flaw, Written
 from app.annual_report.models import YearDocument
 from app.annual_report.services.writing import begin
 from app.association import queries as association
@@ -89,7 +78,7 @@ def done(sentence: str, found: YearDocument, page: str = "document", **more: Any
 
 def state_tag(found: YearDocument) -> dict[str, str]:
     """Return a document's state as a word and its shape."""
-    return {"state": STATE_WORDS[found.state], "kind": domain.STATE_MARKS[found.state]}
+    return {"state": domain.STATE_WORDS[found.state], "kind": domain.STATE_MARKS[found.state]}
 
 
 @pages.get("/aret/dokument")
@@ -98,7 +87,7 @@ def index() -> Answer:
     """List the documents year by year, with those that it is time to begin."""
     session, now = db.session(), clock.today().year
     rows = {(one.year, one.kind): state_tag(one) for one in queries.documents(session)}
-    if acting().may(WRITE_DOCUMENT):
+    if acting().may(domain.WRITE_DOCUMENT):
         due = [
             (now - 1, PaperKind.ANNUAL),
             (now, PaperKind.PLAN),
@@ -120,7 +109,7 @@ def document(year: int, name: str) -> Answer:
     """Show how far a document has come and what is next; one that is not there is begun."""
     session, actor, kind = db.session(), acting(), KINDS[name]
     if request.method == "POST":
-        authorize(WRITE_DOCUMENT, kind)
+        authorize(domain.WRITE_DOCUMENT, kind)
         with db.transaction():
             begin(session, actor=actor, kind=kind, year=year)
         return web.see_other("annual_report.document", year=year, name=name)
@@ -129,7 +118,7 @@ def document(year: int, name: str) -> Answer:
         return render_template(
             "annual_report/unbegun.html",
             name=domain.title(kind, year),
-            may_write=actor.may(WRITE_DOCUMENT),
+            may_write=actor.may(domain.WRITE_DOCUMENT),
             too_early=year > domain.last_year_to_begin(kind, clock.today()),
             earlier=queries.before(session, kind, year),
             sent_back=queries.sent_back(session, found) or queries.withdrawn(session, found),
@@ -159,10 +148,10 @@ def _steps(found: YearDocument, current: Stage | None) -> list[dict[str, str]]:
     return ui.stepper({one.value: ui.day_and_month(days.get(one)) for one in every}, now)
 
 
-def flaw_lines(found: YearDocument, flaws: list[Flaw]) -> list[dict[str, str]]:
+def flaw_lines(found: YearDocument, flaws: list[outline.Flaw]) -> list[dict[str, str]]:
     """Return the flaws as "Det här saknas" lists them, each leading to where it is mended."""
 
-    def where(one: Flaw) -> str:
+    def where(one: outline.Flaw) -> str:
         if one.section_id:
             return address(found, "section", section_id=one.section_id)
         return address(found, "checks") if one.check else one.href
@@ -173,7 +162,7 @@ def flaw_lines(found: YearDocument, flaws: list[Flaw]) -> list[dict[str, str]]:
     ]
 
 
-def section_state(draft: Draft, one: Written) -> tuple[str, str]:
+def section_state(draft: outline.Draft, one: outline.Written) -> tuple[str, str]:
     """Return the shape and the word of a section in a list."""
     if one.text and any(remark.stops for remark in draft.remarks(one)):
         return "missing", f"Från {one.from_year}, se fälten" if one.from_year else "Rätta ett fält"
@@ -216,8 +205,8 @@ def _frozen(session: Session, found: YearDocument) -> dict[str, Any]:
     able = can_log_in(session) if awaited else ()
     cited = [DecisionCited(found.record_id, found.paragraph_label)] if found.record_id else []
     return {
-        "may_write": actor.may(WRITE_DOCUMENT),
-        "may_audit": actor.may(HAND_IN_AUDIT),
+        "may_write": actor.may(domain.WRITE_DOCUMENT),
+        "may_audit": actor.may(domain.HAND_IN_AUDIT),
         "awaited": awaited,
         "no_login": listed(one.name for one in awaited if one.person_id not in able),
         "may_sign": any(one.person_id == actor.person_id for one in awaited),
@@ -280,14 +269,14 @@ def tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
 
 
 def _task(session: Session, actor: Actor, found: YearDocument) -> Task | None:
-    if found.state is DocumentState.ADOPTED and actor.may(SIGN_DOCUMENT):
+    if found.state is DocumentState.ADOPTED and actor.may(domain.SIGN_DOCUMENT):
         if any(one.person_id == actor.person_id for one in queries.awaited(session, found)):
             text, due = f"Skriv under {found.title.lower()}", date(found.year + 1, 3, 31)
             return Task(text, address(found, "sign"), due, mine=True, act="Läs och skriv under")
     elif found.state is DocumentState.SIGNED and auditor(actor, None):
         text = f"Lämna revisionsberättelsen för {found.year}"
         return Task(text, address(found, "audit"), mine=True)
-    if not actor.may(WRITE_DOCUMENT):
+    if not actor.may(domain.WRITE_DOCUMENT):
         return None
     if found.state is DocumentState.DRAFTING:
         return Task(f"{found.title}: gör klart och lås igen", found.path)
@@ -303,7 +292,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     found = queries.of_case(session, case.id)
     if found is None or not actor.may(READ_DOCUMENT, found):
         return CasePanel()
-    said = "Ersatt av en rättad version" if found.replaced_on else STATE_WORDS[found.state]
+    said = "Ersatt av en rättad version" if found.replaced_on else domain.STATE_WORDS[found.state]
     link = PanelLink(found.title, address(found), note=said)
     return CasePanel("Årets dokument", (link,))
 

@@ -3,21 +3,13 @@
 from flask import render_template, request
 
 from app.accounts import queries as accounts
-from app.annual_report import forms, queries, routes, services
-from app.annual_report.domain import (
-    HAND_IN_AUDIT,
-    READ_DOCUMENT,
-    SIGN_DOCUMENT,
-    WRITE_DOCUMENT,
-    DocumentState,
-    PaperKind,
-)
+from app.annual_report import domain, forms, queries, routes, services
+from app.annual_report.domain import SIGN_DOCUMENT, WRITE_DOCUMENT, DocumentState, PaperKind
 from app.annual_report.models import YearDocument
 from app.annual_report.routes import ONE, done, flaw_lines, load, only_in, pages
 from app.annual_report.services import adopting, sending, signing, writing
 from app.annual_report.services.sending import Recipient
 from app.budget import queries as budget
-from app.budget.queries import board_meetings
 from app.kernel import db, ui, web
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import NotFound
@@ -66,7 +58,7 @@ def reopen(year: int, name: str) -> Answer:
 @requires(WRITE_DOCUMENT)
 def place(year: int, name: str) -> Answer:
     """Put the proposal on the agenda of a meeting of the board."""
-    found, ahead = _in(year, name, DocumentState.PROPOSED), board_meetings(db.session())
+    found, ahead = _in(year, name, DocumentState.PROPOSED), budget.board_meetings(db.session())
     form = forms.PlaceForm(data={"meeting_id": ahead[0].meeting_id if ahead else None})
     form.meeting_id.choices = {str(one.meeting_id): ui.swedish_date(one.held_on) for one in ahead}
     if form.submits(adopting.place, document_id=found.id):
@@ -209,10 +201,10 @@ def send(year: int, name: str) -> Answer:
 
 
 @pages.route(f"{ONE}/revisionsberattelse", methods=BOTH)
-@requires(HAND_IN_AUDIT)
+@requires(domain.HAND_IN_AUDIT)
 def audit(year: int, name: str) -> Answer:
     """Hand in the revisionsberättelse."""
-    found = only_in(load(year, name, HAND_IN_AUDIT), DocumentState.SIGNED, *_AUDITED)
+    found = only_in(load(year, name, domain.HAND_IN_AUDIT), DocumentState.SIGNED, *_AUDITED)
     form = forms.AuditForm()
     if form.submits(sending.take_audit, document_id=found.id):
         return done("Revisionsberättelsen är lämnad och registrerad.", found)
@@ -220,10 +212,10 @@ def audit(year: int, name: str) -> Answer:
 
 
 @pages.get(f"{ONE}/ansvarsfrihet")
-@requires(READ_DOCUMENT)
+@requires(domain.READ_DOCUMENT)
 def discharges(year: int, name: str) -> Answer:
     """Show each member's decision on ansvarsfrihet."""
-    found = only_in(load(year, name, READ_DOCUMENT), *_AUDITED)
+    found = only_in(load(year, name, domain.READ_DOCUMENT), *_AUDITED)
     return render_template(
         "annual_report/discharges.html",
         found=found,

@@ -4,7 +4,6 @@ from flask import jsonify, render_template, request
 
 from app.annual_report import forms, queries, routes, services
 from app.annual_report.domain import WRITE_DOCUMENT, DocumentState, outline
-from app.annual_report.domain.outline import Draft, Written
 from app.annual_report.models import YearDocument
 from app.annual_report.routes import ONE, done, load, only_in, pages, section_state
 from app.annual_report.services import writing
@@ -23,12 +22,12 @@ def _draft(year: int, name: str) -> YearDocument:
     return found if request.method == "POST" else only_in(found, DocumentState.DRAFTING)
 
 
-def _written(found: YearDocument, section_id: int) -> tuple[Draft, Written]:
+def _written(found: YearDocument, section_id: int) -> tuple[outline.Draft, outline.Written]:
     draft = services.draft_of(db.session(), found, annexes=False)
     return draft, next(one for one in draft.sections if one.id == section_id)
 
 
-def _remarks(draft: Draft, written: Written) -> dict[str, str]:
+def _remarks(draft: outline.Draft, written: outline.Written) -> dict[str, str]:
     """Return what the page says about a text, and says anew at every save."""
     found = prose.remarks(f"{written.heading}\n{written.text}", draft.computed.fields)
     return {

@@ -9,7 +9,6 @@ from sqlalchemy.orm import Session
 
 from app.annual_report import domain, notifications, queries
 from app.annual_report.domain import DocumentState, PaperKind, outline
-from app.annual_report.domain.outline import Usual
 from app.annual_report.models import YearDocument, YearSection
 from app.annual_report.services import draft_of, locked_in, note
 from app.kernel import clock, db, editing, history
@@ -74,7 +73,7 @@ def choose_period(session: Session, *, actor: Actor, document_id: int, until: st
     note(session, actor, found, "period_chosen", f"valde perioden till den {day_words(day)}")
 
 
-def _sections(rows: Iterable[Usual | YearSection]) -> list[YearSection]:
+def _sections(rows: Iterable[outline.Usual | YearSection]) -> list[YearSection]:
     """Return new sections with the headings of some others."""
     return [
         YearSection(position=at, key=one.key, heading=one.heading, level=one.level)

@@ -4,11 +4,9 @@ from datetime import timedelta
 
 from flask import Blueprint, render_template, request
 
-from app.budget import forms, queries
+from app.budget import forms, queries, routes
 from app.budget.domain import HANDLE_BUDGET, SEE_BUDGET, sharing
-from app.budget.domain.sharing import Basis
 from app.budget.models import ContributionYear
-from app.budget.routes import of_year, press
 from app.budget.services import contributing
 from app.economy import queries as economy
 from app.economy.domain import GIROS
@@ -40,7 +38,7 @@ def index() -> Answer:
 @requires(SEE_BUDGET)
 def year(year: int) -> Answer:
     """Show how far each member's contribution has come."""
-    session, around = db.session(), of_year("contributions.year", year)
+    session, around = db.session(), routes.of_year("contributions.year", year)
     found = queries.contribution_year(session, year)
     return render_template(
         "budget/contributions.html",
@@ -83,7 +81,7 @@ def share_out(year: int) -> Answer:
             year=year,
             version=form.seen,
             ore=form.total.data or 0,
-            basis=Basis(form.basis.data),
+            basis=sharing.Basis(form.basis.data),
             keys=typed,
         ):
             return see_done("Bidragen är fördelade.", ".year", year=year)
@@ -193,7 +191,7 @@ def remind(year: int, member_id: int) -> Answer:
 @requires(HANDLE_BUDGET)
 def strike(year: int, member_id: int, entry_id: int) -> Answer:
     """Strike a request or a payment."""
-    press(
+    routes.press(
         "Posten är struken.", contributing.strike, year=year, member_id=member_id, entry_id=entry_id
     )
     return see_other(".member", year=year, member_id=member_id)

@@ -10,13 +10,7 @@ from flask import url_for
 from sqlalchemy.orm import Session
 
 from app.economy import domain, queries
-from app.economy.domain import (
-    APPROVE_REQUEST,
-    HANDLE_MONEY,
-    SEE_PAYMENTS,
-    WRITE_REQUEST,
-    RequestState,
-)
+from app.economy.domain import APPROVE_REQUEST, HANDLE_MONEY, WRITE_REQUEST, RequestState
 from app.economy.models import PaymentRequest
 from app.followup import queries as followup
 from app.followup.domain import InitiativePanel, owner
@@ -192,7 +186,7 @@ def initiative_panel(session: Session, found: Initiative, actor: Actor) -> Initi
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the way from a decision to what has been paid on it."""
     links = []
-    shown = actor.may(SEE_PAYMENTS) and followup.granted_in(session, case.id)
+    shown = actor.may(domain.SEE_PAYMENTS) and followup.granted_in(session, case.id)
     for one in queries.paid_by_case(session, case.id) if shown else ():
         own = [part for part in one.parts if part.application.case_id == case.id]
         cited = ", ".join(dict.fromkeys(part.application.paragraph_label for part in own))

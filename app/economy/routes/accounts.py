@@ -13,9 +13,7 @@ from app.documents.domain import in_a_name
 from app.economy import documents, forms, queries, routes
 from app.economy.domain import APPROVE_REQUEST, HANDLE_MONEY, READ_MONEY
 from app.economy.domain import account as rules
-from app.economy.domain.account import Account
 from app.economy.models import Payment
-from app.economy.routes import approves, places
 from app.economy.services import adjusting
 from app.followup import queries as followup
 from app.kernel import clock, db, history
@@ -56,7 +54,7 @@ def show(initiative_id: int) -> Answer:
         plan=followup.planned_payments(session, found),
         grants=grants,
         cutting=cutting,
-        places=places([*grants, *cutting]),
+        places=routes.places([*grants, *cutting]),
         events=[one for one in history.events(session, found) if one.action.startswith("economy.")],
         handles=actor.may(HANDLE_MONEY),
         unsettled=found in queries.unsettled(session),
@@ -72,7 +70,7 @@ def workbook(initiative_id: int) -> Answer:
     return download_xlsx(content, f"Betalningar {in_a_name(found.name)}")
 
 
-def _load(initiative_id: int) -> tuple[Initiative, Account]:
+def _load(initiative_id: int) -> tuple[Initiative, rules.Account]:
     found = followup.initiative_for(db.session(), acting(), initiative_id, HANDLE_MONEY)
     return found, queries.account(db.session(), found)
 
@@ -163,7 +161,7 @@ def repayment(initiative_id: int) -> Answer:
     return _ask(form, "economy/enter.html", found, kind="repayment", claims=claims)
 
 
-def _claim_form(money: Account, note: str = "") -> forms.ClaimForm:
+def _claim_form(money: rules.Account, note: str = "") -> forms.ClaimForm:
     data = {"amount": money.owed or None, "day": clock.today() + _TO_REPAY, "note": note}
     form = forms.ClaimForm(data={**data, **forms.giro_fields(queries.own_giro(db.session()))})
     form.giro.label.text = "Förbundets gironummer"
@@ -225,7 +223,7 @@ def strike(initiative_id: int, kind: str, entry_id: int) -> Answer:
     row = queries.strikable(session, found).get((kind, entry_id))
     if row is None:
         raise NotFound("Posten finns inte, eller är redan struken.")
-    if isinstance(row, Payment) and row.doubted_by_id and approves(session, actor):
+    if isinstance(row, Payment) and row.doubted_by_id and routes.approves(session, actor):
         return _confirm(found, row)
     if not actor.may(HANDLE_MONEY):
         abort(403)

@@ -2,10 +2,9 @@
 
 from flask import Blueprint, flash, render_template, request
 
-from app.economy import documents, forms, queries
+from app.economy import documents, forms, queries, routes
 from app.economy.domain import HANDLE_MONEY, SEE_PAYMENTS, WITH_ASSOCIATION, RequestState
 from app.economy.models import PaymentList, PaymentRequest
-from app.economy.routes import places
 from app.economy.services import requesting
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
@@ -52,7 +51,7 @@ def index() -> Answer:
         lists=queries.payment_lists(session, year),
         claims=queries.claims(session),
         payments=paid,
-        places=places(grant for one in paid for grant in one.grants),
+        places=routes.places(grant for one in paid for grant in one.grants),
         year=year,
         years=[one for one in queries.years(session) if one <= clock.today().year],
         handles=acting().may(HANDLE_MONEY),

@@ -12,8 +12,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.applications.services import keep_text
-from app.economy import queries
-from app.economy.domain import REQUEST_MACHINE, PaymentKind, RequestEvent
+from app.economy import domain, queries
 from app.economy.domain.account import Part
 from app.economy.models import Payment, PaymentPart, PaymentRequest
 from app.kernel import clock, history
@@ -40,18 +39,18 @@ def raise_first(faults: Iterable[DomainError]) -> None:
 
 
 def advance(
-    session: Session, actor: Actor, row: PaymentRequest, event: RequestEvent, sentence: str
+    session: Session, actor: Actor, row: PaymentRequest, event: domain.RequestEvent, sentence: str
 ) -> None:
     """Take a step of the request's machine and log it."""
     hands = queries.hands(session, row, actor.person_id)
-    history.Stepping(REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
+    history.Stepping(domain.REQUEST_MACHINE)(session, actor, row, event, sentence, hands)
 
 
 def add_payment(
     session: Session,
     actor: Actor,
     found: Initiative,
-    kind: PaymentKind,
+    kind: domain.PaymentKind,
     parts: Iterable[Part],
     **more: Any,
 ) -> Payment:

@@ -15,14 +15,7 @@ from app.documents import services as files
 from app.documents.domain import in_a_name
 from app.documents.kinds.reports import REKVISITION
 from app.economy import documents, domain, notifications, queries
-from app.economy.domain import (
-    Asked,
-    PaymentKind,
-    RequestEvent,
-    RequestState,
-    refuse_personal_numbers,
-)
-from app.economy.domain.account import drawn, unpayable
+from app.economy.domain import Asked, PaymentKind, RequestEvent, RequestState, account
 from app.economy.models import Payment, PaymentList, PaymentRequest, RequestFile, RequestLine
 from app.economy.services import add_payment, advance, lock_request, raise_first, register_letter
 from app.followup import queries as followup
@@ -63,7 +56,7 @@ def save(
         raise DomainError("payment.one_at_a_time", number=row.number)
     if version != (row.version_id if row else 0):
         raise DomainError("payment.changed")
-    raise_first(unpayable(queries.account(session, found), asked.amounts))
+    raise_first(account.unpayable(queries.account(session, found), asked.amounts))
     texts = {"purpose": asked.purpose, "reference": asked.reference, "signatory": asked.signatory}
     domain.refuse_personal_numbers(**texts)
     values = texts | {
@@ -213,7 +206,7 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
     _register(session, actor, row, row.frozen["inskickad"], Direction.INTERNAL)
-    parts = drawn(queries.account(session, row.initiative), row.amounts)
+    parts = account.drawn(queries.account(session, row.initiative), row.amounts)
     add_payment(session, actor, row.initiative, PaymentKind.REQUESTED, parts, request=row)
     text = f"Rekvisition {row.number} för {without_numbers(row.initiative.name)} är attesterad"
     arrived(session, actor=actor, text=text, place="/utbetalningar")
@@ -356,7 +349,7 @@ def mark_unpaid(
 ) -> None:
     """Take back the word that it was paid, as when the bank refused it; it stays on its list."""
     lock_request(session, row, version)
-    refuse_personal_numbers(note=note)
+    domain.refuse_personal_numbers(note=note)
     advance(session, actor, row, RequestEvent.UNPAY, f"antecknade att den inte är betald: {note}")
     _payment(row).paid_on = None
     for line in queries.account(session, row.initiative).lines:

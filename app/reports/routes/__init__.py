@@ -10,20 +10,11 @@ from app.association import queries as association
 from app.figures.domain import GENDERS
 from app.followup import queries as followup
 from app.followup.domain import READ_INITIATIVE
-from app.kernel import clock, db, history
+from app.kernel import clock, db, history, web
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import sentence
 from app.kernel.partly import wrong_in
-from app.kernel.web import (
-    BOTH,
-    Answer,
-    download_stored,
-    saved,
-    see_done,
-    see_other,
-    unsaved,
-    wants_json,
-)
+from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
 from app.registry.domain import READ_REGISTER
 from app.reports import documents, queries, services
 from app.reports.domain import HANDLE_REPORTS, SENTENCES, WRITE_REPORT, closed
@@ -228,4 +219,4 @@ def handle(initiative_id: int, number: int) -> Answer:
 def word(initiative_id: int, number: int, serial: int) -> Answer:
     """Give a version as it was registered."""
     files = {one.number: one.file_version for one in _readable(_opened(initiative_id), number)}
-    return download_stored(db.required(files.get(serial)))
+    return web.download_stored(db.required(files.get(serial)))

@@ -18,9 +18,8 @@ from app.kernel import clock, finding
 from app.kernel.actor import Actor
 from app.kernel.hooks import Task
 from app.registry.domain import READ_REGISTER
-from app.reports import documents, queries
+from app.reports import documents, notifications, queries
 from app.reports.domain import HANDLE_REPORTS, WRITE_REPORT, ReportState, results
-from app.reports.notifications import awaited_of
 from app.reports.queries import Schedule, SoFar, openly, so_far
 
 if TYPE_CHECKING:
@@ -68,7 +67,7 @@ def _to_send(session: Session, actor: Actor, every: Iterable[Schedule], today: d
     ]
     return corrections + [
         Task(f"Skicka in {one.thing} om {one.title}", one.place, one.due_on, mine=True)
-        for one in awaited_of(session, own, today)
+        for one in notifications.awaited_of(session, own, today)
     ]
 
 

@@ -20,7 +20,6 @@ from app.reminders import services as reminders
 from app.reports import documents, queries
 from app.reports.domain import HANDLE_REPORTS, SEE_ALL
 from app.reports.notifications import awaited_of
-from app.reports.queries import Schedule
 
 pages = Blueprint("results", __name__, url_prefix="/rapporter")
 _QUARTERS = (
@@ -31,11 +30,11 @@ _QUARTERS = (
 )
 
 
-def _years(every: Sequence[Schedule]) -> list[int]:
+def _years(every: Sequence[queries.Schedule]) -> list[int]:
     return sorted({year for own in every for year in queries.years_of(own)}, reverse=True)
 
 
-def _year(every: Sequence[Schedule]) -> int:
+def _year(every: Sequence[queries.Schedule]) -> int:
     """Return the year that is asked for; in January that is still the one that is reported on."""
     wanted, today = request.args.get("ar", 0, type=int), clock.today()
     if wanted in _years(every):
@@ -49,7 +48,7 @@ def _year(every: Sequence[Schedule]) -> int:
     return min(max(over, default=today.year), today.year)
 
 
-def _year_nav(every: Sequence[Schedule], endpoint: str) -> list[dict[str, object]]:
+def _year_nav(every: Sequence[queries.Schedule], endpoint: str) -> list[dict[str, object]]:
     return year_tabs(_years(every), _year(every), endpoint, "ar")
 
 
@@ -111,7 +110,7 @@ def remind() -> Answer:
     return see_done(counted(letters, "Ett brev är skickat.", "brev är skickade."), "results.index")
 
 
-def _situation(every: Sequence[Schedule], *, exact: bool = False) -> queries.Situation:
+def _situation(every: Sequence[queries.Schedule], *, exact: bool = False) -> queries.Situation:
     """Return the year; files are passed on, so they hide small groups for all (rule SMALL)."""
     session = db.session()
     least = 0 if exact else association.charter(session).smallest_group

@@ -10,7 +10,6 @@ from app.figures.domain.prose import Field
 from app.kernel.words import counted
 from app.social_accounts.domain import gender
 from app.social_accounts.domain.examples import PARTS
-from app.social_accounts.domain.gender import Compared
 from app.social_accounts.domain.goals import ASKED, NOTHING, Area, goals_in
 from app.social_accounts.domain.participants import Participants
 
@@ -116,7 +115,7 @@ def accounts(
     areas: Sequence[Area],
     before: Sequence[Area],
     participants: Sequence[str | Table],
-    measures: Sequence[Compared],
+    measures: Sequence[gender.Compared],
     equivalents: Sequence[Table | Chart],
     examples: Sequence[Mapping[str, str]],
 ) -> Iterator[Chapter]:
@@ -153,7 +152,7 @@ def fields(
     year: int,
     goals: Mapping[int, JudgedGoal],
     participants: Participants | None,
-    measures: Sequence[Compared],
+    measures: Sequence[gender.Compared],
 ) -> dict[str, Field]:
     """Return the fields by name; ``goals`` are by id. What is hidden has no value (rule SMALL)."""
 

@@ -11,7 +11,6 @@ from app.figures.domain.showing import number, share, why_hidden, without_small
 from app.reports.domain.results import Results, results
 from app.social_accounts.domain import goals
 from app.social_accounts.domain.gender import Pair
-from app.social_accounts.domain.goals import Reading
 
 _Key = tuple[str, Gender]
 _ROWS = {
@@ -52,7 +51,7 @@ class Participants:
     shown: Mapping[_Key, int | None]
     results: Results
 
-    def readings(self) -> dict[str, Reading]:
+    def readings(self) -> dict[str, goals.Reading]:
         """Return the results of goals that the reports give."""
         found = {key: self._number(key) for key in ("participants", "new")}
         ended = self.exact["ended", Gender.ALL]
@@ -70,9 +69,9 @@ class Participants:
             )
         return found
 
-    def _number(self, row: str) -> Reading:
+    def _number(self, row: str) -> goals.Reading:
         value, shown = self.exact[row, Gender.ALL], self.shown[row, Gender.ALL]
-        return Reading(number(shown).capitalize(), value, hidden=shown is None)
+        return goals.Reading(number(shown).capitalize(), value, hidden=shown is None)
 
     def pair(self, row: str) -> Pair:
         """Return the women and men of a row."""

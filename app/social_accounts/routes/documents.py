@@ -18,7 +18,6 @@ from app.kernel.web import Answer, download, download_xlsx
 from app.social_accounts import queries, routes
 from app.social_accounts.domain import DOCUMENT_WORDS, SEE_GOALS, Document
 from app.social_accounts.models import GoalYear
-from app.social_accounts.queries import Sources
 
 pages = Blueprint("social_documents", __name__)
 _NAME = f"<any({', '.join(repr(one.value) for one in Document)}):name>"
@@ -47,7 +46,7 @@ def page(year: int, name: str) -> Answer:
     plan, remarks = queries.plan(session, year), []
     values = routes.frame(year, plan)
     if plan and values["may_edit"] and document is Document.ACCOUNTS:
-        sources = Sources(session, plan)
+        sources = queries.Sources(session, plan)
         remarks = routes.remarks_on(sources, queries.live_areas(sources))
     return render_template(
         "social_accounts/document.html",

@@ -14,7 +14,6 @@ from app.kernel.web import BOTH, Answer, see_done
 from app.social_accounts import forms, queries, routes
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, chapters, examples
 from app.social_accounts.domain.examples import READ_EXAMPLE, ExampleState
-from app.social_accounts.queries import places
 from app.social_accounts.services import examples as services
 
 pages = Blueprint("good_examples", __name__)
@@ -76,7 +75,7 @@ def example(year: int, example_id: int) -> Answer:
         example=row,
         parts=examples.PARTS,
         state=examples.STATE_WORDS[row.state],
-        found=examples.pointed_out(row.texts, places(session)),
+        found=examples.pointed_out(row.texts, queries.places(session)),
         office=actor.may(EDIT_GOALS),
         may_answer=row.state is ExampleState.ASKED and actor.person_id not in row.access.writers,
         has_colleague=bool(queries.readers(session, row, chair=False)),

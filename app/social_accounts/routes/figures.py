@@ -9,7 +9,6 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other
 from app.social_accounts import forms, queries, routes, services
 from app.social_accounts.domain import EDIT_GOALS, SEE_GOALS, equivalents, gender, goals
-from app.social_accounts.domain.goals import Yardstick
 from app.social_accounts.services import equivalents as files
 
 pages = Blueprint("social_figures", __name__)
@@ -40,7 +39,7 @@ def measure(year: int, measure_id: int | None = None) -> Answer:
     form = forms.MeasureForm(obj=row, **routes.version_of(row))
     offered = gender.SOURCES | queries.questions(db.session(), year, by_gender=True)
     if row and row.source not in offered:
-        offered[row.source] = Yardstick(row.source, row.name, goals.SURVEYS)
+        offered[row.source] = goals.Yardstick(row.source, row.name, goals.SURVEYS)
     form.offer(offered)
     if form.submits(services.save_measure, plan=plan, measure=row):
         return see_done("Måttet är sparat.", ".index", year=year)

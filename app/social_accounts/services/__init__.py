@@ -12,9 +12,7 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.social_accounts import queries
 from app.social_accounts.domain import USUAL_AREAS, check_texts, gender, goals
-from app.social_accounts.domain.goals import Aim
 from app.social_accounts.models import GenderMeasure, GoalArea, GoalYear, YearGoal
-from app.social_accounts.queries import Sources
 
 _note = history.Noting("social")
 R = TypeVar("R", GoalArea, YearGoal)
@@ -127,7 +125,7 @@ def save_goal(
     actor: Actor,
     plan: GoalYear,
     area: GoalArea,
-    aim: Aim,
+    aim: goals.Aim,
     goal: YearGoal | None = None,
     version: int = 0,
     place: int | None = None,
@@ -180,7 +178,7 @@ def follow_up(
     check_texts(result=result, comment=comment)
     by_hand = goal.aim.yardstick.origin == goals.TYPED
     aim = replace(goal.aim, result=result if by_hand else "", comment=comment)
-    sources = Sources(session, plan)
+    sources = queries.Sources(session, plan)
     found = goals.outcome(aim, {} if by_hand else sources.readings(), sources.least)
     if found.verdict is Verdict.MISSED and not comment:
         raise DomainError("social.no_comment", field="comment")
@@ -231,7 +229,7 @@ def remove_measure(
 def make_final(session: Session, *, actor: Actor, plan: GoalYear) -> None:
     """Freeze the goals and both documents at once, so that they never disagree (rule GOAL)."""
     lock_open(session, plan)
-    sources = Sources(session, plan)
+    sources = queries.Sources(session, plan)
     areas = queries.live_areas(sources)
     outcomes = goals.goals_in(areas)
     lacks = list(filter(None, map(goals.lack, outcomes))) if outcomes else ["Året har inga mål."]

@@ -10,7 +10,6 @@ from app.kernel.reading import UnreadableError
 from app.social_accounts import queries
 from app.social_accounts.domain import scb
 from app.social_accounts.models import EquivalentsFile
-from app.social_accounts.queries import places
 
 MOST_BYTES = 5 * 1024 * 1024
 _note = history.Noting("equivalents")
@@ -36,7 +35,7 @@ def understood(content: bytes, ours: list[str]) -> scb.Understood:
 
 def read(session: Session, *, actor: Actor, name: str, content: bytes) -> EquivalentsFile:
     """Read a file; nothing counts until it is saved, and one that was left unsaved is dropped."""
-    found = understood(content, places(session))
+    found = understood(content, queries.places(session))
     for left in queries.unsaved_files(session):
         remove(session, actor=actor, file=left)
     file = EquivalentsFile(

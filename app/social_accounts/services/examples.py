@@ -10,7 +10,6 @@ from app.kernel.errors import DomainError
 from app.social_accounts import domain, notifications, queries, services
 from app.social_accounts.domain.examples import MACHINE, PARTS, Event, ExampleState, pointed_out
 from app.social_accounts.models import GoodExample
-from app.social_accounts.queries import places
 
 _note = history.Noting("example")
 
@@ -84,7 +83,7 @@ def answer(
     domain.check_texts(remark=remark)
     if recognisable and not remark:
         raise DomainError("example.say_what", field="remark")
-    if not remark and pointed_out(example.texts, places(session)):
+    if not remark and pointed_out(example.texts, queries.places(session)):
         raise DomainError("example.say_why", field="remark")
     example.read_by_id, example.remark = actor.person_id, remark
     if recognisable:

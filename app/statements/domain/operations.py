@@ -8,7 +8,6 @@ from typing import NamedTuple
 from app.books.domain.lines import ASSETS, DEBTS, RESULTS, BookLine, Section
 from app.books.domain.outcome import KeyFigures, Outcome, Post
 from app.budget.domain import plan
-from app.budget.domain.plan import is_contribution
 from app.figures.domain.exhibits import Cell, Chart, Row, Table, Unit
 from app.figures.domain.showing import number
 from app.kernel.money import HARD_SPACE, summed
@@ -270,7 +269,7 @@ def _administration(post: Post) -> bool:
 
 
 def _fee(post: Post) -> bool:
-    return is_contribution(post.line.key)
+    return plan.is_contribution(post.line.key)
 
 
 def _other_income(post: Post) -> bool:

@@ -23,7 +23,6 @@ from app.followup.models import Initiative
 from app.kernel import clock, db
 from app.kernel.money import kronor, summed
 from app.reports import queries as reports
-from app.reports.queries import Situation, situation
 from app.statements import queries as statements
 from app.statements.domain.checks import OVERTAKEN
 from app.year.domain import exports
@@ -112,7 +111,7 @@ def _initiatives(
     session: Session, year: int, outcome: Outcome | None, plan: Plan | None
 ) -> Iterator[exports.Initiative]:
     every = reports.every_schedule(session)
-    reported = situation(session, every, year=year, today=clock.today(), least=0)
+    reported = reports.situation(session, every, year=year, today=clock.today(), least=0)
     booked, budgeted = outcome.initiatives if outcome else {}, plan.by_initiative() if plan else {}
     for found in (one.initiative for one in every):
         runs = found.starts_on.year <= year <= found.ends_on.year
@@ -167,7 +166,7 @@ def _described(session: Session, found: Initiative) -> Facts:
     } | {key: Fact(one, "Ansökan.") for key, one in applied.items() if one is not None}
 
 
-def _participants(reported: Situation, found: Initiative) -> Facts:
+def _participants(reported: reports.Situation, found: Initiative) -> Facts:
     standing = next((one for one in reported.standings if one.initiative is found), None)
     if standing is None or standing.latest is None:
         return {}

@@ -11,10 +11,9 @@ from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
 from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, wants_json, year_tabs
-from app.year import services
+from app.year import forms, services
 from app.year.domain import exports
 from app.year.domain.exports import TOOLS
-from app.year.forms import own_form
 from app.year.queries import exports as queries
 
 pages = Blueprint("exports", __name__, url_prefix="/aret")
@@ -72,7 +71,7 @@ def tick(year: int, name: str, key: str) -> Answer:
 def own(year: int, name: str, key: str) -> Answer:
     """Give a value that Klubba has not, or has otherwise."""
     value = queries.value(db.session(), name, known_year(year), key)
-    form = own_form(value)
+    form = forms.own_form(value)
     if form.submits(services.set_own, name=name, year=year, key=key):
         return see_done(
             "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
