@@ -72,6 +72,7 @@ def edit_person(
     earlier = editing.save(session, person, asdict(facts), version=version, labels=_LABELS)
     if earlier is None:
         return False
+    person.sort_key = domain.sort_key(facts.family_name, facts.given_name)
     if person.user is not None:
         _give_address(session, actor, person.user, facts.email)
     sentence = f"ändrade uppgifterna om {facts.name}"

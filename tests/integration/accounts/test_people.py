@@ -78,6 +78,15 @@ def test_facts_are_changed_and_the_former_ones_kept_in_the_log(
     assert entry.details["before"]["title"] == ""
 
 
+def test_somebody_who_changes_name_takes_the_new_place_in_the_alphabet(
+    client: HtmlClient, db_session: Session, bo: Person
+) -> None:
+    address = f"{REGISTER}/{bo.id}/andra"
+    client.post(address, data=client.get(address).form() | {"family_name": "Öst"})
+
+    assert [row.family_name for row in queries.people(db_session)] == ["Öberg", "Öst"]
+
+
 def test_two_who_change_the_same_person_both_keep_their_text(
     client: HtmlClient, db_session: Session, bo: Person
 ) -> None:
