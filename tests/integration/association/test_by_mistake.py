@@ -50,6 +50,14 @@ def test_a_person_with_a_seat_and_an_invitation_by_mistake_is_removed_seat_first
     assert db_session.scalar(select(User).where(User.email == "bo@alvbygden.example")) is None
 
 
+def test_a_seat_in_the_board_by_mistake_is_removed(db_session, world, office):
+    held = select(Seat.id).where(Seat.person_id == world.board_users[2].person_id)
+    seat_id = db_session.scalars(held).one()
+
+    assert office.post(f"/forbundet/platser/{seat_id}/ta-bort").status_code == 303
+    assert db_session.scalars(held).all() == []
+
+
 def test_who_has_been_called_or_has_worked_keeps_the_seat_and_the_place_in_the_register(
     db_session, world, office
 ):

@@ -13,7 +13,7 @@ from PIL import Image
 from app.association.queries import get_association
 from app.documents import services as documents
 from app.documents.kinds import PROTOKOLL
-from app.documents.pdf import office
+from app.documents.pdf import to_archival_pdf
 from app.meetings.services import render_summons
 from app.minutes.services import render_minutes
 from tests.factories import cycle
@@ -170,7 +170,7 @@ def test_the_logotype_is_read_as_the_name_in_the_pdf(world, client, sign_in, db_
     sign_in(client, world.director)
     upload(client, **worn)
 
-    archival = office.to_archival_pdf(client.get(f"{PAGE}/kallelse/exempel.docx").data)
+    archival = to_archival_pdf(client.get(f"{PAGE}/kallelse/exempel.docx").data)
 
     with pikepdf.open(BytesIO(archival)) as pdf:
         first = pdf.Root.StructTreeRoot.K[0].K[0]

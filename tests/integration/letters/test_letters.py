@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.kernel import clock as kernel_clock
+from app.kernel import history
 from app.kernel.actor import Role
 from app.kernel.mail_states import UNCERTAIN
 from app.kernel.outbox import queue_mail
@@ -97,7 +98,9 @@ def test_what_is_not_needed_leaves_the_list_and_so_does_what_is_old(
     office, db_session, refused, clock
 ):
     letter = refused()
-    office.post(f"/brev/{letter.id}/behovs-inte")
+    for _ in range(2):  # twice is once
+        office.post(f"/brev/{letter.id}/behovs-inte")
+    assert len(history.events(db_session, letter)) == 1
     assert "Alla brev har kommit så långt som de ska" in office.get("/brev").words
     assert letter.failed_at
 

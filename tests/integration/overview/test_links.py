@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from datetime import timedelta
 
 import pytest
@@ -12,12 +11,10 @@ from flask.testing import FlaskClient
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app import create_app
 from app.accounts.models import User
 from app.association.models import Seat, Setting
 from app.kernel import clock
 from app.kernel.outbox import OutboxMessage
-from tests.conftest import prepare, settings_for
 from tests.support import demonstration, people
 from tests.support.html_client import Page
 
@@ -26,19 +23,6 @@ DIRECTOR = "helena@klubba.example"
 OFFICE = {DIRECTOR, "jonas@klubba.example"}
 FORMER = "karin@klubba.example"  # a member when it met, to sign, and replaced since
 SIGNED = ("/sammantraden/2018-10-05/justering", "/sammantraden/2018-10-05/granskning")
-
-
-@pytest.fixture
-def loaded(tmp_path, clock) -> Iterator[Flask]:
-    """The demonstration as it is on a day in the autumn."""
-    clock.stop(demonstration.TODAY)
-    url, file = demonstration.empty_file(tmp_path)
-    app = create_app(settings_for(url, tmp_path))
-    (tmp_path / "files").mkdir()
-    demonstration.put_into(app, file, tmp_path / "files")
-    prepare(app)
-    yield app
-    app.extensions["engine"].dispose()
 
 
 def end_seats(session: Session, email: str) -> None:
@@ -145,14 +129,14 @@ def signed_in(app: Flask, session: Session, user: User) -> FlaskClient:
 
 
 @pytest.mark.slow
-def test_nobody_is_sent_where_they_may_not_come(loaded):
+def test_nobody_is_sent_where_they_may_not_come(demonstrated):
     # Signed in first: within an application context every request would be by the same person.
-    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
-        what_happened(loaded, session)
+    with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
+        what_happened(demonstrated, session)
         end_seats(session, FORMER)
-        sent = letters(loaded, session)
+        sent = letters(demonstrated, session)
         users = session.scalars(select(User).order_by(User.id)).all()
-        browsers = {user.email: signed_in(loaded, session, user) for user in users}
+        browsers = {user.email: signed_in(demonstrated, session, user) for user in users}
 
     walked, wrong = {}, {}
     for email, client in browsers.items():
@@ -168,7 +152,7 @@ def test_nobody_is_sent_where_they_may_not_come(loaded):
     assert "/per-capsulam/1" in walked[FORMER]
     assert len(walked) > 20
 
-    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
+    with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         everybody = set(browsers) - OFFICE
         for email in everybody:
             end_seats(session, email)
@@ -176,8 +160,8 @@ def test_nobody_is_sent_where_they_may_not_come(loaded):
     assert {email: found for email, found in old.items() if found} == {}
 
 
-def test_every_address_in_a_letter_can_be_opened_from_it(loaded):
-    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
+def test_every_address_in_a_letter_can_be_opened_from_it(demonstrated):
+    with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         bodies = session.scalars(select(OutboxMessage.body)).all()
 
     assert bodies
@@ -186,10 +170,10 @@ def test_every_address_in_a_letter_can_be_opened_from_it(loaded):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("who", ["margareta", "karin", "lena", "fatima"])
-def test_no_page_links_to_what_its_reader_may_not_open(loaded, who):
-    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
+def test_no_page_links_to_what_its_reader_may_not_open(demonstrated, who):
+    with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         user = session.scalars(select(User).where(User.email == f"{who}@klubba.example")).one()
-        client = signed_in(loaded, session, user)
+        client = signed_in(demonstrated, session, user)
 
     wrong, followed = walk(client, "/oversikt")
 

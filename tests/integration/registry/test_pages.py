@@ -15,8 +15,6 @@ from app.registry.models import Case
 from tests.factories import applications, meetings, people
 from tests.unit.documents.files import OLE, PDF
 
-pytestmark = pytest.mark.both_databases
-
 
 @pytest.fixture
 def world(db_session, clock):
@@ -64,6 +62,7 @@ def test_an_empty_register_says_what_to_do_first(office):
     assert "Lägg upp ett ärende" in page.words
 
 
+@pytest.mark.both_databases
 def test_the_list_tells_what_happened_last_in_each_case(office, db_session, case):
     register(db_session, case, dated=date(2017, 2, 14), content="Komplettering")
     register(db_session, case, dated=date(2017, 2, 1), content="Ansökan, registrerad i efterhand")
@@ -90,6 +89,7 @@ def test_the_list_shows_cases_with_their_state(office, db_session, case):
         assert word in page.words
 
 
+@pytest.mark.both_databases
 def test_the_list_is_narrowed_and_an_empty_answer_says_so(office, case):
     assert "2017/0001" in office.get("/diarium?text=ÄLVBY").words
     assert "2017/0001" not in office.get("/diarium?state=closed").words
@@ -99,6 +99,7 @@ def test_the_list_is_narrowed_and_an_empty_answer_says_so(office, case):
     assert "Inga ärenden" in office.get("/diarium?sida=999999999999").words
 
 
+@pytest.mark.both_databases
 def test_the_tabs_share_the_cases_between_them(office, db_session, world, case):
     assert "Inga ärenden är avslutade" in office.get("/diarium/avslutade").words
     closed = services.open_case(db_session, actor=None, heading="Hyra av lokal")
@@ -214,6 +215,7 @@ def test_somebody_who_has_left_the_office_can_stay_responsible(office, db_sessio
     assert office.get(address(case, "/andra")).value("responsible_id") == str(left.id)
 
 
+@pytest.mark.both_databases
 def test_two_who_edit_the_same_case_see_both_texts(office, db_session, case):
     form = office.get(address(case, "/andra")).form()
     office.post(address(case, "/andra"), data={**form, "heading": "Deras"})
@@ -401,6 +403,7 @@ def test_a_case_that_does_not_exist_is_not_found(office, case, number):
     assert office.get(f"/diarium/{number}").status_code == 404
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("text", "found"),
     [

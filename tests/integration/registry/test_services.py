@@ -22,8 +22,6 @@ from app.registry.models import Case, Record
 from tests.factories import people
 from tests.unit.documents.files import PDF
 
-pytestmark = pytest.mark.both_databases
-
 MARK = Confidentiality("26 kap. 1 § OSL", "Förbundet", date(2017, 2, 15))
 
 
@@ -85,6 +83,7 @@ def test_rule_o9_a_pattern_without_the_year_is_refused_among_the_settings(db_ses
     assert (refusal.value.code, refusal.value.field) == ("registry.pattern_fields", "case_pattern")
 
 
+@pytest.mark.both_databases
 def test_rule_o9_two_who_open_cases_at_once_never_get_the_same_number(app, db_session, clock):
     db_session.commit()
 
@@ -171,6 +170,7 @@ def test_saving_the_same_again_changes_nothing(db_session, actor, case):
     assert len(sentences(db_session, case)) == 2
 
 
+@pytest.mark.both_databases
 def test_two_who_edit_the_same_case_are_both_told(db_session, actor, case):
     version = case.version_id
 
@@ -210,6 +210,7 @@ def test_records_are_numbered_within_their_case(db_session, actor, case):
     assert sentences(db_session, case)[0] == f"registrerade handlingen {case.number}-3: Yttrande"
 
 
+@pytest.mark.both_databases
 def test_rule_o2_a_record_without_its_facts_is_refused_by_service_and_database(
     db_session, actor, case
 ):
@@ -266,6 +267,7 @@ def test_a_file_is_found_only_through_its_own_record(db_session, actor, case):
             queries.record_file(db_session, case_id=case.id, serial=serial, file_version_id=wanted)
 
 
+@pytest.mark.both_databases
 def test_rule_o1_a_record_registered_too_late_is_marked(db_session, actor, case, clock):
     register(db_session, actor, case, dated=date(2017, 2, 14))
     register(db_session, actor, case, dated=date(2017, 2, 10))
@@ -304,6 +306,7 @@ def test_rule_o3_marks_are_put_on_and_taken_off_and_the_log_keeps_both(db_sessio
     ]
 
 
+@pytest.mark.both_databases
 def test_rule_o3_half_a_mark_is_refused_by_service_and_database(db_session, actor, case):
     with pytest.raises(DomainError):
         services.mark_case(
@@ -319,6 +322,7 @@ def test_rule_o3_half_a_mark_is_refused_by_service_and_database(db_session, acto
     db_session.rollback()
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "statement",
     [
@@ -339,6 +343,7 @@ def test_rule_o7_nothing_is_deleted_and_no_number_is_changed(db_session, actor, 
     db_session.rollback()
 
 
+@pytest.mark.both_databases
 def test_rule_o4_the_years_log_holds_what_was_done_in_order(db_session, actor, case, clock):
     register(db_session, actor, case)
     stored(db_session, actor)

@@ -223,7 +223,8 @@ def test_a_draft_is_found_by_those_who_write_it_alone(db_session, world, find):
     assert queries.find(db_session, None, words).numbers == {}
 
 
-def test_what_was_there_before_the_index_comes_into_it(app, db_session, find):
+def test_what_was_there_before_the_index_comes_into_it(app, db_session, find, monkeypatch):
+    monkeypatch.setattr(services, "_AT_ONCE", 3)
     for number in range(3):
         case(db_session, f"Gammalt ärende {number}")
     db_session.commit()
@@ -233,7 +234,10 @@ def test_what_was_there_before_the_index_comes_into_it(app, db_session, find):
     assert not queries.whole(db_session)
     db_session.commit()
 
-    services.fill()
+    assert services.fill(most=1) > 0  # the worker's round ends, and the next goes on
+    assert not queries.whole(db_session)
+    db_session.commit()
+    services.fill_some()
 
     assert len(find("gammalt")) == 3
     assert queries.whole(db_session)

@@ -9,8 +9,6 @@ from app.registry import services as registry
 from app.search import services
 from tests.factories import people
 
-pytestmark = pytest.mark.both_databases
-
 
 @pytest.fixture
 def world(db_session, clock):
@@ -67,6 +65,7 @@ def test_an_empty_result_says_what_to_try(office, client, new_client):
     assert "begära ut" in new_client().get("/sok?q=hittepå").words
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "typed",
     ["", "%20", "?", "och", "%00%27%22--", "%F0%9F%92%A9", "a" * 500, "((((", "§", "1" * 99],

@@ -5,12 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 import pytest
-from flask import Flask
 from flask.testing import FlaskClient
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app import create_app
 from app.accounts.models import User
 from app.association.models import Body
 from app.kernel import clock as kernel_clock
@@ -20,25 +18,11 @@ from app.search.domain import Kind, Told
 from app.search.models import SearchEntry, SearchWord
 from app.search.queries import sources
 from app.search.queries.readable import readable
-from tests.conftest import prepare, settings_for
-from tests.support import demonstration, people
+from tests.support import people
 from tests.support.html_client import Page
 
 # Of these each § or agenda is found once, where somebody reads most of it.
 ONCE = {Kind.ITEM, Kind.SUMMONS, Kind.PUBLISHED}
-
-
-@pytest.fixture
-def loaded(tmp_path, clock) -> Iterator[Flask]:
-    """The demonstration as it is on a day in the autumn."""
-    clock.stop(demonstration.TODAY)
-    url, file = demonstration.empty_file(tmp_path)
-    app = create_app(settings_for(url, tmp_path))
-    (tmp_path / "files").mkdir()
-    demonstration.put_into(app, file, tmp_path / "files")
-    prepare(app)
-    yield app
-    app.extensions["engine"].dispose()
 
 
 def everything(session: Session) -> Iterator[tuple[Kind, Told]]:
@@ -70,9 +54,9 @@ def shown(client: FlaskClient, address: str, pages: dict[str, str]) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("who", ["jonas", "ingrid", "karin", "lena", "margareta", "fatima", ""])
-def test_one_finds_what_ones_pages_show_and_nothing_else(loaded, who):
-    client = FlaskClient(loaded, Page)
-    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
+def test_one_finds_what_ones_pages_show_and_nothing_else(demonstrated, who):
+    client = FlaskClient(demonstrated, Page)
+    with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         actor = None
         if who:
             email = f"{who}@klubba.example"
@@ -80,7 +64,7 @@ def test_one_finds_what_ones_pages_show_and_nothing_else(loaded, who):
             actor = people.sign_in(session, client, user)
         found = may_find(session, actor)
         things = list(everything(session))
-    with loaded.test_request_context():
+    with demonstrated.test_request_context():
         addresses = {(kind, told.id): routes._hit(kind, told, []).href for kind, told in things}
 
     pages: dict[str, str] = {}
@@ -99,8 +83,8 @@ def test_one_finds_what_ones_pages_show_and_nothing_else(loaded, who):
     assert found
 
 
-def test_the_index_holds_what_everything_says(loaded):
-    with loaded.app_context(), Session(loaded.extensions["engine"]) as session:
+def test_the_index_holds_what_everything_says(demonstrated):
+    with demonstrated.app_context(), Session(demonstrated.extensions["engine"]) as session:
         stored: dict[tuple[Kind, int], dict[str, int]] = {}
         rows = select(SearchEntry.kind, SearchEntry.subject_id, SearchWord.word, SearchWord.weight)
         for kind, number, word, weight in session.execute(rows.join_from(SearchEntry, SearchWord)):

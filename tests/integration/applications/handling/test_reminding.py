@@ -84,7 +84,8 @@ def test_a_stopped_one_does_not_go_until_the_office_says_so(
     browser, db_session, make, ask, letters, clock
 ):
     about = f"completion_request:{ask(make()).id}"
-    assert "Stoppad" in post(browser, "stoppa", om=about, stoppad="ja")
+    for _ in range(2):  # twice is once
+        assert "Stoppad" in post(browser, "stoppa", om=about, stoppad="ja")
     assert letters("02-27 09:00") == [1]
     db_session.commit()
 
