@@ -14,7 +14,7 @@ from flask import Flask
 
 from app.devtools.demo import loading
 from app.kernel import clock, db
-from tests.support import postgres
+from tests.support import database, postgres
 from tests.support.kept import forget
 
 TODAY = datetime(2018, 10, 17, 9, 30, tzinfo=clock.STOCKHOLM)
@@ -46,3 +46,10 @@ def _load(app: Flask, file: Path) -> None:
     app.extensions["engine"].dispose()
     with closing(sqlite3.connect(file)) as connection:
         connection.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+
+
+def empty_file(folder: Path) -> tuple[str, Path]:
+    """Return the address and the file of an empty SQLite database with the schema."""
+    prepared = database.prepare_sqlite(folder)
+    prepared.clean()
+    return prepared.url, Path(prepared.url.removeprefix("sqlite:///"))
