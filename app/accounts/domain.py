@@ -190,9 +190,9 @@ def is_app_code(text: str) -> bool:
     return len(text) == CODE_DIGITS and text.isascii() and text.isdigit()
 
 
-def in_groups(text: str, size: int = 4, between: str = " ") -> str:
+def in_groups(text: str, between: str = " ") -> str:
     """Return "ABCD EFGH" for "ABCDEFGH", so that it can be read and typed."""
-    return between.join(text[start : start + size] for start in range(0, len(text), size))
+    return between.join(text[start : start + 4] for start in range(0, len(text), 4))
 
 
 def key_address(secret: str, *, issuer: str, email: str) -> str:

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from enum import StrEnum
 from typing import Any
 
-from sqlalchemy import Select, func, select
+from sqlalchemy import ColumnElement, Select, func, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts import domain, models
@@ -189,9 +189,7 @@ def _behind(*, token_hash: str, opened: datetime, seen: datetime) -> Statement:
         .join(Person, Person.id == User.person_id)
         .where(
             LoginSession.token_hash == token_hash,
-            LoginSession.revoked_at.is_(None),
-            LoginSession.created_at > opened,
-            LoginSession.last_seen_at > seen,
+            *_open(opened, seen),
             User.closed_at.is_(None),
         )
     )
@@ -206,16 +204,16 @@ def user_behind(session: Session, token: str) -> int | None:
 
 def open_sessions(session: Session, user_id: int, *, now: datetime) -> Sequence[LoginSession]:
     """Return the person's open sessions, the latest used first."""
-    return session.scalars(
-        select(LoginSession)
-        .where(
-            LoginSession.user_id == user_id,
-            LoginSession.revoked_at.is_(None),
-            LoginSession.created_at > now - domain.ABSOLUTE_LIFE,
-            LoginSession.last_seen_at > now - domain.IDLE_LIFE,
-        )
-        .order_by(LoginSession.last_seen_at.desc(), LoginSession.id.desc())
-    ).all()
+    lasts = _open(now - domain.ABSOLUTE_LIFE, now - domain.IDLE_LIFE)
+    own = select(LoginSession).where(LoginSession.user_id == user_id, *lasts)
+    latest_first = LoginSession.last_seen_at.desc(), LoginSession.id.desc()
+    return session.scalars(own.order_by(*latest_first)).all()
+
+
+def _open(opened: datetime, seen: datetime) -> tuple[ColumnElement[bool], ...]:
+    """Hold for sessions that are not revoked, and opened and seen after these moments."""
+    row = LoginSession
+    return row.revoked_at.is_(None), row.created_at > opened, row.last_seen_at > seen
 
 
 def session_of(session: Session, user_id: int, session_id: int) -> LoginSession:

@@ -10,7 +10,6 @@ from contextlib import closing
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
-from types import FrameType
 
 import click
 from flask import current_app
@@ -89,7 +88,7 @@ def _taken(port: int) -> bool:
 
 def _serve(port: int) -> int:
     """Run until Ctrl-C, or until one of the two processes ends; returns the exit status."""
-    signal.signal(signal.SIGTERM, _stop)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     processes = [_start("web")]
     try:
         if _answers(port, processes[0]):
@@ -112,10 +111,6 @@ def _serve(port: int) -> int:
 
 def _start(part: str) -> subprocess.Popen[bytes]:
     return subprocess.Popen([*SELF, part], start_new_session=True)
-
-
-def _stop(_number: int, _frame: FrameType | None) -> None:
-    raise KeyboardInterrupt
 
 
 def _answers(port: int, web: subprocess.Popen[bytes]) -> bool:

@@ -5,8 +5,6 @@ changed by it, and ``DROP TRIGGER name`` or ``DROP FUNCTION name`` for what is g
 has is what the migrations up to it say, whatever the models of today say.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 
@@ -112,7 +110,7 @@ def _create(table: Table, dialect: str, *statements: str) -> None:
 
 
 _NAMED = re.compile(r"\s*(CREATE|DROP)(?: OR REPLACE)? (TRIGGER|FUNCTION) (\w+)")
-_FOUND = {
+PRESENT = {  # the triggers that a database has, each with its table
     "sqlite": "SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'",
     "postgresql": (
         "SELECT t.tgname, t.tgrelid::regclass::text FROM pg_trigger AS t "
@@ -170,7 +168,7 @@ def take_away(connection: Connection, known: Iterable[str]) -> None:
     """Drop the triggers with these names: no table can be rebuilt, and no row moved, with them."""
     wanted = set(known)
     on_table = connection.dialect.name == "postgresql"
-    for name, table in connection.execute(text(_FOUND[connection.dialect.name])).all():
+    for name, table in connection.execute(text(PRESENT[connection.dialect.name])).all():
         if name in wanted:
             where = f" ON {table}" if on_table else ""
             connection.execute(text(f"DROP TRIGGER {name}{where}"))

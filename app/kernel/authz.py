@@ -1,7 +1,5 @@
 """Deny by default: views without a permission, unchecked objects, other sites' forms."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum, auto
 from functools import lru_cache

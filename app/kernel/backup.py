@@ -100,13 +100,6 @@ def copy_beside(source: Path, target: Path, pattern: str) -> None:
             storage.flush_names(kept.parent)
 
 
-def number(connection: Connection) -> str:
-    """Return the number of the migration that a database has come to, "" when it has none."""
-    if not inspect(connection).has_table("alembic_version"):
-        return ""
-    return connection.scalar(sa.text("SELECT version_num FROM alembic_version")) or ""
-
-
 def refuse_newer(version: str) -> None:
     """Refuse a schema that this version of the program does not know.
 
@@ -222,7 +215,7 @@ def _fill(engine: Engine, storage_dir: Path, folder: Path, *, allow_missing: boo
     taken_at = clock.now().isoformat()
     with backup_database.snapshot(engine, folder) as (connection, name):
         rows, seal = backup_database.rows(connection), _seal(connection)
-        version = number(connection)
+        version = schema.number(connection)
         files = named(connection)
     kept = [path.name for path in stored(storage_dir)]
     missing = sorted(set(files).difference(kept))
@@ -364,7 +357,7 @@ def _restore_database(engine: Engine, copy: Path, manifest: Manifest) -> None:
     backup_database.restore(engine, copy)
     plain = sa.create_engine(engine.url)
     with plain.connect() as connection:
-        found, version = backup_database.rows(connection), number(connection)
+        found, version = backup_database.rows(connection), schema.number(connection)
     plain.dispose()
     if found != manifest.rows:
         raise BackupRefused("Den återställda databasen har inte lika många rader som kopian.")
@@ -382,7 +375,7 @@ def copy_all(source: Engine, target: Engine) -> dict[str, backup_moving.Print]:
     backup_database.refuse_without_data(source)
     backup_database.refuse_unless_empty(target)
     with source.connect() as connection:
-        if number(connection) != schema.wanted():
+        if schema.number(connection) != schema.wanted():
             raise BackupRefused(f"Uppgradera först databasen: {COMMAND} db upgrade.")
     try:
         backup_database.clear(target)

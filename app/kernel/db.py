@@ -390,10 +390,10 @@ def after_rollback(current: Session, action: Callable[[], None]) -> None:
     current.info.setdefault("after_rollback", []).append(action)
 
 
-def in_enum(column: str, values: type[StrEnum], name: str | None = None) -> sa.CheckConstraint:
+def in_enum(column: str, values: type[StrEnum]) -> sa.CheckConstraint:
     """Return a CHECK that the column holds one of the enum's values."""
     allowed = ", ".join(f"'{value}'" for value in values)
-    return sa.CheckConstraint(f"{column} IN ({allowed})", name=name or f"{column}_known")
+    return sa.CheckConstraint(f"{column} IN ({allowed})", name=f"{column}_known")
 
 
 TRIES = 3

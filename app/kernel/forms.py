@@ -189,10 +189,6 @@ def clean(text: str | None) -> str | None:
     return None if text is None else texts.clean(text)
 
 
-def _one_line(text: str | None) -> str | None:
-    return None if text is None else texts.one_line(text)
-
-
 def no_control_characters(_form: Any, field: Field) -> None:
     """Refuse control characters, and show them as visible signs so that they can be erased."""
     data = field.data or ""
@@ -205,36 +201,38 @@ def no_control_characters(_form: Any, field: Field) -> None:
         )
 
 
-class Text(StringField):
+class _Written(StringField):
+    """Text that is cleaned on its way in; only spaces count as nothing."""
+
+    longest: int  # characters, unless a field has a limit of its own
+    cleaned: Callable[[str], str]
+
+    def __init__(
+        self,
+        label: str,
+        required: str | None = None,
+        *,
+        limit: int | None = None,
+        validators: Sequence[Any] = (),
+        **kwargs: Any,
+    ) -> None:
+        limit = limit or self.longest
+        first = DataRequired(required) if required else Optional(strip_whitespace=True)
+        short = Length(max=limit, message=f"Texten är för lång. Skriv högst {limit} tecken.")
+        rules = [no_control_characters, first, short, *validators]
+        super().__init__(label, rules, filters=[lambda text: text and self.cleaned(text)], **kwargs)
+
+
+class Text(_Written):
     """One line of text."""
 
-    def __init__(
-        self,
-        label: str,
-        required: str | None = None,
-        *,
-        limit: int = 300,
-        validators: Sequence[Any] = (),
-        **kwargs: Any,
-    ) -> None:
-        rules = _rules(required, limit)
-        super().__init__(label, [*rules, *validators], filters=[_one_line], **kwargs)
+    longest, cleaned = 300, staticmethod(texts.one_line)
 
 
-class LongText(TextAreaField):
+class LongText(_Written, TextAreaField):
     """Text of several lines."""
 
-    def __init__(
-        self,
-        label: str,
-        required: str | None = None,
-        *,
-        limit: int = LONG_TEXT,
-        validators: Sequence[Any] = (),
-        **kwargs: Any,
-    ) -> None:
-        rules = _rules(required, limit)
-        super().__init__(label, [*rules, *validators], filters=[clean], **kwargs)
+    longest, cleaned = LONG_TEXT, staticmethod(texts.clean)
 
 
 class ReleaseReason(LongText):
@@ -247,13 +245,6 @@ class ReleaseReason(LongText):
 
 class RunningText(LongText):
     """Text with lists, tables, links and emphasis, written or pasted."""
-
-
-def _rules(required: str | None, limit: int) -> list[Any]:
-    # Only spaces count as nothing: the cleaned text is what is required.
-    first = DataRequired(required) if required else Optional(strip_whitespace=True)
-    too_long = f"Texten är för lång. Skriv högst {limit} tecken."
-    return [no_control_characters, first, Length(max=limit, message=too_long)]
 
 
 class EmailAddress(Text):

@@ -7,7 +7,7 @@ from enum import StrEnum
 from itertools import takewhile
 from typing import Any, Generic, Protocol, TypeVar, cast
 
-from sqlalchemy import Index, select
+from sqlalchemy import ColumnElement, Index, select
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
 from app.kernel import clock
@@ -204,6 +204,12 @@ def events_of(
         .limit(limit)
     ).all()
     return list(takewhile(lambda entry: not entry.details.get("gone"), found)) or found
+
+
+def during(year: int) -> tuple[ColumnElement[bool], ...]:
+    """Hold for the log rows of a Swedish year."""
+    first, after = (datetime(one, 1, 1, tzinfo=clock.STOCKHOLM) for one in (year, year + 1))
+    return AuditEntry.at >= first, AuditEntry.at < after
 
 
 def changes(session: Session, subject: HasIdentity) -> Sequence[StateChange]:

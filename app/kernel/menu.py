@@ -1,7 +1,5 @@
 """The doors of the site: what each leads to, and what a page shows of them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cache, lru_cache
 from typing import NamedTuple

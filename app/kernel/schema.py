@@ -64,11 +64,6 @@ _CHECKS = {
         FROM pg_constraint AS k JOIN pg_class AS c ON c.oid = k.conrelid
         WHERE k.contype = 'c' AND c.relnamespace = current_schema()::regnamespace""",
 }
-_GUARDS = {
-    "sqlite": "SELECT name FROM sqlite_master WHERE type = 'trigger'",
-    "postgresql": """SELECT t.tgname FROM pg_trigger AS t JOIN pg_class AS c ON c.oid = t.tgrelid
-        WHERE NOT t.tgisinternal AND c.relnamespace = current_schema()::regnamespace""",
-}
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,14 +143,19 @@ def refuse_faulty(url: str) -> None:
         raise SystemExit(f"Klubba startar inte. {found}")
 
 
+def number(connection: Connection) -> str:
+    """Return the number of the migration that a database has come to, "" when it has none."""
+    if not inspect(connection).has_table("alembic_version"):
+        return ""
+    return connection.scalar(sa.text("SELECT version_num FROM alembic_version")) or ""
+
+
 def fault(connection: Connection) -> Fault | None:
     """Return what is wrong with the schema behind a connection, or None."""
     tables = {str(name) for name, *_ in _ask(connection, _COLUMNS)}
     if not tables - {"alembic_version"}:
         return Fault("Databasen är tom.", causes.UPGRADE)
-    found = None
-    if "alembic_version" in tables:
-        found = connection.scalar(text("SELECT version_num FROM alembic_version"))
+    found = number(connection)
     if found and found != wanted():
         sentence = f"Databasen har schema {found}, men programmet behöver {wanted()}."
         known = list((ROOT / "migrations" / "versions").glob(f"{found}_*.py"))
@@ -165,8 +165,8 @@ def fault(connection: Connection) -> Fault | None:
         return None
     more = len(differing) - _SHOWN
     told = differing[:_SHOWN] + ([f"och {more} skillnader till"] if more > 0 else [])
-    number = f"säger sig ha schema {found}" if found else "har tabeller men inget schemanummer"
-    return Fault(f"Databasen {number}, men skiljer sig: {', '.join(told)}.", _FOREIGN)
+    claim = f"säger sig ha schema {found}" if found else "har tabeller men inget schemanummer"
+    return Fault(f"Databasen {claim}, men skiljer sig: {', '.join(told)}.", _FOREIGN)
 
 
 def _differences(connection: Connection) -> Iterator[str]:
@@ -190,7 +190,7 @@ def _differences(connection: Connection) -> Iterator[str]:
         checks = [str(c.sqltext) for c in model.constraints if isinstance(c, CheckConstraint)]
         if set(_VALUE.findall(" ".join(checks))) != values[name]:
             yield f"tabellen {name} tillåter andra värden"
-    present = {str(name) for (name,) in _ask(connection, _GUARDS)}
+    present = {str(name) for name, _ in _ask(connection, append_only.PRESENT)}
     for guard in sorted(append_only.GUARDS[connection.dialect.name] - present):
         yield f"spärren {guard} saknas"
 

@@ -1,7 +1,5 @@
 """What every page has: Swedish dates and money, versioned assets."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Callable, Iterable, Mapping

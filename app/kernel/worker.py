@@ -3,15 +3,12 @@
 Letters, each kind of long work, and what is done now and then have a thread of their own.
 """
 
-from __future__ import annotations
-
 import logging
 import signal
 import threading
 import time
 from collections.abc import Callable, Iterable
 from functools import cache, partial
-from types import FrameType
 
 from flask import Flask, current_app
 from sqlalchemy.orm import Session
@@ -100,12 +97,8 @@ def _remind(reason: str) -> None:
 def run(app: Flask, settings: Settings, *, pause: float = 5.0) -> None:
     """Work until told to stop by SIGTERM or SIGINT, and stop within seconds then."""
     stop = threading.Event()
-
-    def ask_to_stop(_number: int, _frame: FrameType | None) -> None:
-        stop.set()
-
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, ask_to_stop)
+        signal.signal(number, lambda *_: stop.set())
     work_until(stop, app, settings, pause=pause)
 
 

@@ -14,7 +14,7 @@ from app.association.models import Association, Body, Seat
 from app.documents.models import Stationery
 from app.economy.models import PaymentRequest
 from app.followup.models import Initiative
-from app.kernel import clock, db
+from app.kernel import db, history
 from app.kernel.actor import BOARD, Actor, auditor, office
 from app.kernel.counters import Counter
 from app.kernel.history import AuditEntry
@@ -179,8 +179,5 @@ def happenings(session: Session, actor: Actor, since: datetime) -> list[Happenin
 
 def log(session: Session, year: int) -> list[Happening]:
     """Return all that was done during a year, oldest first (rule O4)."""
-    first, after = (datetime(one, 1, 1, tzinfo=clock.STOCKHOLM) for one in (year, year + 1))
-    statement = _logged().where(
-        AuditEntry.at >= first, AuditEntry.at < after, AuditEntry.action.not_in(_UNTOLD)
-    )
+    statement = _logged().where(*history.during(year), AuditEntry.action.not_in(_UNTOLD))
     return db.read(session, Happening, statement.order_by(AuditEntry.at, AuditEntry.id))

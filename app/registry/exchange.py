@@ -4,7 +4,6 @@ Meetings and applications name them by these, which find or make them where a fi
 """
 
 import base64
-import binascii
 import hashlib
 from collections.abc import Iterable, Iterator
 from itertools import pairwise
@@ -158,10 +157,32 @@ class Somebody(Link):
         return made.id
 
 
-class People(Listed, Somebody):
+class _Keyed(Listed):
+    """Rows in a list that are named by what they say under ``key``; ``one`` finds or makes each."""
+
+    key: str
+    expected: str  # "en nyckel"
+    one: Link
+
+    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
+        """Report a name that nothing in the list has."""
+        known = given in file.places(self.name, self.key)
+        return None if known else f"väntade {self.expected} ur $.{self.name}, fann {given}."
+
+    def arrive(self, file: Reading) -> None:
+        """Find or make all of them."""
+        for given in file.document[self.name]:
+            file.kept[self][given[self.key]] = self.one.read(file, given, None)
+
+    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
+        """Return the id of the one that is named."""
+        return int(file.kept[self][given])
+
+
+class People(_Keyed):
     """Everybody whom a file names, in a list, by a key that can be read."""
 
-    name = "people"
+    name, key, expected, one = "people", "key", "en nyckel", Somebody()
     shape = KEY
 
     def items(self) -> Json:
@@ -196,23 +217,8 @@ class People(Listed, Somebody):
         """Report who stands there twice."""
         people = document[self.name]
         yield from twice("$.people[{}].key", [one["key"] for one in people], "nyckeln")
-        whole = [tuple(one[name] for name in self.same) for one in people]
+        whole = [tuple(one[name] for name in Somebody.same) for one in people]
         yield from twice("$.people[{}]", whole, "personen")
-
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
-        """Report a key that nobody has."""
-        known = given in file.places(self.name, "key")
-        return None if known else f"väntade en nyckel ur $.people, fann {given}."
-
-    def arrive(self, file: Reading) -> None:
-        """Find or make everybody."""
-        for one in file.document[self.name]:
-            facts = {name: value for name, value in one.items() if name != "key"}
-            file.kept[self][one["key"]] = super().read(file, facts, None)
-
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
-        """Return the id of the person with a key."""
-        return int(file.kept[self][given])
 
 
 def _identity(person: Person) -> tuple[str, str, str, str]:
@@ -238,10 +244,10 @@ class OneCase(Link):
         return found.id
 
 
-class Cases(Listed, OneCase):
+class Cases(_Keyed):
     """The cases that a file names, in a list, by their numbers."""
 
-    name = "cases"
+    name, key, expected, one = "cases", "number", "ett nummer", OneCase()
     least = 1
     shape = WORDS
 
@@ -263,24 +269,9 @@ class Cases(Listed, OneCase):
         numbers = [case["number"] for case in document[self.name]]
         yield from twice("$.cases[{}].number", numbers, "ärendenumret")
 
-    def fault(self, file: Survey, around: Json, given: Any) -> str | None:  # noqa: ARG002
-        """Report a number that no case has."""
-        known = given in file.places(self.name, "number")
-        return None if known else f"väntade ett nummer ur $.cases, fann {given}."
-
-    def arrive(self, file: Reading) -> None:
-        """Find or open every case."""
-        for one in file.document[self.name]:
-            file.kept[self][one["number"]] = super().read(file, one, None)
-
-    def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
-        """Return the id of the case with a number."""
-        return int(file.kept[self][given])
-
 
 _CONTENT: Json = {"type": "string", "contentEncoding": "base64", "minLength": 4}
 _SCAN = "skanning"  # a later version replaces the one that a signature names
-_DOCUMENT = ("kind", "title", "versions")
 
 
 class Files(Listed):
@@ -297,7 +288,8 @@ class Files(Listed):
     def items(self) -> Json:
         """Return the schema of a document."""
         versions = {"type": "array", "minItems": 1, "items": shape_of(VERSION, content=_CONTENT)}
-        return closed({"kind": WORDS, "title": TEXT, "versions": versions}, _DOCUMENT)
+        fields = {"kind": WORDS, "title": TEXT, "versions": versions}
+        return closed(fields, fields)
 
     def written(self, file: Writing, own: Any) -> Any:
         """Return the place of the file's document and the number of its version."""
@@ -442,7 +434,7 @@ def decoded(text: str) -> bytes | None:
     """Return the bytes of base64 written in the one usual way, or None."""
     try:
         content = base64.b64decode(text, validate=True)
-    except (binascii.Error, ValueError):
+    except ValueError:
         return None
     return content if base64.b64encode(content).decode("ascii") == text else None
 

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session, joinedload
 from app.association import queries as association
 from app.documents.domain import size_words
 from app.documents.models import FileVersion
-from app.kernel import clock, db, searching
+from app.kernel import clock, db, history, searching
 from app.kernel.db import Base, Statement, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
@@ -278,18 +278,9 @@ def record_file(
     session: Session, *, case_id: int, serial: int, file_version_id: int
 ) -> FileVersion:
     """Return a file of one record; raises NotFound for any other file."""
-    found = session.scalar(
-        select(FileVersion)
-        .join(RecordFile, RecordFile.file_version_id == FileVersion.id)
-        .join(Record, Record.id == RecordFile.record_id)
-        .where(
-            Record.case_id == case_id,
-            Record.serial == serial,
-            FileVersion.id == file_version_id,
-            _RECORD_STANDS,
-        )
-    )
-    return db.required(found)
+    files = record(session, case_id=case_id, serial=serial).files
+    own = (one.file_version for one in files if one.file_version_id == file_version_id)
+    return db.required(next(own, None))
 
 
 def standing(session: Session, *among: ColumnElement[bool]) -> Sequence[Case]:
@@ -327,14 +318,6 @@ def _pointing_at(model: type[Base]) -> Iterator[Select[Any]]:
 
 def log(session: Session, *, year: int) -> Sequence[AuditEntry]:
     """Return everything that was done in the register during a year, oldest first (rule O4)."""
-    first = datetime(year, 1, 1, tzinfo=clock.STOCKHOLM)
-    after = datetime(year + 1, 1, 1, tzinfo=clock.STOCKHOLM)
-    return session.scalars(
-        select(AuditEntry)
-        .where(
-            AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__]),
-            AuditEntry.at >= first,
-            AuditEntry.at < after,
-        )
-        .order_by(AuditEntry.id)
-    ).all()
+    own = AuditEntry.subject_type.in_([Case.__tablename__, Record.__tablename__])
+    found = select(AuditEntry).where(own, *history.during(year))
+    return session.scalars(found.order_by(AuditEntry.id)).all()

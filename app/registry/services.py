@@ -358,7 +358,6 @@ def register_document(
     filename: str,
     case_id: int,
     content: str,
-    title: str = "",
     after: FileVersion | None = None,
     direction: domain.Direction = domain.Direction.INTERNAL,
     dated: date | None = None,
@@ -366,14 +365,7 @@ def register_document(
 ) -> FileVersion:
     """Make a document, as :func:`documents.make` does, and register it as ``content`` in a case."""
     made = documents.make(
-        session,
-        kind,
-        context,
-        properties,
-        actor=actor,
-        filename=filename,
-        title=title,
-        after=after,
+        session, kind, context, properties, actor=actor, filename=filename, after=after
     )
     register_record(
         session,

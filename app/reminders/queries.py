@@ -28,15 +28,6 @@ def stopped(session: Session) -> frozenset[Key]:
     return frozenset((table, row_id) for table, row_id in rows)
 
 
-def stop_of(session: Session, key: Key) -> StoppedReminder | None:
-    """Return the row that stops the reminders about one thing, or None."""
-    return session.scalar(
-        select(StoppedReminder).where(
-            StoppedReminder.subject_type == key[0], StoppedReminder.subject_id == key[1]
-        )
-    )
-
-
 def sent(session: Session, *, limit: int) -> Sequence[Reminder]:
     """Return the latest reminders, the newest first."""
     newest = select(Reminder).order_by(Reminder.sent_at.desc(), Reminder.id.desc())

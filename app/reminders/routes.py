@@ -4,9 +4,8 @@ from flask import Blueprint, flash, render_template, request
 
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
-from app.kernel.errors import DomainError, sentences
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import Answer, see_other
 from app.kernel.words import counted
 from app.reminders import queries, services
 from app.reminders.domain import SEND_REMINDERS
@@ -58,12 +57,9 @@ def send() -> Answer:
 def stop() -> Answer:
     """Let the program remind nobody of something, or begin again."""
     wanted = request.form.get("stoppad") == "ja"
-    try:
-        with db.transaction() as session:
-            for key in _asked():
-                services.stop(session, actor=acting(), key=key, wanted=wanted)
-    except DomainError as error:
-        flash(" ".join(sentences(error)), "error")
-        return see_other("reminders.index")
-    told = "Inga fler påminnelser går av sig själva." if wanted else "Påminnelserna går igen."
-    return see_done(told, "reminders.index")
+    form = Form()
+    if form.does(services.stop, actor=acting(), keys=_asked(), wanted=wanted):
+        told = "Inga fler påminnelser går av sig själva." if wanted else "Påminnelserna går igen."
+        flash(told, "success")
+    form.flash_refusals()
+    return see_other("reminders.index")

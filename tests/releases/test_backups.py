@@ -27,6 +27,6 @@ def test_a_backup_of_every_release_comes_back(release, taken_on, kind, tmp_path)
         done = run(other, "restore", copy, "--verify")
         assert done.exit_code == 0, done.output
         with other.extensions["engine"].connect() as connection:
-            assert backup.number(connection) == schema.wanted()
+            assert schema.number(connection) == schema.wanted()
     assert done.output.strip().endswith("Allt är som det lämnades.")
     assert len(backup.read(copy).files) > 100

@@ -4,8 +4,6 @@ Wrong passwords from elsewhere then keep nobody out who uses the own browser (AD
 opens nothing.
 """
 
-from __future__ import annotations
-
 import logging
 import secrets
 from collections.abc import Iterator

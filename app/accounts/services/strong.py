@@ -8,8 +8,6 @@ How a signature is confirmed, for any capability that asks for one:
    ``form.strong`` and the same ``bound_to``; what it returns is the assurance that is kept.
 """
 
-from __future__ import annotations
-
 import base64
 import secrets
 from collections.abc import Iterator, Mapping

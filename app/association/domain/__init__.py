@@ -276,7 +276,7 @@ def term_end(valid_from: date, charter: Charter) -> date:
     return date(year + charter.term_years, month, day) - timedelta(days=1)
 
 
-IN_WORDS = {"number": "nummer", "serial": "nummer", "year": "år"}
+_IN_WORDS = {"number": "nummer", "serial": "nummer", "year": "år"}
 
 
 def check_pattern(field: str, pattern: str, number: str = "number") -> None:
@@ -325,7 +325,7 @@ def pattern_as_written(pattern: str) -> str:
 
     def word(part: re.Match[str]) -> str:
         digits = f":{part[2]}" if part[2] else ""
-        return f"{{{IN_WORDS.get(part[1], part[1])}{digits}}}"
+        return f"{{{_IN_WORDS.get(part[1], part[1])}{digits}}}"
 
     return _PART.sub(word, pattern)
 

@@ -29,6 +29,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 
+from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.accounts.queries import sender_name
@@ -123,6 +124,13 @@ def send_due(session: Session) -> None:
             _send(session, None, one)
 
 
+def _still_awaited(session: Session, keys: Sequence[Key]) -> list[Standing]:
+    found = [one for one in standings(session) if one.awaited.key in keys]
+    if not found:
+        raise DomainError("reminder.over")
+    return found
+
+
 def send(session: Session, *, actor: Actor, keys: Sequence[Key]) -> int:
     """Remind of some things now; return how many letters there are.
 
@@ -130,10 +138,7 @@ def send(session: Session, *, actor: Actor, keys: Sequence[Key]) -> int:
         DomainError: ``reminder.over`` when none is awaited any more, ``.sent_today``,
             ``.no_address``.
     """
-    found = [one for one in standings(session) if one.awaited.key in keys]
-    if not found:
-        raise DomainError("reminder.over")
-    unsent = [one.awaited for one in found if one.last != clock.today()]
+    unsent = [one.awaited for one in _still_awaited(session, keys) if one.last != clock.today()]
     if not unsent:
         raise DomainError("reminder.sent_today")
     letters = sum(_send(session, actor, one) for one in unsent)
@@ -200,20 +205,18 @@ def _send(session: Session, actor: Actor | None, one: Awaited) -> int:
 _note = history.Noting("reminder")
 
 
-def stop(session: Session, *, actor: Actor, key: Key, wanted: bool) -> None:
+def stop(session: Session, *, actor: Actor, keys: Sequence[Key], wanted: bool) -> None:
     """Let the program remind nobody of something, or begin again; twice is once.
 
     Raises:
         DomainError: ``reminder.over`` when it is not awaited any more.
     """
-    one = next((s.awaited for s in standings(session) if s.awaited.key == key), None)
-    if one is None:
-        raise DomainError("reminder.over")
-    there = queries.stop_of(session, key)
-    if wanted and there is None:
-        table, row_id = key
-        session.add(StoppedReminder(subject_type=table, subject_id=row_id, stopped_at=clock.now()))
-        _note(session, actor, one.subject, "stopped", f"stoppade påminnelser om {one.thing}")
-    elif there is not None and not wanted:
-        session.delete(there)
-        _note(session, actor, one.subject, "resumed", f"lät påminnelser om {one.thing} gå igen")
+    for found in _still_awaited(session, keys):
+        one, (table, row_id) = found.awaited, found.awaited.key
+        about = {"subject_type": table, "subject_id": row_id}
+        if wanted and not found.stopped:
+            session.add(StoppedReminder(**about, stopped_at=clock.now()))
+            _note(session, actor, one.subject, "stopped", f"stoppade påminnelser om {one.thing}")
+        elif found.stopped and not wanted:
+            session.execute(delete(StoppedReminder).filter_by(**about))
+            _note(session, actor, one.subject, "resumed", f"lät påminnelser om {one.thing} gå igen")
