@@ -15,15 +15,15 @@ from app.association.services import name_of
 from app.kernel import db
 from app.kernel.settings import full_address
 from app.kernel.words import day_words, listed
-from app.reminders.services import Awaited, Letter
+from app.reminders.services import Awaited, ReminderLetter
 
 _DAYS_TO_SIGN = timedelta(days=7)
 _DAYS_TO_ANSWER = timedelta(days=90)  # a fullmäktige meets seldom, and not in the summer
 
 
-def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -> Letter:
+def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -> ReminderLetter:
     """Return the letter that asks for signatures."""
-    return Letter(
+    return ReminderLetter(
         [(one.name, accounts.person(session, one.person_id).email) for one in board],
         f"Skriv under: {found.title}",
         f"Styrelsen har fastställt årsredovisningen för {found.year}. "
@@ -35,10 +35,10 @@ def to_sign(session: Session, found: YearDocument, board: Iterable[Signatory]) -
     )
 
 
-def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date) -> Letter:
+def exchanged(session: Session, found: YearDocument, body_id: int, held_on: date) -> ReminderLetter:
     """Return the letter to a board that has been summoned with an earlier version."""
     seats = seats_at(session, body_id=body_id, day=held_on)
-    return Letter(
+    return ReminderLetter(
         [(one.name, accounts.person(session, one.person_id).email) for one in seats],
         f"Ny version: {found.title}",
         f"{found.title} har ändrats sedan kallelsen till sammanträdet den {day_words(held_on)}. "
@@ -95,12 +95,12 @@ def _answer(session: Session, found: YearDocument) -> str:
     )
 
 
-def withdrawn(old: YearDocument, why: str) -> Letter:
+def withdrawn(old: YearDocument, why: str) -> ReminderLetter:
     """Return the letter to those who have been sent a document that is to be corrected."""
     wait = (
         " Vänta med revision och ansvarsfrihet till dess." if old.kind is PaperKind.ANNUAL else ""
     )
-    return Letter(
+    return ReminderLetter(
         [(one.name, one.address) for one in old.sendings],
         f"{old.title} rättas",
         f"{why}\n\nDen rättade versionen skickas när styrelsen har fastställt den.{wait}",
@@ -152,8 +152,10 @@ def _decision(session: Session, found: YearDocument, sent: YearSending) -> Await
     )
 
 
-def _reminder(session: Session, found: YearDocument, sent: YearSending, _day: date) -> Letter:
-    return Letter(
+def _reminder(
+    session: Session, found: YearDocument, sent: YearSending, _day: date
+) -> ReminderLetter:
+    return ReminderLetter(
         [(sent.name, sent.address)],
         f"Påminnelse: ansvarsfrihet för {found.year}",
         f"Vi skickade årsredovisningen och revisionsberättelsen för {found.year} till er "

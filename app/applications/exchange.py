@@ -24,7 +24,7 @@ from app.documents.models import FileVersion
 from app.kernel import history, searching, texts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
-from app.kernel.exchange import Format, Inline, Json, Left, Link, Part, Survey, closed, moving
+from app.kernel.exchange import FilePart, Format, Inline, Json, Left, Link, Survey, closed, moving
 from app.kernel.exchange.moving import Reading, Writing
 from app.kernel.json_files import Problem
 from app.registry import queries as registry_queries
@@ -140,66 +140,70 @@ APPLICATION = Format(
         "The file is UTF-8 with sorted keys."
     ),
     key="application",
-    root=Part(model=models.Application, left=_NOT_MOVED),
+    root=FilePart(model=models.Application, left=_NOT_MOVED),
     parts={
         # The §§ about the case as they were attested: only one of them can decide (rule DEC).
-        "recorded_decisions": Part(
+        "recorded_decisions": FilePart(
             model=models.RecordedDecision, parent="case_id", through="case_id", first=True
         ),
-        "sections": Part(
+        "sections": FilePart(
             model=models.ApplicationSection, parent="application_id", keyed="key", shape=answers
         ),
-        "applied_years": Part(model=models.AppliedYear, parent="application_id", order=("year",)),
-        "places": Part(
+        "applied_years": FilePart(
+            model=models.AppliedYear, parent="application_id", order=("year",)
+        ),
+        "places": FilePart(
             model=models.ApplicationPlace, parent="application_id", order=("municipality",)
         ),
-        "collaborators": Part(model=models.Collaborator, parent="application_id"),
-        "comments": Part(model=models.SectionComment, parent="application_id"),
-        "files": Part(model=models.ApplicationFile, parent="application_id"),
-        "submissions": Part(model=models.Submission, parent="application_id", order=("number",)),
-        "completions": Part(
+        "collaborators": FilePart(model=models.Collaborator, parent="application_id"),
+        "comments": FilePart(model=models.SectionComment, parent="application_id"),
+        "files": FilePart(model=models.ApplicationFile, parent="application_id"),
+        "submissions": FilePart(
+            model=models.Submission, parent="application_id", order=("number",)
+        ),
+        "completions": FilePart(
             model=models.CompletionRequest,
             parent="application_id",
             order=("number",),
             parts={
-                "points": Part(
+                "points": FilePart(
                     model=models.CompletionPoint, parent="request_id", order=("position",)
                 )
             },
         ),
-        "questions": Part(model=models.Question, parent="application_id"),
-        "preparations": Part(
+        "questions": FilePart(model=models.Question, parent="application_id"),
+        "preparations": FilePart(
             model=models.Preparation,
             parent="application_id",
             order=("number",),
             parts={
-                "opinions": Part(
+                "opinions": FilePart(
                     model=models.Opinion, parent="preparation_id", order=("position", "id")
                 )
             },
         ),
-        "decisions": Part(
+        "decisions": FilePart(
             model=models.ApplicationDecision,
             parent="application_id",
             order=("round", "stage"),
             left=_NOT_MOVED,
             parts={
-                "lines": Part(
+                "lines": FilePart(
                     model=models.GrantLine, parent="decision_id", order=("year", "position")
                 ),
-                "letters": Part(model=models.DecisionLetter, parent="decision_id"),
+                "letters": FilePart(model=models.DecisionLetter, parent="decision_id"),
             },
         ),
-        "agreements": Part(
+        "agreements": FilePart(
             model=models.Agreement,
             left=_NOT_MOVED,
             parent="application_id",
             order=("number",),
             parts={
-                "reports": Part(
+                "reports": FilePart(
                     model=models.AgreementReport, parent="agreement_id", order=("due_on",)
                 ),
-                "payments": Part(
+                "payments": FilePart(
                     model=models.AgreementPayment, parent="agreement_id", order=("due_on", "id")
                 ),
             },
@@ -208,10 +212,12 @@ APPLICATION = Format(
     links={
         models.Application: _Earlier(),
         Body: BODY,
-        models.Call: Inline(Part(model=models.Call), same=("title", "opens_on")),
+        models.Call: Inline(FilePart(model=models.Call), same=("title", "opens_on")),
         Case: ONE_CASE,
         FileVersion: SINGLE_FILES,
-        models.GroupMeeting: Inline(Part(model=models.GroupMeeting), same=("body_id", "held_on")),
+        models.GroupMeeting: Inline(
+            FilePart(model=models.GroupMeeting), same=("body_id", "held_on")
+        ),
         MemberOrganisation: MEMBER,
         Person: SOMEBODY,
         Record: _Record(RECORD, same=()),

@@ -200,14 +200,14 @@ def seats_outside_bodies(session: Session) -> list[SeatRow]:
     return _rows(session, Seat.role.not_in(sorted(domain.BODY_ROLES)))
 
 
-def seats_held_by(session: Session, person_id: int) -> list[SeatRow]:
+def every_seat_of(session: Session, person_id: int) -> list[SeatRow]:
     """Return every seat that a person has had, has or will have."""
     return _rows(session, Seat.person_id == person_id)
 
 
 def term_words(session: Session, person_id: int, day: date) -> str:
     """Tell somebody without a seat on a day when the last one ended and when the next begins."""
-    seats = seats_held_by(session, person_id)
+    seats = every_seat_of(session, person_id)
     ends = [(one.valid_to, one) for one in seats if one.valid_to and one.valid_to < day]
     starts = [(one.valid_from, one) for one in seats if one.valid_from > day]
     if len(ends) + len(starts) < len(seats):

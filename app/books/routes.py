@@ -19,7 +19,7 @@ from app.kernel import clock, db, history, web
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import VersionForm
-from app.kernel.web import BOTH, Answer, download_xlsx, says_when_too_large, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, too_large_words
 from app.kernel.words import capfirst, counted, day_words
 
 pages = Blueprint("books", __name__, url_prefix="/bokforing")
@@ -38,7 +38,7 @@ def index() -> Answer:
 
 @pages.post("")
 @requires(KEEP_BOOKS)
-@says_when_too_large(_TOO_LARGE)
+@too_large_words(_TOO_LARGE)
 def bring() -> Answer:
     """Read a file; nothing is kept of one that is refused."""
     form = forms.FileForm()

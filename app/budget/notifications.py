@@ -12,15 +12,15 @@ from app.kernel import clock
 from app.kernel.money import kronor
 from app.kernel.settings import full_address
 from app.kernel.words import day_words
-from app.reminders.services import Letter, queue_letter
+from app.reminders.services import ReminderLetter, queue_letter
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 
-def _to_member(name: str, email: str, heading: str, *paragraphs: str) -> Letter:
+def _to_member(name: str, email: str, heading: str, *paragraphs: str) -> ReminderLetter:
     text = "\n\n".join(filter(None, paragraphs))
-    return Letter([(name, email)], heading, text, f"{name} är medlem i förbundet")
+    return ReminderLetter([(name, email)], heading, text, f"{name} är medlem i förbundet")
 
 
 def _attached(file: FileVersion) -> list[dict[str, str]]:

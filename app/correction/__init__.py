@@ -6,7 +6,7 @@ from app.correction import domain, routes, services
 from app.correction.models import Correction
 from app.kernel import errors
 from app.kernel.audit import verifications
-from app.kernel.exchange import Left, Part
+from app.kernel.exchange import FilePart, Left
 from app.meetings.services import workspace_panels
 from app.minutes.exchange import MEETING
 from app.minutes.services import paragraph_notes
@@ -29,7 +29,7 @@ def _join_the_file() -> None:
     """Let the file of a meeting hold its rättelser."""
     MEETING.join(
         "corrections",
-        Part(
+        FilePart(
             model=Correction,
             parent="meeting_id",
             order=("number",),

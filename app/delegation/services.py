@@ -122,7 +122,7 @@ def _decider(session: Session, made: DelegatedDecision) -> str:
     person, day = accounts.person(session, made.decided_by_id), made.decided_on
     held = [
         seat
-        for seat in association_queries.seats_held_by(session, made.decided_by_id)
+        for seat in association_queries.every_seat_of(session, made.decided_by_id)
         if seat.valid_from <= day and (seat.valid_to is None or seat.valid_to >= day)
     ]
     if made.kind is DecisionKind.URGENT:

@@ -16,7 +16,7 @@ from app.kernel.finding import without_numbers
 from app.kernel.money import kronor
 from app.kernel.settings import full_address
 from app.kernel.words import day_words
-from app.reminders.services import Awaited, Letter, queue_letter
+from app.reminders.services import Awaited, ReminderLetter, queue_letter
 from app.reports import queries as reports
 
 if TYPE_CHECKING:
@@ -30,9 +30,11 @@ def _money_page(found: Initiative) -> str:
     return f"/insatser/{found.id}/pengar"
 
 
-def _to_owner(session: Session, found: Initiative, heading: str, text: str, place: str) -> Letter:
+def _to_owner(
+    session: Session, found: Initiative, heading: str, text: str, place: str
+) -> ReminderLetter:
     name = without_numbers(found.name)
-    return Letter(
+    return ReminderLetter(
         people=reports.recipients(session, found),
         heading=f"{heading}: {name}",
         text=f"{text}\n\nLäs mer här: {full_address(place)}",
@@ -45,7 +47,7 @@ def mail_owner(session: Session, found: Initiative, heading: str, text: str) -> 
     queue_letter(session, _to_owner(session, found, heading, text, _money_page(found)), found)
 
 
-def _about(session: Session, row: PaymentRequest, what: str, text: str) -> Letter:
+def _about(session: Session, row: PaymentRequest, what: str, text: str) -> ReminderLetter:
     name = f"Rekvisition {row.number}"
     text = f"{name} på {kronor(row.ore)} {what}. {text}"
     letter = _to_owner(session, row.initiative, f"{name} {what}", text, row.place)
@@ -58,10 +60,10 @@ def mail_about_request(session: Session, row: PaymentRequest, what: str, text: s
     queue_letter(session, _about(session, row, what, text), row.initiative)
 
 
-def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> Letter:
+def _turn(session: Session, row: PaymentRequest, _today: date | None = None) -> ReminderLetter:
     verb, name = STEP_WORDS[NEXT_STEP[row.state]], without_numbers(row.initiative.name)
     checked = f" {row.checked_by.name} har granskat rekvisitionen." if row.checked_by else ""
-    return Letter(
+    return ReminderLetter(
         people=[(one.name, one.email) for one in queries.in_turn(session, row)],
         heading=f"{verb} rekvisition {row.number}: {name}",
         text=(
@@ -81,7 +83,7 @@ def ask_to_strike(session: Session, row: Payment, wish: str) -> None:
     """Mail those who can confirm that a payment is struck."""
     found = row.initiative
     place = f"{_money_page(found)}/stryk/betalning/{row.id}"
-    letter = Letter(
+    letter = ReminderLetter(
         people=[(one.name, one.email) for one in queries.second_persons(session, row)],
         heading=f"Ta ställning till en strykning: {without_numbers(found.name)}",
         text=f"{wish}. Skäl: {row.doubt}\n\nTa ställning här: {full_address(place)}",
@@ -99,13 +101,13 @@ def claim_text(claim: RepaymentClaim) -> str:
     )
 
 
-def _of_claim(session: Session, claim: RepaymentClaim, _today: date) -> Letter:
+def _of_claim(session: Session, claim: RepaymentClaim, _today: date) -> ReminderLetter:
     found = claim.initiative
     heading = "Påminnelse om återbetalning"
     return _to_owner(session, found, heading, claim_text(claim), _money_page(found))
 
 
-def _of_returned(session: Session, row: PaymentRequest, _today: date) -> Letter:
+def _of_returned(session: Session, row: PaymentRequest, _today: date) -> ReminderLetter:
     return _about(session, row, "väntar på er ändring", f"Förbundet skrev:\n\n{row.remark}")
 
 

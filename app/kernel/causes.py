@@ -68,7 +68,7 @@ _BY_STATE = {  # the beginnings of PostgreSQL's codes
 _REFUSED = re.compile(r"FATAL\w*: (?!.*(starting|shutting|recovery|too many|slots))|no password")
 
 
-def told(error: BaseException, given: Settings | None) -> str | None:
+def explained(error: BaseException, given: Settings | None) -> str | None:
     """Say in one line, to whoever runs the server, what stopped a command or the worker.
 
     None when the fault is the program's own.

@@ -51,7 +51,7 @@ _SHOWN = {
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class LetterState:
     """A letter's state as pages show it; ``why`` is a sentence or empty."""
 
     state: MailState
@@ -73,23 +73,31 @@ class Told:
         return f"{self.word}. {self.why}" if self.why else self.word
 
 
-def letter_state(sent_at: datetime | None, failed_at: datetime | None, error: str | None) -> Told:
+def letter_state(
+    sent_at: datetime | None, failed_at: datetime | None, error: str | None
+) -> LetterState:
     """Return how a letter is from what its row in the outbox says."""
     noted = error or ""
     if sent_at:
-        return Told(MailState.KEPT, "Ingen e-postserver är inställd.") if noted else SENT
+        return LetterState(MailState.KEPT, "Ingen e-postserver är inställd.") if noted else SENT
     if failed_at:
         if noted.startswith(SET_ASIDE):
-            return Told(MailState.SET_ASIDE, _readable(noted.removeprefix(SET_ASIDE)))
+            return LetterState(MailState.SET_ASIDE, _readable(noted.removeprefix(SET_ASIDE)))
         if noted == UNCERTAIN:
-            return Told(MailState.UNCERTAIN, "Servern svarade aldrig att den hade tagit emot det.")
-        return Told(MailState.REFUSED, _readable(noted))
+            return LetterState(
+                MailState.UNCERTAIN, "Servern svarade aldrig att den hade tagit emot det."
+            )
+        return LetterState(MailState.REFUSED, _readable(noted))
     if noted.startswith(STANDS_STILL):
-        return Told(MailState.HELD, noted.removeprefix(STANDS_STILL))
-    return Told(MailState.RETRYING, _readable(noted)) if noted else Told(MailState.COMING)
+        return LetterState(MailState.HELD, noted.removeprefix(STANDS_STILL))
+    return (
+        LetterState(MailState.RETRYING, _readable(noted))
+        if noted
+        else LetterState(MailState.COMING)
+    )
 
 
-SENT = Told(MailState.SENT)
+SENT = LetterState(MailState.SENT)
 
 
 def _readable(error: str) -> str:
@@ -98,7 +106,7 @@ def _readable(error: str) -> str:
     return f"Servern tog inte emot brevet. Svaret var: {found[1]} {found[3]}" if found else error
 
 
-def summary(letters: Iterable[Told]) -> str:
+def summary(letters: Iterable[LetterState]) -> str:
     """Return "12 av 14 brev har gått iväg, 2 kom inte fram"; what leaves in a moment is unsaid."""
     found = Counter(letter.state for letter in letters)
     unsaid = {MailState.SENT, MailState.COMING}

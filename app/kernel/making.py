@@ -153,7 +153,7 @@ class Jobs(Turns[R]):
             with self.locked(turn) as (_, row):
                 _fail(row, errors.sentence(error))
         except Exception as error:
-            if told := causes.told(error, None):
+            if told := causes.explained(error, None):
                 log.warning("%s gjordes inte, och görs om. %s", name, told)
             else:
                 log.exception("%s gjordes inte, och görs om.", name)

@@ -63,7 +63,7 @@ class Occasion(date):
     @property
     def text(self) -> str:
         """Return "2017-02-24", or "2017-02-24 (2)" for the second one."""
-        return f"{self.isoformat()}{told_apart(self)}"
+        return f"{self.isoformat()}{number_in_day(self)}"
 
 
 def address_of(day: date) -> str:
@@ -71,7 +71,7 @@ def address_of(day: date) -> str:
     return day.address if isinstance(day, Occasion) else day.isoformat()
 
 
-def told_apart(day: date) -> str:
+def number_in_day(day: date) -> str:
     """Return " (2)" for the second meeting of a day, which pages write after the day."""
     number = day.number if isinstance(day, Occasion) else 1
     return f" ({number})" if number > 1 else ""

@@ -12,7 +12,14 @@ from sqlalchemy.orm import Mapped, Session, mapped_column
 from app.kernel import clock, storage
 from app.kernel.db import Base
 from app.kernel.hiding import LetterText
-from app.kernel.mail_states import KEPT, SET_ASIDE, STANDS_STILL, UNCERTAIN, Told, letter_state
+from app.kernel.mail_states import (
+    KEPT,
+    SET_ASIDE,
+    STANDS_STILL,
+    UNCERTAIN,
+    LetterState,
+    letter_state,
+)
 
 LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one letter
 KEPT_UP = timedelta(days=60)  # what did not arrive longer ago concerns nobody any more
@@ -81,7 +88,7 @@ def queue_mail(
     return message
 
 
-def letter_of(message: OutboxMessage) -> Told:
+def letter_of(message: OutboxMessage) -> LetterState:
     """Return how far a letter has come, as pages show it."""
     return letter_state(message.sent_at, message.failed_at, message.last_error)
 

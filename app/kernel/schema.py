@@ -137,7 +137,7 @@ def refuse_faulty(url: str) -> None:
         with db.engine_at_start(url) as engine:
             found = look(engine)
     except SQLAlchemyError as error:
-        log.warning("%s", causes.told(error, None) or error)
+        log.warning("%s", causes.explained(error, None) or error)
         return
     if found:
         raise SystemExit(f"Klubba startar inte. {found}")
@@ -147,7 +147,7 @@ def number(connection: Connection) -> str:
     """Return the number of the migration that a database has come to, "" when it has none."""
     if not inspect(connection).has_table("alembic_version"):
         return ""
-    return connection.scalar(sa.text("SELECT version_num FROM alembic_version")) or ""
+    return connection.scalar(text("SELECT version_num FROM alembic_version")) or ""
 
 
 def fault(connection: Connection) -> Fault | None:

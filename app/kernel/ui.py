@@ -31,7 +31,7 @@ association_of_page: Hook[[], Any] = Hook("ui.association")
 
 def _named(value: date | datetime, pattern: str) -> str:
     """Write a day, and which of its meetings is meant when it is not the first."""
-    return day_words(_day(value), pattern) + occasion.told_apart(value)
+    return day_words(_day(value), pattern) + occasion.number_in_day(value)
 
 
 def swedish_date(value: date | datetime | None) -> str:

@@ -324,7 +324,7 @@ def _lapsed() -> Answer:
     return render_template("errors/401_lapsed.html", **values), 401
 
 
-def says_when_too_large(sentence: str) -> Callable[[V], V]:
+def too_large_words(sentence: str) -> Callable[[V], V]:
     """Give a view its own words for a file that is refused before the view sees it."""
 
     def marked(view: V) -> V:

@@ -77,7 +77,7 @@ def _try(work: Callable[[], None]) -> None:
     try:
         work()
     except Exception as error:
-        if reason := causes.told(error, current_settings()):
+        if reason := causes.explained(error, current_settings()):
             _remind(reason)
         else:
             log.exception("En del av bakgrundsarbetet misslyckades och görs om.")

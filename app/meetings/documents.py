@@ -79,7 +79,7 @@ def _convener(session: Session, meeting: Meeting, association: Association) -> s
     person = meeting.convener
     if person is None:
         return association.name
-    seats = association_queries.seats_held_by(session, person.id)
+    seats = association_queries.every_seat_of(session, person.id)
     day = meeting.held_on
     held = [
         seat

@@ -18,7 +18,7 @@ from app.documents.models import FileVersion
 from app.earlier import queries as earlier
 from app.kernel import counters, history, notation
 from app.kernel.actor import Actor
-from app.kernel.exchange import Format, Json, Left, Part, Parts, Row, moving
+from app.kernel.exchange import FilePart, Format, Json, Left, Parts, RowLink, moving
 from app.kernel.exchange.moving import Reading
 from app.kernel.json_files import Problem
 from app.kernel.occasion import Occasion
@@ -63,30 +63,30 @@ from app.registry.exchange import BODY, CASES, FILES, MEMBER, PEOPLE, twice
 from app.registry.models import Case
 
 _DELIBERATION: Parts = {
-    "motions": Part(
+    "motions": FilePart(
         model=Motion,
         parent="paragraph_id",
         place="position",
-        parts={"movers": Part(model=MotionMover, parent="motion_id", order=("attendance_id",))},
+        parts={"movers": FilePart(model=MotionMover, parent="motion_id", order=("attendance_id",))},
     ),
-    "propositions": Part(model=Proposition, parent="paragraph_id", place="position"),
-    "ballots": Part(
+    "propositions": FilePart(model=Proposition, parent="paragraph_id", place="position"),
+    "ballots": FilePart(
         model=Ballot,
         parent="paragraph_id",
         place="position",
         parts={
-            "votes": Part(model=Vote, parent="ballot_id", order=("attendance_id",)),
-            "candidates": Part(model=Candidate, parent="ballot_id", place="position"),
+            "votes": FilePart(model=Vote, parent="ballot_id", order=("attendance_id",)),
+            "candidates": FilePart(model=Candidate, parent="ballot_id", place="position"),
         },
     ),
-    "not_taking_part": Part(
+    "not_taking_part": FilePart(
         model=NonParticipation, parent="paragraph_id", order=("attendance_id",)
     ),
-    "dissents": Part(model=Dissent, parent="paragraph_id"),
-    "statements": Part(model=Statement, parent="paragraph_id", place="position"),
+    "dissents": FilePart(model=Dissent, parent="paragraph_id"),
+    "statements": FilePart(model=Statement, parent="paragraph_id", place="position"),
 }
 
-_VERSION = Part(
+_VERSION = FilePart(
     model=MinutesVersion,
     parent="meeting_id",
     whole=True,
@@ -94,13 +94,13 @@ _VERSION = Part(
     late=("voided_at", "void_reason"),
     left={"sha256": Left("the file's own", FILES.sha256)},
     parts={
-        "signers": Part(model=Signer, parent="minutes_version_id", least=1),
-        "attestations": Part(
+        "signers": FilePart(model=Signer, parent="minutes_version_id", least=1),
+        "attestations": FilePart(
             model=Attestation,
             parent="minutes_version_id",
             left={"sha256": Left("the version's own", lambda _, __, version: version.sha256)},
         ),
-        "extracts": Part(model=Extract, parent="minutes_version_id"),
+        "extracts": FilePart(model=Extract, parent="minutes_version_id"),
     },
 )
 
@@ -129,45 +129,45 @@ MEETING = Format(
         "spaces of indentation and a line end."
     ),
     key="meeting",
-    root=Part(
+    root=FilePart(
         model=Meeting,
         left={"day": Left("named apart from the day's other meetings here", _day)},
         # A notice stays on the board where it was put up; elsewhere the meeting waits for one.
         instead={MeetingState.POSTED: MeetingState.ATTESTED},
         parts={
-            "invitees": Part(model=Invitee, parent="meeting_id", order=("part", "person_id")),
+            "invitees": FilePart(model=Invitee, parent="meeting_id", order=("part", "person_id")),
         },
     ),
     parts={
-        "agenda": Part(
+        "agenda": FilePart(
             model=AgendaItem,
             parent="meeting_id",
             place="position",
             parts={
-                "clauses": Part(
+                "clauses": FilePart(
                     model=ProposalClause, parent="agenda_item_id", place="position", only="text"
                 )
             },
         ),
-        "annexes": Part(model=Annex, parent="meeting_id", order=("number",)),
-        "summonses": Part(
+        "annexes": FilePart(model=Annex, parent="meeting_id", order=("number",)),
+        "summonses": FilePart(
             model=Summons,
             parent="meeting_id",
             order=("version",),
             parts={
-                "recipients": Part(
+                "recipients": FilePart(
                     model=SummonsRecipient,
                     parent="summons_id",
                     left={"outbox_message_id": Left("mail stays where it was sent")},
                 )
             },
         ),
-        "minutes": Part(
+        "minutes": FilePart(
             model=Minutes,
             parent="meeting_id",
             one=True,
             parts={
-                "adjournments": Part(
+                "adjournments": FilePart(
                     model=Adjournment,
                     parent="meeting_id",
                     through="meeting_id",
@@ -175,37 +175,37 @@ MEETING = Format(
                 )
             },
         ),
-        "paragraphs": Part(
+        "paragraphs": FilePart(
             model=Paragraph,
             parent="meeting_id",
             place="position",
             left={"series": Left("made of the body and the year", _series)},
             parts={
-                "clauses": Part(
+                "clauses": FilePart(
                     model=DecisionClause, parent="paragraph_id", place="position", only="text"
                 ),
                 "deliberation": _DELIBERATION,
             },
         ),
-        "attendance": Part(
+        "attendance": FilePart(
             model=Attendance,
             parent="meeting_id",
             place="position",
             late=("replaces_id",),
-            parts={"changes": Part(model=AttendanceChange, parent="attendance_id")},
+            parts={"changes": FilePart(model=AttendanceChange, parent="attendance_id")},
         ),
         "versions": _VERSION,
     },
     links={
-        AgendaItem: Row(AgendaItem, "agenda"),
-        Attendance: Row(Attendance, "attendance", by="person"),
+        AgendaItem: RowLink(AgendaItem, "agenda"),
+        Attendance: RowLink(Attendance, "attendance", by="person"),
         Body: BODY,
         Case: CASES,
         FileVersion: FILES,
         MemberOrganisation: MEMBER,
-        MinutesVersion: Row(MinutesVersion, "versions"),
-        Motion: Row(Motion, "motions", near=True),
-        Paragraph: Row(Paragraph, "paragraphs"),
+        MinutesVersion: RowLink(MinutesVersion, "versions"),
+        Motion: RowLink(Motion, "motions", near=True),
+        Paragraph: RowLink(Paragraph, "paragraphs"),
         Person: PEOPLE,
     },
     lists=(PEOPLE, CASES, FILES),

@@ -303,7 +303,7 @@ class MeetingAhead:
 
 
 @dataclass(frozen=True, slots=True)
-class Paper:
+class MatterPaper:
     """A stored file that follows a case to a meeting, and what it is called there."""
 
     title: str
@@ -322,7 +322,7 @@ class AgendaMatter:
     background: str = ""
     presenter: str = ""
     clauses: tuple[str, ...] = ()
-    papers: tuple[Paper, ...] = ()
+    papers: tuple[MatterPaper, ...] = ()
     lacks: str = ""
 
 

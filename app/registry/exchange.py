@@ -21,7 +21,7 @@ from app.documents.domain import clean_filename
 from app.documents.models import Document, FileVersion
 from app.kernel import exchange
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import PLACE, Json, Left, Link, Listed, Part, Survey, closed, described
+from app.kernel.exchange import PLACE, FilePart, Json, Left, Link, Listed, Survey, closed, described
 from app.kernel.exchange.moving import Reading, Writing
 from app.kernel.json_files import Problem
 from app.kernel.notation import keys_for
@@ -40,9 +40,9 @@ _MARKED = {
 _STRUCK = Left("what is struck is in no file")
 _SORTED = Left("made from the name")
 _OWN = Left("told by the person where the file is read")
-PERSON = Part(model=Person, left={"sort_key": _SORTED})
-SOMEBODY_ROW = Part(model=Person, left={"sort_key": _SORTED, "telephone": _OWN, "title": _OWN})
-CASE = Part(
+PERSON = FilePart(model=Person, left={"sort_key": _SORTED})
+SOMEBODY_ROW = FilePart(model=Person, left={"sort_key": _SORTED, "telephone": _OWN, "title": _OWN})
+CASE = FilePart(
     model=Case,
     left={
         "responsible_id": Left("whoever has the case where the file is read"),
@@ -51,7 +51,7 @@ CASE = Part(
         **_MARKED,
     },
 )
-RECORD = Part(
+RECORD = FilePart(
     model=Record,
     parent="case_id",
     left={
@@ -63,16 +63,18 @@ RECORD = Part(
         **_MARKED,
     },
 )
-VERSION = Part(model=FileVersion, parent="document_id", left={"size": Left("the content's own")})
+VERSION = FilePart(
+    model=FileVersion, parent="document_id", left={"size": Left("the content's own")}
+)
 _ALONE = Left("each file is a document of its own, with one version")
-SINGLE = Part(
+SINGLE = FilePart(
     model=FileVersion,
     parent="document_id",
     left={**VERSION.left, "number": _ALONE, "edited_by_hand": _ALONE},
 )
 
 
-def said(file: Writing, part: Part, row: Any) -> Json:
+def written_row(file: Writing, part: FilePart, row: Any) -> Json:
     """Return what a file says of a row that names no others."""
     values = {name: (column, getattr(row, name)) for name, column in part.columns()}
     return {
@@ -82,14 +84,14 @@ def said(file: Writing, part: Part, row: Any) -> Json:
     }
 
 
-def read_row(part: Part, given: Json) -> dict[str, Any]:
+def read_row(part: FilePart, given: Json) -> dict[str, Any]:
     """Return what a file has of such a row, as its columns have it."""
     return {
         name: exchange.read_value(one, given[name]) for name, one in part.columns() if name in given
     }
 
 
-def shape_of(part: Part, **more: Json) -> Json:
+def shape_of(part: FilePart, **more: Json) -> Json:
     """Return the schema of such a row, with what else the file says beside it."""
     columns = dict(part.columns())
     needed = [name for name, one in columns.items() if exchange.is_needed(one)]
@@ -143,7 +145,7 @@ class Somebody(Link):
 
     def written(self, file: Writing, own: Any) -> Any:
         """Return what tells the person from others."""
-        return said(file, SOMEBODY_ROW, file.session.get_one(Person, own))
+        return written_row(file, SOMEBODY_ROW, file.session.get_one(Person, own))
 
     def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the same person here, or of a new one."""
@@ -209,7 +211,7 @@ class People(_Keyed):
     def all_written(self, file: Writing) -> list[Json]:
         """Return everybody, by name."""
         return [
-            {"key": key} | said(file, PERSON, file.session.get_one(Person, own))
+            {"key": key} | written_row(file, PERSON, file.session.get_one(Person, own))
             for own, key in self._keys(file).items()
         ]
 
@@ -232,7 +234,7 @@ class OneCase(Link):
 
     def written(self, file: Writing, own: Any) -> Any:
         """Return the case."""
-        return said(file, CASE, file.session.get_one(Case, own))
+        return written_row(file, CASE, file.session.get_one(Case, own))
 
     def read(self, file: Reading, given: Any, parent: Any) -> int:  # noqa: ARG002
         """Return the id of the case with its number here, or of a new one."""
@@ -262,7 +264,9 @@ class Cases(_Keyed):
     def all_written(self, file: Writing) -> list[Json]:
         """Return every case, by number."""
         cases = [file.session.get_one(Case, own) for own in set(file.ids(self))]
-        return [said(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)]
+        return [
+            written_row(file, CASE, case) for case in sorted(cases, key=lambda case: case.number)
+        ]
 
     def problems(self, document: Json) -> Iterator[Problem]:
         """Report numbers that stand there twice."""
@@ -417,9 +421,9 @@ def _titled(version: FileVersion) -> Json:
     return {"kind": version.document.kind, "title": version.document.title}
 
 
-def _file(file: Writing, version: FileVersion, part: Part = VERSION) -> Json:
+def _file(file: Writing, version: FileVersion, part: FilePart = VERSION) -> Json:
     content = base64.b64encode(documents.content(version)).decode("ascii")
-    return said(file, part, version) | {"content": content}
+    return written_row(file, part, version) | {"content": content}
 
 
 def _keep(file: Reading, document: Document, given: Json) -> FileVersion:

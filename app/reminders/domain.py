@@ -50,6 +50,6 @@ def next_day(
     return working_day_from(coming[0]) if coming else None
 
 
-def is_told(came: Sequence[datetime], now: datetime) -> bool:
+def is_time_for_news(came: Sequence[datetime], now: datetime) -> bool:
     """Say whether to tell of what has come: after a pause, so that what comes together is one."""
     return now - max(came) >= _PAUSE or now - min(came) >= _LONGEST_WAIT

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.kernel import clock, finding, settings
 from app.kernel.words import day_words
-from app.reminders.services import Awaited, Letter, queue_letter
+from app.reminders.services import Awaited, ReminderLetter, queue_letter
 from app.reports import queries
 from app.reports.domain import Period
 from app.reports.models import ProgressReport
@@ -32,10 +32,10 @@ def place(initiative: Initiative, number: int) -> str:
 
 def _letter(
     session: Session, initiative: Initiative, period: Period, heading: str, text: str
-) -> Letter:
+) -> ReminderLetter:
     name = finding.without_numbers(initiative.name)
     link = settings.full_address(place(initiative, period.number))
-    return Letter(
+    return ReminderLetter(
         people=queries.recipients(session, initiative),
         heading=heading.format(f"{period.name.lower()}en om {name}"),
         text=(
@@ -55,7 +55,9 @@ def _last_day(period: Period, today: date) -> str:
     )
 
 
-def reminder(session: Session, initiative: Initiative, period: Period, today: date) -> Letter:
+def reminder(
+    session: Session, initiative: Initiative, period: Period, today: date
+) -> ReminderLetter:
     """Return the reminder of a report."""
     state = "är inte inskickad" if period.unsent else "är återsänd och behöver skickas in igen"
     text = f"{state}. {_last_day(period, today)} Det ni skriver sparas efter hand."

@@ -7,7 +7,7 @@ from sqlalchemy.orm import Session
 from app.association import queries as association
 from app.kernel import clock, settings
 from app.kernel.actor import Actor
-from app.reminders.services import Letter, queue_letter
+from app.reminders.services import ReminderLetter, queue_letter
 from app.social_accounts.models import GoodExample
 
 _ASKED = """{name} ber dig läsa ett gott exempel till det sociala bokslutet för {year}. Det får \
@@ -32,7 +32,7 @@ def mail_asked(
 ) -> None:
     """Ask those who may be the second reader, each a name and an address."""
     text, why = _text(_ASKED, actor, example), "kansliet har bett dig läsa exemplet"
-    queue_letter(session, Letter(asked, "Läs ett gott exempel", text, why), example)
+    queue_letter(session, ReminderLetter(asked, "Läs ett gott exempel", text, why), example)
 
 
 def mail_returned(session: Session, actor: Actor, example: GoodExample) -> None:
@@ -41,5 +41,5 @@ def mail_returned(session: Session, actor: Actor, example: GoodExample) -> None:
     writers = [(one.name, one.email) for one in seats if one.person_id in example.access.writers]
     text, why = _text(_RETURNED, actor, example), "du har skrivit i exemplet"
     queue_letter(
-        session, Letter(writers, "Ett gott exempel behöver skrivas om", text, why), example
+        session, ReminderLetter(writers, "Ett gott exempel behöver skrivas om", text, why), example
     )

@@ -7,7 +7,7 @@ from sqlalchemy import inspect
 
 from app.applications.exchange import APPLICATION
 from app.kernel.db import Base
-from app.kernel.exchange import Format, Inline, Part, schema
+from app.kernel.exchange import FilePart, Format, Inline, schema
 from app.minutes.exchange import MEETING
 from app.registry import exchange
 
@@ -47,7 +47,7 @@ ELSEWHERE = {
 forms = pytest.mark.parametrize("form", [MEETING, APPLICATION], ids=["meeting", "application"])
 
 
-def forgotten(part: Part, said: set[str]) -> set[str]:
+def forgotten(part: FilePart, said: set[str]) -> set[str]:
     """Return the columns of a model that are neither in the file nor left out for a reason."""
     structure = {"id", "version_id", part.parent, part.place}
     reasons = {name for name, left in part.left.items() if left.reason}

@@ -265,7 +265,7 @@ def confirm_strongly(
     return domain.assurance(f"password_{how}", _help(session, user, domain.HELP_ACTIONS))
 
 
-def with_help_told(session: Session, actor: Actor, sentence: str) -> str:
+def with_help_noted(session: Session, actor: Actor, sentence: str) -> str:
     """Return a sentence of the log with what others have lately done to the actor's login."""
     user = queries.user(session, actor.user_id)
     return domain.assurance(sentence, _help(session, user, domain.HELP_OR_INVITATION))

@@ -23,7 +23,7 @@ from app.kernel.words import day_words
 from app.meetings import queries as meetings
 from app.meetings.services.annexes import add_stored, edit_annex
 from app.registry import services as registry
-from app.registry.domain import AgendaMatter, DecisionRecorded, Paper
+from app.registry.domain import AgendaMatter, DecisionRecorded, MatterPaper
 from app.release import services as release
 from app.reminders.services import queue_letter
 
@@ -152,7 +152,7 @@ def _matter(session: Session, found: YearDocument) -> AgendaMatter:
             *domain.proposal(found.kind, found.year),
             *([replacing] if found.replaces else []),
         ),
-        papers=(Paper(found.title, db.required(found.frozen_id)),),
+        papers=(MatterPaper(found.title, db.required(found.frozen_id)),),
     )
 
 

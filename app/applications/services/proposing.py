@@ -21,7 +21,7 @@ from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
-from app.registry.domain import AgendaMatter, MeetingAhead, Paper
+from app.registry.domain import AgendaMatter, MatterPaper, MeetingAhead
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -158,7 +158,7 @@ def put_on_agenda(
     meeting_id: int,
     background: str = "",
     presenter: str = "",
-    papers: Sequence[Paper] = (),
+    papers: Sequence[MatterPaper] = (),
 ) -> ApplicationDecision:
     """Put the case with its proposal on a meeting's agenda, or write its item there anew.
 
@@ -284,7 +284,7 @@ def regained(session: Session, actor: Actor | None, case_id: int, held_on: date)
     return True
 
 
-def application_paper(session: Session, application: Application) -> tuple[Paper, ...]:
+def application_paper(session: Session, application: Application) -> tuple[MatterPaper, ...]:
     """Return the application as it was last submitted, as papers to the meeting.
 
     Where the attached file is the application, the few typed answers are only its cover.
@@ -300,9 +300,9 @@ def application_paper(session: Session, application: Application) -> tuple[Paper
     return tuple(found)
 
 
-def paper(title: str, file: FileVersion) -> Paper:
+def paper(title: str, file: FileVersion) -> MatterPaper:
     """Return a stored file as a paper."""
-    return Paper(title, file.id)
+    return MatterPaper(title, file.id)
 
 
 def background(session: Session, application: Application) -> str:

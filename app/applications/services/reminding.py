@@ -15,7 +15,7 @@ from app.applications.services.completing import letter_of
 from app.association import queries as association
 from app.kernel import clock, settings
 from app.kernel.words import day_words
-from app.reminders.services import Awaited, Letter
+from app.reminders.services import Awaited, ReminderLetter
 
 _DRAFT_DAYS = (-7, -2)
 _AGREEMENT_TIME = timedelta(days=14)
@@ -52,9 +52,9 @@ def _letter(
     heading: str,
     people: Iterable[tuple[str, str]],
     why: str = "arbetar med",
-) -> Letter:
+) -> ReminderLetter:
     """Return a reminder about an application; nobody looks at it before it leaves."""
-    return Letter(
+    return ReminderLetter(
         people=list(people),
         heading=f"Påminnelse: {heading}",
         text=masked(session, text, place=notifications.letter_place(application)),
@@ -90,7 +90,7 @@ def _completions(session: Session) -> Iterator[Awaited]:
         )
 
 
-def _completion_letter(session: Session, found: CompletionRequest, today: date) -> Letter:
+def _completion_letter(session: Session, found: CompletionRequest, today: date) -> ReminderLetter:
     application = found.application
     return _letter(
         session,
@@ -129,7 +129,7 @@ def _opinion_letter(
     due_on: date,
     silent: frozenset[int],
     today: date,
-) -> Letter:
+) -> ReminderLetter:
     application = found.application
     verb = "skulle ha lämnats" if today > due_on else "ska lämnas"
     text = (
@@ -162,7 +162,9 @@ def _drafts(session: Session, today: date) -> Iterator[Awaited]:
         )
 
 
-def _draft_letter(session: Session, found: Application, last_day: date, _today: date) -> Letter:
+def _draft_letter(
+    session: Session, found: Application, last_day: date, _today: date
+) -> ReminderLetter:
     text = (
         f"Ansökan är inte inskickad. Sista dagen att skicka in den är den {day_words(last_day)}. "
         f"Allt ni har skrivit är sparat.\n\nSkriv klart och skicka in här: {_link(found)}\n\n"
@@ -195,7 +197,9 @@ def _agreements(session: Session) -> Iterator[Awaited]:
         )
 
 
-def _agreement_letter(session: Session, found: Agreement, offered_on: date, _today: date) -> Letter:
+def _agreement_letter(
+    session: Session, found: Agreement, offered_on: date, _today: date
+) -> ReminderLetter:
     application = found.application
     text = (
         f"Vi skickade överenskommelsen om insatsen den {day_words(offered_on)} och väntar på er "

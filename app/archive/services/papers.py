@@ -269,7 +269,7 @@ def _meeting(session: Session, versions: list[MinutesVersion]) -> Bundle:
     return Bundle(
         key=f"meeting {held.id}",
         title=f"{held.body.name}, sammanträde {held.day.text}",
-        folder_name=held.body.name + occasion.told_apart(held.day),
+        folder_name=held.body.name + occasion.number_in_day(held.day),
         body_name=held.body.name,
         held_on=held.held_on,
         case_number=held.case.number,

@@ -21,7 +21,7 @@ from app.minutes.domain.outcomes import ending_said
 from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
-from app.registry.domain import AgendaMatter, DecisionRecorded, Paper
+from app.registry.domain import AgendaMatter, DecisionRecorded, MatterPaper
 
 
 def _open_plan(session: Session, row: Budget) -> Plan:
@@ -53,14 +53,14 @@ def propose(session: Session, *, actor: Actor, row: Budget, version: int, meetin
     registry.register_record(
         session, actor=actor, case_id=case_id, content=content, file_version_ids=[file.id]
     )
-    papers, background = [Paper(content, file.id)], [row.comment]
+    papers, background = [MatterPaper(content, file.id)], [row.comment]
     consulted = queries.consultation(session, row.year)
     if consulted and consulted.budget_id == row.id:
         views = documents.views_paper(session, row.year)
         stands = consulted.closed_on and not queries.since_consulted(session, consulted)
         annex = consulted.annex if stands else None
         annex = annex or keep_as_word(session, views, actor=actor, filename=f"{views.title}.docx")
-        papers.append(Paper(views.title, annex.id))
+        papers.append(MatterPaper(views.title, annex.id))
         said = consulting.summary([one.answer for one in consulted.views])
         background.append(f"Förslaget har varit på samråd. {said}")
     matter = AgendaMatter(

@@ -36,7 +36,7 @@ from app.kernel import clock, db
 from app.kernel.actor import Actor, Role
 from app.kernel.settings import settings
 from app.meetings.models import Meeting
-from app.registry.domain import Paper
+from app.registry.domain import MatterPaper
 
 # Days after the submission; the proposal is ready before the agenda is written.
 _REGISTERED, _ASSIGNED, _OPINIONS, _GROUP_MEETS, _READY, _PROPOSED = 1, 5, 12, 20, 22, 30
@@ -196,7 +196,7 @@ class Desk:
             meeting_id=meeting.id,
             background=plan.seed.summary if plan else VAGEN_VIDARE["initiative"]["summary"],
             presenter=self.cast.director.name,
-            papers=[Paper(f"Beredningsunderlag, {made.name}", brief.id)],
+            papers=[MatterPaper(f"Beredningsunderlag, {made.name}", brief.id)],
         )
 
     def state(self, key: str) -> None:

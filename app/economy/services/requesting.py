@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 from sqlalchemy.orm.attributes import flag_modified
 
-from app.accounts.services.strong import with_help_told
+from app.accounts.services.strong import with_help_noted
 from app.documents import services as files
 from app.documents.domain import in_a_name
 from app.documents.kinds.reports import REKVISITION
@@ -202,7 +202,7 @@ def approve(session: Session, *, actor: Actor, row: PaymentRequest, version: int
     lock_request(session, row, version)
     _refuse_hindered(session, row)
     told = f"attesterade {kronor(row.ore)} för {row.initiative.name} till {row.giro.lower()}"
-    advance(session, actor, row, RequestEvent.APPROVE, with_help_told(session, actor, told))
+    advance(session, actor, row, RequestEvent.APPROVE, with_help_noted(session, actor, told))
     row.approved_by_id, row.approved_on = actor.person_id, clock.today()
     session.flush()
     _register(session, actor, row, row.frozen["inskickad"], Direction.INTERNAL)

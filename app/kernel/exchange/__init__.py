@@ -1,9 +1,8 @@
 """Rows of the database as a file of JSON, and the file as rows again, both by one table.
 
-A capability describes its file as a ``Format`` of ``Part``s, one for each model. Every column of a
-model is in the file unless the part says why not, so a new column comes along by itself. The same
-table writes the file, reads it, finds what is wrong in it, and gives its JSON Schema; ``moving``
-does the writing and the reading.
+A capability describes its file as a ``Format`` of ``FilePart``s, one for each model. Every column
+of a model is in the file unless the part says why not, so a new column comes along by itself. By
+the same table ``moving`` writes the file, reads it and finds what is wrong; it gives the schema.
 """
 
 from __future__ import annotations
@@ -29,7 +28,7 @@ if TYPE_CHECKING:
     from app.kernel.exchange.moving import Reading, Writing
 
 Json = dict[str, Any]
-Parts = Mapping[str, "Part | Parts"]  # by what the file calls them; those within others are objects
+Parts = Mapping[str, "FilePart | Parts"]  # by the file's names; those within others are objects
 
 _IDENTITIES = {"id", "version_id"}  # of rows and of their locks; they mean nothing elsewhere
 
@@ -54,7 +53,7 @@ class Field(NamedTuple):
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Part:
+class FilePart:
     """The rows of one model. ``parent`` is the column that says where they belong."""
 
     model: type[Any]
@@ -99,8 +98,8 @@ class Format:
     title: str
     about: str
     key: str
-    root: Part
-    parts: dict[str, Part | Parts]
+    root: FilePart
+    parts: dict[str, FilePart | Parts]
     links: Mapping[type[Any], Link]
     lists: tuple[Listed, ...]
     names: Mapping[str, str] = field(default_factory=dict)
@@ -126,7 +125,7 @@ class Format:
         raise LookupError(f"{column} points at {table}, which {self.name} cannot name")
 
     @cache  # noqa: B019 -- formats live as long as the program
-    def fields(self, part: Part) -> tuple[Field, ...]:
+    def fields(self, part: FilePart) -> tuple[Field, ...]:
         """Return what the file says of each row of a part."""
         return tuple(
             Field(name, self._key(part, column, link), column, link)
@@ -134,28 +133,28 @@ class Format:
             for link in [self.link(column)]
         )
 
-    def _key(self, part: Part, column: Column[Any], link: Link | None) -> str:
+    def _key(self, part: FilePart, column: Column[Any], link: Link | None) -> str:
         if column.name in self.names or link is None:
             return self.names.get(column.name, column.name)
         stem = column.name.removesuffix("_id")
         return f"{stem}_{pointed_at(column)}" if stem in inspect(part.model).columns else stem
 
-    def join(self, name: str, part: Part, *, since: int) -> None:
+    def join(self, name: str, part: FilePart, *, since: int) -> None:
         """Let a higher capability have rows of its own in the file."""
         self.parts[name] = part
         self.later[name] = since
 
-    def every(self) -> Iterator[Part]:
+    def every(self) -> Iterator[FilePart]:
         """Yield each part, the root's first."""
         yield self.root
         yield from flat(self.root.parts, deep=True)
         yield from flat(self.parts, deep=True)
 
 
-def flat(parts: Parts, *, deep: bool = False) -> Iterator[Part]:
+def flat(parts: Parts, *, deep: bool = False) -> Iterator[FilePart]:
     """Yield the parts of a table, with those of objects within it; ``deep`` also what is below."""
     for part in parts.values():
-        if isinstance(part, Part):
+        if isinstance(part, FilePart):
             yield part
             if deep:
                 yield from flat(part.parts, deep=True)
@@ -342,7 +341,7 @@ class Listed(Link):
         raise NotImplementedError
 
 
-class Row(Link):
+class RowLink(Link):
     """A row of a list in the file, by its place from 1, or by a name that it has there.
 
     The list is one of the file's own, or with ``near`` one beside that of the row that names it.
@@ -379,7 +378,7 @@ class Row(Link):
 class Inline(Link):
     """A row that is written out where it is named, and found again by what it says."""
 
-    def __init__(self, part: Part, same: tuple[str, ...]) -> None:
+    def __init__(self, part: FilePart, same: tuple[str, ...]) -> None:
         self.part, self._same = part, same
         self.shape = {"$ref": f"#/$defs/{part.model.__table__.name}"}
 
@@ -447,7 +446,7 @@ def closed(fields: Json, needed: Iterable[str]) -> Json:
     }
 
 
-def _ref(part: Part) -> Json:
+def _ref(part: FilePart) -> Json:
     return {"$ref": f"#/$defs/{part.model.__table__.name}"}
 
 
@@ -455,9 +454,9 @@ def _list(items: Json, least: int) -> Json:
     return {"type": "array", "items": items} | ({"minItems": least} if least else {})
 
 
-def _part_schema(form: Format, part: Part | Parts) -> Json:
+def _part_schema(form: Format, part: FilePart | Parts) -> Json:
     """Describe the list, the object or the texts that a part is in the file."""
-    if not isinstance(part, Part):
+    if not isinstance(part, FilePart):
         inside = {name: _part_schema(form, inner) for name, inner in part.items()}
         return closed(inside, inside.keys() - form.later.keys())
     if part.shape:
@@ -467,7 +466,7 @@ def _part_schema(form: Format, part: Part | Parts) -> Json:
     return _list({"type": "string"} if part.only else _ref(part), part.least)
 
 
-def _row(form: Format, part: Part) -> Json:
+def _row(form: Format, part: FilePart) -> Json:
     fields = {one.key: _field(part, one) for one in form.fields(part)}
     needed = [one.key for one in form.fields(part) if is_needed(one.column)]
     about = (getdoc(part.model) or "").partition("\n")[0]
@@ -476,7 +475,7 @@ def _row(form: Format, part: Part) -> Json:
     return {"description": about, **closed(fields | below, needed)}
 
 
-def _field(part: Part, field: Field) -> Json:
+def _field(part: FilePart, field: Field) -> Json:
     if field.link is None:
         if "list[" in str(part.model.__annotations__.get(field.name)):
             return _list({"type": "string"}, 0)

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.kernel import exchange
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, sentence
-from app.kernel.exchange import Field, Format, Inline, Json, Link, Part, Parts, Survey
+from app.kernel.exchange import Field, FilePart, Format, Inline, Json, Link, Parts, Survey
 from app.kernel.json_files import ImportRefused, Problem, follow, refuse_if_any
 from app.kernel.json_files import read as read_json
 from app.kernel.notation import written
@@ -33,9 +33,9 @@ class Writing:
         self._form = form
         self._root = root
         self._version = 1
-        self._rows: dict[Part, dict[Any, list[Any]]] = {form.root: {None: [root]}}
-        self._by_id: dict[type[Any], dict[int, tuple[Part, Any]]] = defaultdict(dict)
-        self._sorted: dict[tuple[Part, Any], Sequence[Any]] = {}
+        self._rows: dict[FilePart, dict[Any, list[Any]]] = {form.root: {None: [root]}}
+        self._by_id: dict[type[Any], dict[int, tuple[FilePart, Any]]] = defaultdict(dict)
+        self._sorted: dict[tuple[FilePart, Any], Sequence[Any]] = {}
         self._places: dict[Any, int] = {}
         self._load(form.root.parts, [root])
         self._load(form.parts, [root])
@@ -65,7 +65,7 @@ class Writing:
         lists = {one.name: one.all_written(self) for one in self._form.lists}
         return written(document | lists | {"version": self._version})
 
-    def row(self, part: Part, row: Any) -> Json:
+    def row(self, part: FilePart, row: Any) -> Json:
         """Return a row with what belongs to it."""
         found = {}
         for field in self._form.fields(part):
@@ -95,12 +95,14 @@ class Writing:
 
     def _below(self, parts: Parts, row: Any) -> Json:
         found = {
-            name: self._held(part, row) if isinstance(part, Part) else self._below(part, row)
+            name: self._belonging(part, row)
+            if isinstance(part, FilePart)
+            else self._below(part, row)
             for name, part in parts.items()
         }
         return {name: one for name, one in found.items() if self._has(name, something=bool(one))}
 
-    def _held(self, part: Part, above: Any) -> Any:
+    def _belonging(self, part: FilePart, above: Any) -> Any:
         rows = self._in_order(part, getattr(above, part.through))
         if part.only:
             return [getattr(row, part.only) for row in rows]
@@ -109,7 +111,7 @@ class Writing:
             return {one.pop(part.keyed): one for one in found}
         return (found[0] if found else None) if part.one else found
 
-    def _in_order(self, part: Part, owner: Any) -> Sequence[Any]:
+    def _in_order(self, part: FilePart, owner: Any) -> Sequence[Any]:
         """Return the rows that belong to another, as the file lists them."""
         if (part, owner) not in self._sorted:
             names = (part.place, "id") if part.place else part.order
@@ -121,7 +123,7 @@ class Writing:
             self._places |= {row: place for place, row in enumerate(rows, 1)}
         return self._sorted[part, owner]
 
-    def _rank(self, part: Part, row: Any, name: str) -> Any:
+    def _rank(self, part: FilePart, row: Any, name: str) -> Any:
         value = getattr(row, name)
         links = {field.name: field.link for field in self._form.fields(part)}
         link = links.get(name)
@@ -148,7 +150,7 @@ class Writing:
 
 
 Rule = Callable[[Json], Iterator[Problem]]
-_Found = tuple[str, Part, Json, Json]
+_Found = tuple[str, FilePart, Json, Json]
 
 _TWICE = {"person": "personen", "number": "numret", "version": "versionen", "item": "ärendet"}
 
@@ -201,7 +203,7 @@ def rows(form: Format, document: Json) -> Iterator[_Found]:
     yield from _below(form, "$", form.parts, document)
 
 
-def _whole(form: Format, path: str, part: Part, one: Json, around: Json) -> Iterator[_Found]:
+def _whole(form: Format, path: str, part: FilePart, one: Json, around: Json) -> Iterator[_Found]:
     yield path, part, one, around
     for field in form.fields(part):
         if isinstance(field.link, Inline) and one[field.key] is not None:
@@ -212,14 +214,14 @@ def _whole(form: Format, path: str, part: Part, one: Json, around: Json) -> Iter
 
 def _below(form: Format, path: str, parts: Parts, around: Json) -> Iterator[_Found]:
     for name, part in parts.items():
-        if not isinstance(part, Part):
+        if not isinstance(part, FilePart):
             yield from _below(form, f"{path}.{name}", part, around[name])
             continue
         for step, one in _steps(part, around[name]):
             yield from _whole(form, f"{path}.{name}{step}", part, one, around)
 
 
-def _steps(part: Part, given: Any) -> Iterator[tuple[str, Json]]:
+def _steps(part: FilePart, given: Any) -> Iterator[tuple[str, Json]]:
     if part.only or given is None:
         return iter(())
     if part.keyed:
@@ -240,7 +242,7 @@ def _complete(form: Format, document: Json) -> None:
 def _fill(parts: Parts, around: Json) -> None:
     """Give lists that came later than the file."""
     for name, part in parts.items():
-        if isinstance(part, Part):
+        if isinstance(part, FilePart):
             around.setdefault(name, None if part.one else {} if part.keyed else [])
         else:
             _fill(part, around.setdefault(name, {}))
@@ -274,7 +276,7 @@ def _doubles(form: Format, document: Json) -> Iterator[Problem]:
 
 
 @cache
-def _once(form: Format, part: Part) -> tuple[tuple[str, ...], ...]:
+def _once(form: Format, part: FilePart) -> tuple[tuple[str, ...], ...]:
     """Return the keys that no two rows of a list have alike, as the table's constraints say."""
     said = {field.name: field.key for field in form.fields(part) if field.name != part.keyed}
     alike = [
@@ -299,8 +301,8 @@ class Reading:
         self.made: dict[tuple[type[Any], Any], list[Any]] = {}
         self.root: Any = None
         self._form = form
-        self._waiting: deque[tuple[Part, Any, Any]] = deque()
-        self._last: deque[tuple[Part, Any, Any]] = deque()
+        self._waiting: deque[tuple[FilePart, Any, Any]] = deque()
+        self._last: deque[tuple[FilePart, Any, Any]] = deque()
 
     def run(self) -> Any:
         """Make every row, and return the file's own.
@@ -343,7 +345,7 @@ class Reading:
         self.session.flush()
         return row
 
-    def values(self, part: Part, given: Json, parent: Any) -> dict[str, Any]:
+    def values(self, part: FilePart, given: Json, parent: Any) -> dict[str, Any]:
         """Return the columns of a row."""
         found = {
             field.name: self._value(field, given[field.key], parent)
@@ -362,7 +364,7 @@ class Reading:
 
     def _put(self, parts: Parts, given: Json, parent: Any) -> None:
         for name, part in parts.items():
-            if not isinstance(part, Part):
+            if not isinstance(part, FilePart):
                 self._put(part, given[name], parent)
             elif part.whole:
                 self._last.append((part, given[name], parent))
@@ -373,7 +375,7 @@ class Reading:
         while self._waiting:
             self._make(*self._waiting.popleft())
 
-    def _make(self, part: Part, given: Any, parent: Any) -> None:
+    def _make(self, part: FilePart, given: Any, parent: Any) -> None:
         """Make the rows of one list."""
         if part.only:
             given = [{part.only: one} for one in given]
@@ -399,12 +401,12 @@ class Reading:
             self._settle(part, pairs, parent)
             self._finish(part, pairs)
 
-    def _finish(self, part: Part, pairs: list[tuple[Any, Json]]) -> None:
+    def _finish(self, part: FilePart, pairs: list[tuple[Any, Json]]) -> None:
         self.session.flush()
         for row, one in pairs:
             self._put(part.parts, one, row)
 
-    def _settle(self, part: Part, pairs: list[tuple[Any, Json]], parent: Any) -> None:
+    def _settle(self, part: FilePart, pairs: list[tuple[Any, Json]], parent: Any) -> None:
         """Set what could not be set when the rows were made."""
         self.session.flush()
         for field in (one for one in self._form.fields(part) if one.name in part.late):
@@ -415,5 +417,5 @@ class Reading:
         self.session.flush()
 
 
-def _is_first(part: Part | Parts) -> bool:
-    return isinstance(part, Part) and part.first
+def _is_first(part: FilePart | Parts) -> bool:
+    return isinstance(part, FilePart) and part.first

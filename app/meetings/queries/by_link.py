@@ -36,7 +36,7 @@ def readers(session: Session, meeting: Meeting) -> set[int]:
 
 def last_day(session: Session, meeting: Meeting, person_id: int) -> date:
     """Return the last day of a reader's link: the person's seats may end before its time does."""
-    seats = association.seats_held_by(session, person_id)
+    seats = association.every_seat_of(session, person_id)
     last = max(clock.today(), meeting.held_on)
     for seat in sorted(seats, key=attrgetter("valid_from")):
         if seat.body_id == meeting.body_id and (seat.valid_from - last).days <= 1:  # no gap

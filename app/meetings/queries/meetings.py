@@ -20,7 +20,7 @@ from app.kernel.actor import Role
 from app.kernel.db import Statement, ask, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
-from app.kernel.mail_states import Told, letter_state
+from app.kernel.mail_states import LetterState, letter_state
 from app.kernel.occasion import Occasion, address_of
 from app.meetings import domain
 from app.meetings.domain.agenda import election_words
@@ -176,7 +176,7 @@ class RecipientRow(NamedTuple):
     opened_earlier: bool = False  # has opened an earlier sending, but maybe not this one
 
     @property
-    def letter(self) -> Told:
+    def letter(self) -> LetterState:
         """Return how far the mail has come."""
         return letter_state(self.gone_at, self.failed_at, self.last_error)
 

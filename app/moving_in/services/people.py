@@ -39,7 +39,7 @@ def _known(saving: Saving, row: Row) -> str:
         return f"{person.name} finns redan i personregistret."
     body, first = _body_name(session, row), row["valid_from"] or clock.today()
     first = min(first, row["valid_to"] or first)
-    for seat in association.seats_held_by(session, person.id):
+    for seat in association.every_seat_of(session, person.id):
         meets = first <= (seat.valid_to or first) and seat.valid_from <= (
             row["valid_to"] or seat.valid_from
         )

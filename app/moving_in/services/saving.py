@@ -179,7 +179,7 @@ def save_next() -> None:
     try:
         _save_waiting(move_id)
     except Exception as error:
-        if causes.told(error, None):  # the server lacks something: tried again next round
+        if causes.explained(error, None):  # the server lacks something: tried again next round
             raise
         if not isinstance(error, DomainError):
             log.exception("Inflyttning %s kunde inte sparas.", move_id)

@@ -220,7 +220,7 @@ def _go_on(app: Flask, listening: socket.socket | None) -> None:
             with app.app_context():
                 proving.keep_watch(window(), listening)
         except SQLAlchemyError as error:
-            reason = causes.told(error, cast("Settings", app.extensions["settings"]))
+            reason = causes.explained(error, cast("Settings", app.extensions["settings"]))
             log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
         time.sleep(EVERY.total_seconds())
 

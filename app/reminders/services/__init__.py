@@ -47,7 +47,7 @@ from app.reminders.queries import Key
 
 
 @dataclass(frozen=True, slots=True)
-class Letter:
+class ReminderLetter:
     """A reminder; ``people`` are names with addresses, ``why`` ends "Du får brevet för att …"."""
 
     people: Sequence[tuple[str, str]]
@@ -66,7 +66,7 @@ class Awaited:
     who: str
     since: date
     due_on: date
-    letter: Callable[[date], Letter]
+    letter: Callable[[date], ReminderLetter]
     place: str = ""  # where the office follows it, if it may
     days: Sequence[int] = USUAL_DAYS
     filed: HasIdentity | None = None  # what the mail belongs to, when that is not the subject
@@ -160,7 +160,10 @@ Du får det här brevet för att {why}.
 
 
 def queue_letter(
-    session: Session, letter: Letter, filed: HasIdentity, attachments: Sequence[dict[str, str]] = ()
+    session: Session,
+    letter: ReminderLetter,
+    filed: HasIdentity,
+    attachments: Sequence[dict[str, str]] = (),
 ) -> list[str]:
     """Queue a letter once to each address, and return the names of those who get it."""
     people = {email.lower(): name for name, email in letter.people if email}

@@ -12,7 +12,7 @@ from app.kernel.occasion import at_work
 from app.kernel.outbox import queue_mail
 from app.kernel.settings import settings
 from app.reminders import queries
-from app.reminders.domain import is_told
+from app.reminders.domain import is_time_for_news
 from app.reminders.models import Arrival
 
 
@@ -42,7 +42,7 @@ def mail_office(session: Session) -> None:
     """
     now = clock.now()
     found = queries.arrivals(session)
-    if not found or not at_work(now) or not is_told([one.came_at for one in found], now):
+    if not found or not at_work(now) or not is_time_for_news([one.came_at for one in found], now):
         return
     if association.charter(session).arrivals_by_mail:
         base, name = settings().base_url.rstrip("/"), association.get_association(session).name

@@ -59,7 +59,7 @@ def find(
         return Found([], Counter())
     bodies = tuple(session.scalars(select(Body.id).order_by(Body.id)))
     shape, today = (actor, bodies, tuple(map(_way, words))), clock.today()
-    said = {name: value for place, word in enumerate(words) for name, value in _said(place, word)}
+    said = {name: value for place, word in enumerate(words) for name, value in _values(place, word)}
     ((every,),) = db.rows(session, _kinds_found(*shape, today=today, **said))
     numbers = Counter({Kind(kind): n for kind, n in Counter((every or "").split()).items()})
     end = most = page * PAGE
@@ -68,7 +68,7 @@ def find(
         rows = list(db.rows(session, _hits(*shape, tuple(kinds), today=today, most=most, **said)))
         things = list(dict.fromkeys((row.kind, row.subject_id) for row in rows))
         if len(things) >= end or len(rows) < most:
-            return Found(list(_told(session, things[end - PAGE : end])), numbers)
+            return Found(list(_summaries(session, things[end - PAGE : end])), numbers)
 
 
 class _Way(Enum):
@@ -86,7 +86,7 @@ def _way(word: Token) -> _Way:
     return _Way.BEGINS if all(key.startswith(first) for key in word.keys) else _Way.EITHER
 
 
-def _said(place: int, word: Token) -> Iterator[tuple[str, Any]]:
+def _values(place: int, word: Token) -> Iterator[tuple[str, Any]]:
     """Yield the values of a word by the names that the statement has for them."""
     first = word.keys[0]
     yield f"keys_{place}", word.keys
@@ -189,7 +189,7 @@ def _newest_first(forms: _Forms) -> Subquery:
     return union_all(*map(select, each)).subquery()
 
 
-def _told(session: Session, things: Sequence[tuple[Kind, int]]) -> Iterator[tuple[Kind, Told]]:
+def _summaries(session: Session, things: Sequence[tuple[Kind, int]]) -> Iterator[tuple[Kind, Told]]:
     ids: dict[Kind, list[int]] = defaultdict(list)
     for kind, subject_id in things:
         ids[kind].append(subject_id)

@@ -23,7 +23,7 @@ from app.followup.models import Initiative
 from app.kernel import clock
 from app.kernel.db import Base
 from app.kernel.money import kronor
-from app.kernel.occasion import told_apart
+from app.kernel.occasion import number_in_day
 from app.kernel.words import capfirst
 from app.meetings.models import AgendaItem, Meeting, ProposalClause, Summons
 from app.minutes.domain.facts import WRITING_STATES
@@ -71,7 +71,7 @@ def _clauses(
 
 
 def _of_meeting(body: str, day: Any) -> str:
-    return f"{body} {day.isoformat()}{told_apart(day)}"
+    return f"{body} {day.isoformat()}{number_in_day(day)}"
 
 
 def _meetings(session: Session, ids: Ids) -> Iterator[Told]:

@@ -198,5 +198,5 @@ class TestSeats:
         assert client.get("/forbundet/platser/999").status_code == 404
 
     def test_what_a_person_has_been_is_found(self, db_session: Session, world: World) -> None:
-        [seat] = queries.seats_held_by(db_session, world.chair.person_id)
+        [seat] = queries.every_seat_of(db_session, world.chair.person_id)
         assert seat.body_name == "Styrelsen"

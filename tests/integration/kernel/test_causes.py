@@ -167,6 +167,6 @@ def test_a_database_that_lacks_signs_of_swedish_text_is_refused_at_once(encoding
     engine.dispose()
     drop_postgresql(name)
 
-    said = causes.told(refused.value, None)
+    said = causes.explained(refused.value, None)
     assert said.startswith("Databasens teckenkodning saknar tecken som svensk text behöver.")
     assert f"server_encoding={encoding}" in said

@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import ForeignKey, UniqueConstraint, create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column
 
-from app.kernel.exchange import Format, Left, Part, schema
+from app.kernel.exchange import FilePart, Format, Left, schema
 from app.kernel.exchange.moving import Reading, read, write
 from app.kernel.json_files import ImportRefused
 
@@ -52,8 +52,8 @@ LETTER = Format(
     title="Letter",
     about="",
     key="letter",
-    root=Part(model=Letter, left={"secret": Left("stays here")}),
-    parts={"copies": Part(model=Copy, parent="letter_id")},
+    root=FilePart(model=Letter, left={"secret": Left("stays here")}),
+    parts={"copies": FilePart(model=Copy, parent="letter_id")},
     links={},
     lists=(),
     later={"copies": 2},
@@ -110,7 +110,7 @@ def test_what_came_later_makes_the_file_one_of_a_later_version(session):
 
 NEWER = replace(
     LETTER,
-    root=Part(model=Letter, parts={"copies": Part(model=Copy, parent="letter_id")}),
+    root=FilePart(model=Letter, parts={"copies": FilePart(model=Copy, parent="letter_id")}),
     parts={},
     later={"copies": 2, "letter.remark": 2},
 )
@@ -156,7 +156,8 @@ def test_a_fault_is_told_with_its_place(session, changes, said):
 
 def test_a_column_that_the_file_cannot_name_is_no_silent_loss():
     stamps = Format(
-        name="stamp", what="", title="", about="", key="stamp", root=Part(model=Stamp), parts={},
+        name="stamp", what="", title="", about="", key="stamp", root=FilePart(model=Stamp),
+        parts={},
         links={}, lists=(),
     )  # fmt: skip
 

@@ -9,7 +9,7 @@ from functools import lru_cache
 import pytest
 
 from app.kernel import ui
-from app.kernel.occasion import Occasion, address_of, told_apart
+from app.kernel.occasion import Occasion, address_of, number_in_day
 
 
 def test_it_is_a_date_that_knows_its_address():
@@ -40,7 +40,7 @@ def test_only_the_later_ones_have_a_number(address, number):
     occasion = Occasion.read(address)
 
     assert occasion.number == number
-    assert told_apart(occasion) == (f" ({number})" if number > 1 else "")
+    assert number_in_day(occasion) == (f" ({number})" if number > 1 else "")
 
 
 def test_a_day_that_does_not_exist_is_refused():

@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from app.reminders.domain import is_time, is_told, next_day
+from app.reminders.domain import is_time, is_time_for_news, next_day
 
 ASKED, DUE = date(2017, 2, 15), date(2017, 3, 1)
 BEFORE, AFTER = date(2017, 2, 26), date(2017, 3, 3)
@@ -55,6 +55,6 @@ def test_what_comes_together_is_told_together():
     def at(minutes):
         return noon + timedelta(minutes=minutes)
 
-    assert not is_told([noon, at(8)], at(12))
-    assert is_told([noon, at(8)], at(18))
-    assert is_told([noon, *(at(minute) for minute in range(5, 40, 5))], at(40))
+    assert not is_time_for_news([noon, at(8)], at(12))
+    assert is_time_for_news([noon, at(8)], at(18))
+    assert is_time_for_news([noon, *(at(minute) for minute in range(5, 40, 5))], at(40))
