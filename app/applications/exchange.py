@@ -128,6 +128,12 @@ class _Record(Inline):
 
 _NOT_MOVED = {"moved_in": Left("a grant from before the move is no application, and has no file")}
 
+
+def _own(model: Any, *order: str, **more: Any) -> FilePart:
+    """Return a part whose rows belong to the application itself."""
+    return FilePart(model=model, parent="application_id", order=order or ("id",), **more)
+
+
 APPLICATION = Format(
     name="klubba-application",
     what="ansökan",
@@ -146,46 +152,36 @@ APPLICATION = Format(
         "recorded_decisions": FilePart(
             model=models.RecordedDecision, parent="case_id", through="case_id", first=True
         ),
-        "sections": FilePart(
-            model=models.ApplicationSection, parent="application_id", keyed="key", shape=answers
-        ),
-        "applied_years": FilePart(
-            model=models.AppliedYear, parent="application_id", order=("year",)
-        ),
-        "places": FilePart(
-            model=models.ApplicationPlace, parent="application_id", order=("municipality",)
-        ),
-        "collaborators": FilePart(model=models.Collaborator, parent="application_id"),
-        "comments": FilePart(model=models.SectionComment, parent="application_id"),
-        "files": FilePart(model=models.ApplicationFile, parent="application_id"),
-        "submissions": FilePart(
-            model=models.Submission, parent="application_id", order=("number",)
-        ),
-        "completions": FilePart(
-            model=models.CompletionRequest,
-            parent="application_id",
-            order=("number",),
+        "sections": _own(models.ApplicationSection, keyed="key", shape=answers),
+        "applied_years": _own(models.AppliedYear, "year"),
+        "places": _own(models.ApplicationPlace, "municipality"),
+        "collaborators": _own(models.Collaborator),
+        "comments": _own(models.SectionComment),
+        "files": _own(models.ApplicationFile),
+        "submissions": _own(models.Submission, "number"),
+        "completions": _own(
+            models.CompletionRequest,
+            "number",
             parts={
                 "points": FilePart(
                     model=models.CompletionPoint, parent="request_id", order=("position",)
                 )
             },
         ),
-        "questions": FilePart(model=models.Question, parent="application_id"),
-        "preparations": FilePart(
-            model=models.Preparation,
-            parent="application_id",
-            order=("number",),
+        "questions": _own(models.Question),
+        "preparations": _own(
+            models.Preparation,
+            "number",
             parts={
                 "opinions": FilePart(
                     model=models.Opinion, parent="preparation_id", order=("position", "id")
                 )
             },
         ),
-        "decisions": FilePart(
-            model=models.ApplicationDecision,
-            parent="application_id",
-            order=("round", "stage"),
+        "decisions": _own(
+            models.ApplicationDecision,
+            "round",
+            "stage",
             left=_NOT_MOVED,
             parts={
                 "lines": FilePart(
@@ -194,11 +190,10 @@ APPLICATION = Format(
                 "letters": FilePart(model=models.DecisionLetter, parent="decision_id"),
             },
         ),
-        "agreements": FilePart(
-            model=models.Agreement,
+        "agreements": _own(
+            models.Agreement,
+            "number",
             left=_NOT_MOVED,
-            parent="application_id",
-            order=("number",),
             parts={
                 "reports": FilePart(
                     model=models.AgreementReport, parent="agreement_id", order=("due_on",)

@@ -17,33 +17,21 @@ from sqlalchemy import (
 from sqlalchemy.orm import Mapped, mapped_column, relationship, synonym
 
 from app.accounts.models import Person
-from app.applications.domain import (
-    GRANTED,
-    KIND_WORDS,
-    AgreementState,
-    ApplicationState,
-    CompletionState,
-    DecisionKind,
-    Direction,
-    Kind,
-    OpinionState,
-    Outcome,
-    Part,
-    SignedBy,
-    Stage,
-    Stance,
-)
-from app.applications.domain.changing import TOPIC_WORDS, Topic, about_words, title_of
+from app.applications import domain
+from app.applications.domain import calls, changing, moving_in, preparing, tailoring
 from app.applications.domain.form import LATEST_FORM
-from app.applications.domain.moving_in import cited
-from app.applications.domain.tailoring import Form
-from app.applications.domain.tailoring import read as read_form
 from app.association.models import Body, MemberOrganisation
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, stay_once_set
 from app.kernel.db import Base, in_enum
 from app.registry.domain import DecisionCited
 from app.registry.models import Case
+
+
+def _one_at_a_time(name: str, where: str) -> Index:
+    """Return an index that lets an application have one row of which a condition is true."""
+    one = text(where)
+    return Index(name, "application_id", unique=True, sqlite_where=one, postgresql_where=one)
 
 
 class Call(Base):
@@ -69,9 +57,14 @@ class Call(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
-    def form(self) -> Form:
+    def form(self) -> tailoring.Form:
         """Return what is asked of those who begin now."""
-        return read_form(LATEST_FORM, self.own_form)
+        return tailoring.read(LATEST_FORM, self.own_form)
+
+    def state_on(self, day: date) -> calls.CallState:
+        """Return where the call is on a day."""
+        days = calls.CallDays(self.opens_on, self.closes_on, self.published_at is not None)
+        return calls.call_state(days, day)
 
 
 class Application(Base):
@@ -79,10 +72,10 @@ class Application(Base):
 
     __tablename__ = "application"
     __table_args__ = (
-        in_enum("state", ApplicationState),
-        in_enum("kind", Kind),
-        in_enum("direction", Direction),
-        in_enum("outcome", Outcome),
+        in_enum("state", domain.ApplicationState),
+        in_enum("kind", domain.Kind),
+        in_enum("direction", domain.Direction),
+        in_enum("outcome", domain.Outcome),
         CheckConstraint(
             "state IN ('draft', 'withdrawn') OR case_id IS NOT NULL", name="case_once_submitted"
         ),
@@ -123,13 +116,13 @@ class Application(Base):
     extends_id: Mapped[int | None] = mapped_column(ForeignKey("application.id"), index=True)
     form_version: Mapped[int]
     own_form: Mapped[dict[str, Any] | None]  # the call's, as it was when this was begun
-    state: Mapped[ApplicationState] = mapped_column(default=ApplicationState.DRAFT)
+    state: Mapped[domain.ApplicationState] = mapped_column(default=domain.ApplicationState.DRAFT)
     # What lists and searches ask for; written from the answers by the same service that saves them.
     name: Mapped[str] = mapped_column(default="")
     organisation: Mapped[str] = mapped_column(default="")
     organisation_number: Mapped[str] = mapped_column(default="")
-    kind: Mapped[Kind] = mapped_column(default=Kind.NEW)
-    direction: Mapped[Direction | None]
+    kind: Mapped[domain.Kind] = mapped_column(default=domain.Kind.NEW)
+    direction: Mapped[domain.Direction | None]
     starts_on: Mapped[date | None]
     ends_on: Mapped[date | None]
     applied_ore: Mapped[int] = mapped_column(BigInteger, default=0)  # a change may give back
@@ -139,7 +132,7 @@ class Application(Base):
     reopened_until: Mapped[date | None]  # the office lets it in after the last day, for a reason
     parties_override: Mapped[str] = mapped_column(default="")  # why one party type is enough (F5)
     reserved: Mapped[bool] = mapped_column(default=False)  # counts as reserved in the frame (FRAME)
-    outcome: Mapped[Outcome | None]
+    outcome: Mapped[domain.Outcome | None]
     granted_ore: Mapped[int | None] = mapped_column(BigInteger)
     paragraph_label: Mapped[str] = mapped_column(default="")
     decided_on: Mapped[date | None]
@@ -157,12 +150,12 @@ class Application(Base):
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
     @property
-    def form(self) -> Form:
+    def form(self) -> tailoring.Form:
         """Return the questions that it answers."""
-        return read_form(self.form_version, self.own_form)
+        return tailoring.read(self.form_version, self.own_form)
 
     @property
-    def topic(self) -> Topic | None:
+    def topic(self) -> changing.Topic | None:
         """Return what it would change, when it is a change with a short form."""
         change = self.form.change
         return change.topic if change else None
@@ -176,22 +169,37 @@ class Application(Base):
     @property
     def kind_words(self) -> str:
         """Return what is applied for, as closely as it is known."""
-        return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
+        return changing.TOPIC_WORDS[self.topic] if self.topic else domain.KIND_WORDS[self.kind]
+
+    @property
+    def direction_words(self) -> str:
+        """Return its direction in a word, or nothing."""
+        return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
+
+    @property
+    def case_number(self) -> str:
+        """Return the number of its case; nothing for a draft."""
+        return self.case.number if self.case else ""
+
+    @property
+    def last_day(self) -> date | None:
+        """Return the last day to send it: the call's, unless the office has given another."""
+        return self.reopened_until or (self.call.closes_on if self.call else None)
 
     @property
     def title(self) -> str:
         """Return its name, so that a change is told from the application that it changes."""
-        return title_of(self.name, self.topic) or "Ansökan utan namn"
+        return changing.title_of(self.name, self.topic) or "Ansökan utan namn"
 
     @property
     def about(self) -> str:
         """Return what headings call it: "Ansökan om förlängning"."""
-        return f"Ansökan om {about_words(self.topic)}"
+        return f"Ansökan om {changing.about_words(self.topic)}"
 
     @property
     def decision_words(self) -> str:
         """Return the decision with its day, which may be unknown of one that was moved in."""
-        return cited(self.paragraph_label, self.decided_on)
+        return moving_in.cited(self.paragraph_label, self.decided_on)
 
     @property
     def decision_cited(self) -> DecisionCited:
@@ -202,7 +210,7 @@ class Application(Base):
     @property
     def awaits_agreement(self) -> bool:
         """Say whether it is granted, and neither signed for nor declined."""
-        return self.state is ApplicationState.DECIDED and self.outcome in GRANTED
+        return self.state is domain.ApplicationState.DECIDED and self.outcome in domain.GRANTED
 
 
 class ApplicationSection(Base):
@@ -248,12 +256,12 @@ class Collaborator(Base):
     """Somebody on the applicant's side and what she or he may do with this application."""
 
     __tablename__ = "application_collaborator"
-    __table_args__ = (in_enum("part", Part), UniqueConstraint("application_id", "person_id"))
+    __table_args__ = (in_enum("part", domain.Part), UniqueConstraint("application_id", "person_id"))
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    part: Mapped[Part]
+    part: Mapped[domain.Part]
     added_at: Mapped[datetime]
     added_by: Mapped[str]
 
@@ -315,9 +323,9 @@ class Submission(Base):
     file_version: Mapped[FileVersion] = relationship()
 
     @property
-    def form(self) -> Form:
+    def form(self) -> tailoring.Form:
         """Return the questions that were answered."""
-        return read_form(self.form_version, self.own_form)
+        return tailoring.read(self.form_version, self.own_form)
 
 
 class SavedView(Base):
@@ -371,25 +379,19 @@ class CompletionRequest(Base):
 
     __tablename__ = "completion_request"
     __table_args__ = (
-        in_enum("state", CompletionState),
+        in_enum("state", domain.CompletionState),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(state = 'answered') = (answered_at IS NOT NULL)", name="answered_when"),
         CheckConstraint("(answered_at IS NULL) = (answer_number IS NULL)", name="answered_by"),
         CheckConstraint("answer_number > before_number", name="answer_is_later"),
         CheckConstraint("read_at IS NULL OR state = 'answered'", name="read_once_answered"),
-        Index(
-            "uq_completion_request_open",
-            "application_id",
-            unique=True,
-            sqlite_where=text("state = 'open'"),
-            postgresql_where=text("state = 'open'"),
-        ),
+        _one_at_a_time("uq_completion_request_open", "state = 'open'"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     number: Mapped[int]
-    state: Mapped[CompletionState] = mapped_column(default=CompletionState.OPEN)
+    state: Mapped[domain.CompletionState] = mapped_column(default=domain.CompletionState.OPEN)
     due_on: Mapped[date]
     message: Mapped[str] = mapped_column(default="")
     sent_at: Mapped[datetime]
@@ -475,7 +477,7 @@ class Preparation(Base):
 
     __tablename__ = "preparation"
     __table_args__ = (
-        in_enum("position", Stance),
+        in_enum("position", domain.Stance),
         UniqueConstraint("application_id", "number"),
         CheckConstraint("(position IS NULL) = (position_at IS NULL)", name="position_when"),
         CheckConstraint(
@@ -483,13 +485,7 @@ class Preparation(Base):
             name="amount_in_part",
         ),
         CheckConstraint("position_ore IS NULL OR position_ore > 0", name="amount_positive"),
-        Index(
-            "uq_preparation_open",
-            "application_id",
-            unique=True,
-            sqlite_where=text("closed_at IS NULL"),
-            postgresql_where=text("closed_at IS NULL"),
-        ),
+        _one_at_a_time("uq_preparation_open", "closed_at IS NULL"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
@@ -500,7 +496,7 @@ class Preparation(Base):
     due_on: Mapped[date | None]  # the last day for opinions
     assigned_at: Mapped[datetime]
     notes: Mapped[str] = mapped_column(default="")  # what was said in the group's meeting
-    position: Mapped[Stance | None]
+    position: Mapped[domain.Stance | None]
     position_ore: Mapped[int | None] = mapped_column(BigInteger)
     position_text: Mapped[str] = mapped_column(default="")
     position_at: Mapped[datetime | None]
@@ -514,14 +510,53 @@ class Preparation(Base):
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
 
+    @property
+    def group(self) -> str:
+        """Return the name of the group."""
+        return self.body.name
+
+    @property
+    def meets_on(self) -> date | None:
+        """Return the day of the group's meeting, when it is known."""
+        return self.meeting.held_on if self.meeting else None
+
+    @property
+    def _voices(self) -> list[preparing.Voice]:
+        return [preparing.Voice(one.state, one.stance, one.ore) for one in self.opinions]
+
+    @property
+    def tally(self) -> preparing.Tally:
+        """Return the opinions counted."""
+        return preparing.tally(self._voices)
+
+    @property
+    def proposed(self) -> tuple[domain.Stance | None, int | None]:
+        """Return the position that the opinions point to."""
+        return preparing.proposed_position(self._voices)
+
+    @property
+    def sentence(self) -> str:
+        """Return where the group stands in a sentence."""
+        return preparing.position_sentence(self.group, self.position, self.position_ore)
+
+    @property
+    def by_when(self) -> date | None:
+        """Return the last day for opinions, or else the day of the group's meeting."""
+        return self.due_on or self.meets_on
+
+    @property
+    def open(self) -> bool:
+        """Say whether the round goes on."""
+        return self.closed_at is None
+
 
 class Opinion(Base):
     """What one member organisation says, by the voice of any of its people (rule PREP)."""
 
     __tablename__ = "opinion"
     __table_args__ = (
-        in_enum("state", OpinionState),
-        in_enum("stance", Stance),
+        in_enum("state", domain.OpinionState),
+        in_enum("stance", domain.Stance),
         UniqueConstraint("preparation_id", "member_organisation_id"),
         CheckConstraint("(state = 'open') = (sent_at IS NULL)", name="sent_when"),
         CheckConstraint("state <> 'sent' OR stance IS NOT NULL", name="sent_has_stance"),
@@ -538,8 +573,8 @@ class Opinion(Base):
     preparation_id: Mapped[int] = mapped_column(ForeignKey("preparation.id"))
     member_organisation_id: Mapped[int] = mapped_column(ForeignKey("member_organisation.id"))
     position: Mapped[int]  # the order of the members
-    state: Mapped[OpinionState] = mapped_column(default=OpinionState.OPEN)
-    stance: Mapped[Stance | None]
+    state: Mapped[domain.OpinionState] = mapped_column(default=domain.OpinionState.OPEN)
+    stance: Mapped[domain.Stance | None]
     ore: Mapped[int | None] = mapped_column(BigInteger)
     text: Mapped[str] = mapped_column(default="")
     ground: Mapped[str] = mapped_column(default="")  # of the recusal (rule K12)
@@ -551,6 +586,11 @@ class Opinion(Base):
     member_organisation: Mapped[MemberOrganisation] = relationship()
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def organisation(self) -> str:
+        """Return the name of the member."""
+        return self.member_organisation.name
 
 
 # Rule PREP: what has been sent is locked; the database itself says no.
@@ -593,8 +633,8 @@ class ApplicationDecision(Base):
 
     __tablename__ = "application_decision"
     __table_args__ = (
-        in_enum("stage", Stage),
-        in_enum("kind", DecisionKind),
+        in_enum("stage", domain.Stage),
+        in_enum("kind", domain.DecisionKind),
         UniqueConstraint("application_id", "round", "stage"),
         CheckConstraint(
             "stage = 'decision' OR record_id IS NULL", name="only_decisions_take_effect"
@@ -605,8 +645,8 @@ class ApplicationDecision(Base):
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     round: Mapped[int]
-    stage: Mapped[Stage]
-    kind: Mapped[DecisionKind]
+    stage: Mapped[domain.Stage]
+    kind: Mapped[domain.DecisionKind]
     conditions: Mapped[str] = mapped_column(default="")  # one a line
     reasons: Mapped[str] = mapped_column(default="")
     refer_to: Mapped[str] = mapped_column(default="")  # for what, when it is referred back
@@ -681,25 +721,19 @@ class Agreement(Base):
 
     __tablename__ = "agreement"
     __table_args__ = (
-        in_enum("state", AgreementState),
-        in_enum("signed_by", SignedBy),
+        in_enum("state", domain.AgreementState),
+        in_enum("signed_by", domain.SignedBy),
         UniqueConstraint("application_id", "number"),
         UniqueConstraint("id", "signed_on"),  # what an initiative points at (rule AGR)
         CheckConstraint("(state = 'signed') = (signed_on IS NOT NULL)", name="signed_when"),
         CheckConstraint("moved_in OR (signed_on IS NULL) = (signed_by IS NULL)", name="signed_how"),
-        Index(
-            "uq_agreement_living",
-            "application_id",
-            unique=True,
-            sqlite_where=text("state <> 'given_up'"),
-            postgresql_where=text("state <> 'given_up'"),
-        ),
+        _one_at_a_time("uq_agreement_living", "state <> 'given_up'"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     number: Mapped[int]
-    state: Mapped[AgreementState] = mapped_column(default=AgreementState.DRAFT)
+    state: Mapped[domain.AgreementState] = mapped_column(default=domain.AgreementState.DRAFT)
     budget: Mapped[dict[str, Any]]  # the revised budget, as the form's section holds it
     # Its budget, report days and payments are the whole of them, instead of all earlier ones.
     restates: Mapped[bool] = mapped_column(default=False)
@@ -707,7 +741,7 @@ class Agreement(Base):
     owner_signatory: Mapped[str] = mapped_column(default="")
     our_signatory: Mapped[str] = mapped_column(default="")
     signed_on: Mapped[date | None]
-    signed_by: Mapped[SignedBy | None]
+    signed_by: Mapped[domain.SignedBy | None]
     file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))  # as offered
     signed_file_version_id: Mapped[int | None] = mapped_column(ForeignKey("file_version.id"))
     # Nobody signed it here: it holds what was granted before the move, from the day ``signed_on``.

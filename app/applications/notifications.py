@@ -79,6 +79,7 @@ Du får det här brevet för att du {why} {what} {title}.
 """
 
 
+_ATTACHED = ("sha256", "filename", "media_type")
 _READ_INSIDE = (
     "Dokumentet har uppgifter som inte skickas med vanlig e-post. Logga in och läs det hos "
     "ansökan, eller hör av dig till kansliet."
@@ -93,6 +94,16 @@ _NO_LOGIN = (
 def letter_place(application: Application) -> str:
     """Return where a find in a letter stands: what is let out once is not asked about again."""
     return f"{SUBJECT}:{application.id}"
+
+
+def page_of(application: Application, path: str = "") -> str:
+    """Return the address of an application's page, or of one that goes on from it."""
+    return f"/ansokningar/{application.id}{path}"
+
+
+def link_to(application: Application, path: str = "") -> str:
+    """Return the same address as it is written in a letter."""
+    return settings.full_address(page_of(application, path))
 
 
 def mail(
@@ -115,16 +126,12 @@ def mail(
     the application is to them.
     """
     place = letter_place(application)
-    attachments = (
-        [{"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}]
-        if file
-        else []
-    )
+    attachments = [{name: getattr(file, name) for name in _ATTACHED}] if file else []
     if release.undecided(session, release.in_generated(session, attachments, place=place)):
         attachments, attached = [], _READ_INSIDE
     text = "\n\n".join(filter(None, [text, attached, last]))
     association = association_queries.find_association(session)
-    no_login = _NO_LOGIN if settings.full_address(f"/ansokningar/{application.id}") in text else ""
+    no_login = _NO_LOGIN if link_to(application) in text else ""
     seen: set[str] = set()
     for one in recipients(session, application) if to is None else to:
         if not one.email or one.email.lower() in seen:

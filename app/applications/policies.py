@@ -4,6 +4,7 @@ from app.applications import domain
 from app.applications.domain import Access, Part
 from app.kernel.actor import (
     Actor,
+    Predicate,
     Role,
     anyone,
     applicant,
@@ -25,28 +26,25 @@ def sees_others(actor: Actor | None, obj: object | None) -> bool:
 group_seat = has_role(Role.MEMBER, Role.CHAIR, Role.VICE_CHAIR, Role.SUBSTITUTE)
 
 
-def takes_part(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a collaborator of this application."""
-    return actor is not None and (not isinstance(obj, Access) or actor.person_id in obj.parts)
-
-
 def handed_over(actor: Actor | None, obj: object | None) -> bool:
     """Hold for somebody who applied for a change of owner that has been signed."""
     return actor is not None and isinstance(obj, Access) and actor.person_id in obj.former
 
 
-def writes(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a collaborator who may write in this application."""
-    if actor is None or not isinstance(obj, Access):
-        return actor is not None
-    return obj.parts.get(actor.person_id) in {Part.WRITE, Part.SUBMIT}
+def _has_part(*parts: Part) -> Predicate:
+    """Hold for a collaborator with one of these parts in this application."""
+
+    def allows(actor: Actor | None, obj: object | None) -> bool:
+        if actor is None or not isinstance(obj, Access):
+            return actor is not None
+        return obj.parts.get(actor.person_id) in parts
+
+    return allows
 
 
-def leads(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a collaborator who may invite others and submit."""
-    if actor is None or not isinstance(obj, Access):
-        return actor is not None
-    return obj.parts.get(actor.person_id) is Part.SUBMIT
+takes_part = _has_part(Part.COMMENT, Part.WRITE, Part.SUBMIT)
+writes = _has_part(Part.WRITE, Part.SUBMIT)
+leads = _has_part(Part.SUBMIT)  # may invite others and submit
 
 
 def on_paper(_actor: Actor | None, obj: object | None) -> bool:

@@ -9,6 +9,7 @@ from typing import Any
 from sqlalchemy.orm import Session
 
 from app.applications.domain import ApplicationState, DecisionKind
+from app.applications.domain.granting import Ruling
 from app.applications.models import Application
 from app.applications.queries import deciding as queries
 from app.applications.services import deciding, proposing
@@ -45,8 +46,7 @@ def propose(
         actor=cycle.office(world),
         application_id=application.id,
         version=row.version_id if row else 0,
-        kind=kind,
-        **values,
+        wanted=Ruling(kind, **values),
     )
 
 
@@ -102,8 +102,7 @@ def state(
         actor=cycle.office(world),
         application_id=application.id,
         version=row.version_id if row else 0,
-        kind=kind,
-        **values,
+        wanted=Ruling(kind, **values),
     )
 
 

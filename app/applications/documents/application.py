@@ -2,42 +2,40 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import DIRECTION_WORDS, ApplicationState, changing
+from app.applications.documents import Context, head, labelled, numbered, table
+from app.applications.domain import ApplicationState, changing, completing, differences, tailoring
 from app.applications.domain.budget import (
     ASSOCIATION,
-    FINANCING_FORMS,
     TOGETHER,
     Budget,
     Cost,
     budget_of,
     category_words,
+    form_words,
 )
-from app.applications.domain.completing import every_title, lead_in
 from app.applications.domain.form import BUDGET, Content, Field, Section, ShownTable, Sort
-from app.applications.domain.tailoring import as_answered, sections
 from app.applications.models import Application, CompletionRequest, Submission
 from app.applications.queries import deciding
 from app.association import queries as association_queries
-from app.association.domain import letterhead
 from app.documents.domain import in_a_name
 from app.documents.engine import prose
 from app.kernel import clock
 from app.kernel.money import HARD_SPACE, kronor
-from app.kernel.words import day_words
+from app.kernel.words import capfirst, day_words, moment_words
 
 OURS = "Samordningsförbundet"
 _PERIODS = 4  # beside each other in one table
 _SHARE = 10_000  # hundredths of a percent
 
 
-def budget_parts(answers: Mapping[str, Any]) -> list[Part]:
+def budget_parts(answers: Mapping[str, Any]) -> list[Context]:
     """Return the budget's tables, with sums; nothing is printed of a table without rows."""
     budget = budget_of(answers)
     if not (budget.costs or budget.financing or budget.applied):
@@ -55,7 +53,7 @@ def amount(ore: int) -> str:
     return kronor(ore, unit=False)
 
 
-def _by_category(budget: Budget) -> list[Part]:
+def _by_category(budget: Budget) -> list[Context]:
     """Return costs by category and period; more periods than fit go on in a table below."""
     chunks = [
         budget.periods[start : start + _PERIODS]
@@ -67,7 +65,7 @@ def _by_category(budget: Budget) -> list[Part]:
     ]
 
 
-def _category_table(budget: Budget, chunk: Sequence[str], *, first: bool, last: bool) -> Part:
+def _category_table(budget: Budget, chunk: Sequence[str], *, first: bool, last: bool) -> Context:
     totals = budget.by_category()
     rows = [
         [category_words(name), *(amount(_sum(budget, name, period)) for period in chunk)]
@@ -87,7 +85,7 @@ def _sum(budget: Budget, category: str, period: str) -> int:
     return sum(one.amounts.get(period, 0) for one in budget.costs if one.category == category)
 
 
-def _cost_rows(budget: Budget) -> list[Part]:
+def _cost_rows(budget: Budget) -> list[Context]:
     """Return the rows behind the sums, when they say more than the categories do."""
     told = any(
         cost.financier != TOGETHER or cost.text not in {"", category_words(cost.category)}
@@ -109,7 +107,7 @@ def _cost_words(cost: Cost) -> str:
     return words if cost.financier == TOGETHER else f"{words}, betalas av {payer}"
 
 
-def _financing(budget: Budget) -> Part:
+def _financing(budget: Budget) -> Context:
     payers = [(f"{one.financier}, {_form_words(one.form)}", one.ore) for one in budget.financing]
     payers.append((f"{OURS}, söks i den här ansökan", budget.total_applied))
     rows = [[words, _share(ore, budget), amount(ore)] for words, ore in payers]
@@ -122,7 +120,7 @@ def _financing(budget: Budget) -> Part:
 
 
 def _form_words(form: str) -> str:
-    words = FINANCING_FORMS.get(form, form)
+    words = form_words(form)
     return words if words[1:2].isupper() else f"{words[:1].lower()}{words[1:]}"
 
 
@@ -142,7 +140,7 @@ def _adds_up(budget: Budget) -> str:
     return f"Kostnader och finansiering går inte ihop: {kronor(abs(left))} {word} i finansieringen."
 
 
-def _applied(budget: Budget) -> list[Part]:
+def _applied(budget: Budget) -> list[Context]:
     if not budget.applied:
         return []
     rows = [[str(year), amount(ore)] for year, ore in sorted(budget.applied.items())]
@@ -155,28 +153,18 @@ def amounts_part(
     heads: Sequence[str],
     rows: Sequence[Sequence[str]],
     sums: Sequence[Sequence[str]],
-) -> Part:
+) -> Context:
     """Return a table of amounts as the vocabulary has it; the first column is words."""
-    return {
-        "rubrik": title,
-        f"belopp{len(heads)}": [
-            {**_row(heads), "rader": list(map(_row, rows)), "summor": list(map(_row, sums))}
-        ],
-    }
+    whole = table(heads, rows) | {"summor": [numbered(row) for row in sums]}
+    return {"rubrik": title, f"belopp{len(heads)}": [whole]}
 
 
-def _row(cells: Sequence[str]) -> dict[str, str]:
-    return {f"k{number}": cell for number, cell in enumerate(cells, start=1)}
-
-
-Part = dict[str, Any]
 _EMPTY = "—"
 _CARDS_FROM = 5  # columns; so many do not fit beside each other on paper
-_YES_NO = {"yes": "Ja", "no": "Nej"}
 _SHORT = frozenset(Sort) - {Sort.TEXT, Sort.ROWS}
 
 
-def section_parts(section: Section, answers: Mapping[str, Any] | None) -> list[Part]:
+def section_parts(section: Section, answers: Mapping[str, Any] | None) -> list[Context]:
     """Return the parts of one page in order: short answers together, texts and tables alone.
 
     A question that is not answered reads "—" when an answer is required and is left out otherwise.
@@ -185,7 +173,7 @@ def section_parts(section: Section, answers: Mapping[str, Any] | None) -> list[P
     if section.key == BUDGET:
         asked = any(field.name == "costs" for field in section.fields)
         return budget_parts(found) if asked else _applied(budget_of(found))
-    parts: list[Part] = []
+    parts: list[Context] = []
     for field in section.fields:
         value = found.get(field.name)
         if value in (None, "", []) and not field.required:
@@ -199,14 +187,14 @@ def section_parts(section: Section, answers: Mapping[str, Any] | None) -> list[P
     return parts
 
 
-def _fact(parts: list[Part], label: str, text: str) -> None:
+def _fact(parts: list[Context], label: str, text: str) -> None:
     """Put a short answer with the ones just before it."""
     if not parts or "uppgifter" not in parts[-1]:
         parts.append({"rubrik": "", "uppgifter": []})
     parts[-1]["uppgifter"].append({"etikett": label, "text": text})
 
 
-def _part(field: Field, value: Any) -> Part:
+def _part(field: Field, value: Any) -> Context:
     if field.sort is Sort.TEXT:
         return {"text": prose(value, pasted=True) if value else [{"stycke": _EMPTY}]}
     rows = [row for row in value or () if isinstance(row, Mapping)]
@@ -214,13 +202,14 @@ def _part(field: Field, value: Any) -> Part:
         return {"text": [{"stycke": _EMPTY}]}
     if len(field.fields) >= _CARDS_FROM:
         return {"kort": _cards(field, rows)}
-    return {f"tabell{len(field.fields)}": [_table(field.fields, rows)]}
+    cells = ([_in_table(one, row.get(one.name)) for one in field.fields] for row in rows)
+    return {f"tabell{len(field.fields)}": [table([one.label for one in field.fields], cells)]}
 
 
-def _cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Part]:
+def _cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Context]:
     return [
         {
-            "rubrik": f"{field.row_word[:1].upper()}{field.row_word[1:]} {number}",
+            "rubrik": f"{capfirst(field.row_word)} {number}",
             "uppgifter": [
                 {"etikett": column.label, "text": answer(column, row.get(column.name))}
                 for column in field.fields
@@ -231,52 +220,17 @@ def _cards(field: Field, rows: Sequence[Mapping[str, Any]]) -> list[Part]:
     ]
 
 
-def _table(fields: Sequence[Field], rows: Sequence[Mapping[str, Any]]) -> Part:
-    return {
-        **numbered([column.label for column in fields]),
-        "rader": [
-            numbered([_in_table(column, row.get(column.name)) for column in fields]) for row in rows
-        ],
-    }
-
-
 def _in_table(column: Field, value: Any) -> str:
     return "" if value in (None, "") and not column.required else answer(column, value)
-
-
-def numbered(cells: Sequence[str]) -> dict[str, str]:
-    """Return the cells of a row as k1, k2, …."""
-    return {f"k{number}": cell for number, cell in enumerate(cells, start=1)}
 
 
 def answer(field: Field, value: Any) -> str:
     """Return one answer in words; "—" when there is none."""
     if value is None or value in ("", []):
         return _EMPTY
-    return _WORDS.get(field.sort, _plain)(field, value)
-
-
-def _plain(_field: Field, value: Any) -> str:
-    return str(value)
-
-
-def _choice(field: Field, value: Any) -> str:
-    return (field.choices or {}).get(value, str(value))
-
-
-_WORDS: Mapping[Sort, Callable[[Field, Any], str]] = {
-    Sort.CHOICE: _choice,
-    Sort.CHOICES: lambda field, value: "\n".join(_choice(field, one) for one in value),
-    Sort.MUNICIPALITIES: lambda _field, value: ", ".join(value),
-    Sort.YES_NO: lambda _field, value: _YES_NO.get(value, str(value)),
-    **dict.fromkeys(
-        (Sort.WHOLE, Sort.EURO),
-        lambda _field, value: f"{value:,}".replace(",", HARD_SPACE),
-    ),
-}
-
-
-Context = dict[str, Any]
+    if field.sort in {Sort.WHOLE, Sort.EURO}:
+        return f"{value:,}".replace(",", HARD_SPACE)
+    return str(value) if field.sort is Sort.DAY else differences.words(field, value)
 
 
 @dataclass(frozen=True, slots=True)
@@ -307,21 +261,17 @@ def application_context(
     sending: Sending | None = None,
 ) -> Context:
     """Return the data of the application in the vocabulary of ANSOKAN; without sending a draft."""
-    association = association_queries.get_association(session)
-    day = clock.day_of(sending.at) if sending else clock.today()
+    kind = application.about if sending else "Utkast till ansökan"
+    name, by = application.name or "Ansökan utan namn", application.applicant or "Sökande"
+    day = clock.day_of(sending.at) if sending else None
     return {
-        "forbund": letterhead(association),
-        "dokumenttyp": application.about if sending else "Utkast till ansökan",
-        "organ": application.applicant or "Sökande",
-        "datum": day.isoformat(),
-        "dnr": application.case.number if application.case else "",
-        "rubrik": application.name or "Ansökan utan namn",
+        **head(session, kind, name, application.case_number, by=by, day=day),
         "utkast": "" if sending else _draft_words(application),
         "sammanfattning": _summary(application),
         "sektioner": _change(application, content)
         + [
             {"rubrik": section.title, "svar": section_parts(section, content.get(section.key))}
-            for section in sections(as_answered(application.form, content))
+            for section in tailoring.sections(tailoring.as_answered(application.form, content))
             if section.key != changing.AMOUNTS
         ],
         "bilagor": [
@@ -332,14 +282,10 @@ def application_context(
     }
 
 
-def _compared(table: ShownTable) -> Context:
+def _compared(shown: ShownTable) -> Context:
     """Return a part of the document with a change beside what held."""
-    heads = numbered([column.label for column in table.columns])
-    rows = [numbered(row) for row in table.rows]
-    return {
-        "rubrik": "Det här ändras",
-        "svar": [{"rubrik": "", "tabell3": [{**heads, "rader": rows}]}],
-    }
+    both = table([column.label for column in shown.columns], shown.rows)
+    return {"rubrik": "Det här ändras", "svar": [{"rubrik": "", "tabell3": [both]}]}
 
 
 def _change(application: Application, content: Content) -> list[Context]:
@@ -379,18 +325,17 @@ def _draft_words(application: Application) -> str:
 
 def _summary(application: Application) -> list[dict[str, str]]:
     """Return the head of the application in a few rows; what is not known is left out."""
-    direction = application.direction
     rows = (
         ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
         ("Ansökan gäller", application.kind_words),
-        ("Inriktning", DIRECTION_WORDS[direction] if direction else ""),
+        ("Inriktning", application.direction_words),
         ("Period", "" if application.topic else span(application.starts_on, application.ends_on)),
         ("Sökt belopp", kronor(application.applied_ore) if application.applied_ore > 0 else ""),
-        ("Ärendenummer", application.case.number if application.case else ""),
+        ("Ärendenummer", application.case_number),
         ("Utlysning", application.call.title if application.call else ""),
     )
-    return [{"etikett": label, "text": text} for label, text in rows if text]
+    return labelled(rows)
 
 
 def span(first: date | None, last: date | None) -> str:
@@ -401,10 +346,10 @@ def span(first: date | None, last: date | None) -> str:
 def _sending(sending: Sending | None) -> Mapping[str, str]:
     if sending is None:
         return {"nummer": "", "tid": "", "av": "", "sha256": ""}
-    local = sending.at.astimezone(clock.STOCKHOLM)
+
     return {
         "nummer": str(sending.number),
-        "tid": f"{local:%Y-%m-%d} kl. {local:%H.%M}",
+        "tid": moment_words(sending.at),
         "av": sending.by,
         "sha256": sending.sha256,
     }
@@ -444,19 +389,15 @@ def completion_context(
 ) -> Context:
     """Return the data of the request, in the vocabulary of KOMPLETTERING."""
     association = association_queries.get_association(session)
-    known = every_title(application.form_version)
-    case = application.case
+    known = completing.every_title(application.form_version)
+    heading = f"Komplettera {application.about.lower()}: {application.name}"
+    day = clock.day_of(made.sent_at)
     return {
-        "forbund": letterhead(association),
-        "dokumenttyp": "Begäran om komplettering",
-        "organ": "Kansliet",
-        "datum": clock.day_of(made.sent_at).isoformat(),
-        "dnr": case.number if case else "",
-        "rubrik": f"Komplettera {application.about.lower()}: {application.name}",
+        **head(session, "Begäran om komplettering", heading, application.case_number, day=day),
         "mottagare": application.organisation,
         "insats": application.name,
         "svar_senast": made.due_on.isoformat(),
-        "inledning": lead_in(day_words(made.due_on)),
+        "inledning": completing.lead_in(day_words(made.due_on)),
         "punkter": [
             {
                 "nr": str(point.position),

@@ -5,7 +5,7 @@ from itertools import groupby
 
 from sqlalchemy.orm import Session
 
-from app.applications.documents.application import Context, Part, numbered
+from app.applications.documents import Context, head, numbered
 from app.applications.domain.agreeing import USUAL_TERMS
 from app.applications.domain.asking import RHYTHM_WORDS
 from app.applications.domain.form import Field, Section, Sort
@@ -13,8 +13,6 @@ from app.applications.domain.paper import OPTIONAL, printed
 from app.applications.domain.tailoring import Form, Start, attachments
 from app.applications.models import Call
 from app.applications.queries.applicant import places
-from app.association import queries as association_queries
-from app.association.domain import letterhead
 from app.documents.engine import prose
 from app.kernel import clock
 from app.kernel.words import day_words
@@ -43,14 +41,10 @@ def blank_context(session: Session, form: Form, call: Call | None) -> Context:
     closes_on = call.closes_on if call else None
     reports = f"Rapporter till förbundet: {RHYTHM_WORDS[form.reports].lower()}."
     terms = "" if form.start is Start.IDEA else f"{form.terms or USUAL_TERMS}\n{reports}"
+    heading = call.title if call else "Ansökan om medfinansiering"
     return {
-        "forbund": letterhead(association_queries.get_association(session)),
-        "dokumenttyp": "Ansökningsblankett",
-        "organ": "Kansliet",
         # Not today: the same questions give the same bytes, by which their PDF is found.
-        "datum": (call.opens_on if call else clock.today()).isoformat(),
-        "dnr": "",
-        "rubrik": call.title if call else "Ansökan om medfinansiering",
+        **head(session, "Ansökningsblankett", heading, "", day=call.opens_on if call else None),
         "sista_dag": f"Sista dag att söka är den {day_words(closes_on)}." if closes_on else "",
         "anvisning": list(_HOW),
         "delar": [
@@ -64,7 +58,7 @@ def blank_context(session: Session, form: Form, call: Call | None) -> Context:
     }
 
 
-def _questions(page: Section) -> Iterator[Part]:
+def _questions(page: Section) -> Iterator[Context]:
     """Yield short questions together, texts and tables alone."""
     for alone, some in groupby(page.fields, lambda one: one.sort in {Sort.TEXT, Sort.ROWS}):
         if alone:
@@ -83,17 +77,17 @@ def _sentences(some: Sequence[str]) -> str:
     return " ".join(filter(None, some))
 
 
-def _asked(question: Field) -> Part:
+def _asked(question: Field) -> Context:
     only = "Gäller inte strukturövergripande insatser." if question.of_participants else ""
     hint = _HINTS.get(question.sort, "")
     return {"fraga": _label(question), "hjalp": _sentences([hint, question.help, only])}
 
 
-def _short(question: Field) -> Part:
+def _short(question: Field) -> Context:
     return _asked(question) | {"val": list((question.choices or {}).values())}
 
 
-def _table(page: Section, question: Field) -> Part:
+def _table(page: Section, question: Field) -> Context:
     columns = question.fields
     choices = [
         f"Under {one.label} står något av: {', '.join(one.choices.values())}."

@@ -8,20 +8,19 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, queries
-from app.applications.domain import ApplicationState, DecisionKind, OpinionState, Stance
-from app.applications.domain.agreeing import Terms
-from app.applications.domain.budget import Budget, budget_of, category_words
+from app.applications import domain, models, queries
+from app.applications.documents import Context, head, labelled
+from app.applications.domain import ApplicationState, DecisionKind, OpinionState, Stance, agreeing
+from app.applications.domain.budget import Budget, budget_of
 from app.applications.domain.calls import FrameYear, YearWith
 from app.applications.domain.changing import CHANGE, Topic, applied_words, as_text
 from app.applications.domain.form import ShownTable
-from app.applications.domain.granting import GRANTING, Ruling, clauses
+from app.applications.domain.granting import GRANTING, OUTCOMES, Ruling, clauses
+from app.applications.domain.journey import OUTCOME_SENTENCES
 from app.applications.domain.preparing import GROUND_WORDS, OPINION_WORDS, Ground
-from app.applications.models import Application, ApplicationDecision, GroupMeeting, RecordedDecision
+from app.applications.models import Application, GroupMeeting, Opinion, Preparation
 from app.applications.queries import changing, deciding, preparing
-from app.applications.queries.preparing import MatterRow, OpinionRow, Standing
 from app.association import queries as association
-from app.association.domain import letterhead
 from app.documents.domain import in_a_name
 from app.documents.engine import prose
 from app.kernel import clock, money
@@ -34,23 +33,17 @@ _SHORT = 280  # characters of one opinion in the brief; the whole opinion lies i
 def report_context(session: Session, meeting: GroupMeeting) -> Context:
     """Return the data of a group's report as the meeting stands now, in GRUPPRAPPORT's words."""
     rounds = preparing.treated(session, meeting.id)
-    known = preparing.matters(session, [one.application_id for one in rounds])
-    day = meeting.held_on.isoformat()
+    matters = sorted({one.application for one in rounds}, key=lambda one: one.id)
+    numbers = ", ".join(filter(None, (one.case_number for one in matters)))
+    group, day = meeting.body.name, meeting.held_on
+    heading = f"Rapport från {group} den {day_words(day)}"
     return {
-        "forbund": letterhead(association.get_association(session)),
-        "dokumenttyp": "Grupprapport",
-        "organ": meeting.body.name,
-        "datum": day,
-        "dnr": ", ".join(dict.fromkeys(m.case_number for m in known.values() if m.case_number)),
-        "rubrik": f"Rapport från {meeting.body.name} den {day_words(meeting.held_on)}",
+        **head(session, "Grupprapport", heading, numbers, by=group, day=day),
         "motesdag": day_words(meeting.held_on, "EEEE 'den' d MMMM y"),
         "plats": meeting.place,
         "narvarande": [_person(line) for line in meeting.present.splitlines() if line.strip()],
         "franvarande": [_person(line) for line in meeting.absent.splitlines() if line.strip()],
-        "arenden": [
-            _matter(number, one, known[one.application_id])
-            for number, one in enumerate(rounds, start=1)
-        ],
+        "arenden": [_matter(number, one) for number, one in enumerate(rounds, start=1)],
         "ovrigt": prose(meeting.other_points, pasted=True),
     }
 
@@ -61,14 +54,15 @@ def _person(line: str) -> dict[str, str]:
     return {"namn": name, "roll": "", "organisation": organisation, "text": line.strip()}
 
 
-def _matter(number: int, found: Standing, matter: MatterRow) -> Context:
+def _matter(number: int, found: Preparation) -> Context:
+    matter = found.application
     stands = position_clause(found, matter.name)
     applied = applied_words(matter.applied_ore)
     return {
         "nr": str(number),
         "rubrik": matter.name,
         "dnr": matter.case_number,
-        "sokande": f"{matter.applicant} söker {applied}.",
+        "sokande": f"{matter.organisation} söker {applied}.",
         "anteckningar": prose(found.notes, pasted=True),
         "jav": [
             f"{one.organisation} har anmält jäv."
@@ -82,7 +76,7 @@ def _matter(number: int, found: Standing, matter: MatterRow) -> Context:
     }
 
 
-def position_clause(found: Standing, name: str) -> str:
+def position_clause(found: Preparation, name: str) -> str:
     """Return where the group stands as an att-sats without "att", or nothing."""
     if found.position is None:
         return ""
@@ -97,43 +91,32 @@ def position_clause(found: Standing, name: str) -> str:
     }[found.position]
 
 
-def position_sentence(found: Standing) -> str:
-    """Return where the group stands in a sentence, or that it has not said."""
-    return found.sentence
-
-
 def brief_context(
-    session: Session,
-    application: Application,
-    *,
-    today: date,
-    frame: Iterable[YearWith] = (),
-    lead: str = "",
-    clauses: Sequence[str] = (),
+    session: Session, application: Application, *, frame: Iterable[YearWith], clauses: Sequence[str]
 ) -> Context:
     """Return the data of the brief to the board as things stand, in BEREDNINGSUNDERLAG's words.
 
-    ``frame`` is what the office knows of the money, ``lead`` and ``clauses`` the proposal; what
+    ``frame`` is what the office knows of the money, ``clauses`` the proposal; what
     is not known is left out.
     """
     found = preparing.standing(session, application.id)
     answers = queries.counting_answers(session, application.id)
     years = preparing.applied_years(session, application.id)
+    by = found.group if found else ""
     return {
-        "forbund": letterhead(association.get_association(session)),
-        "dokumenttyp": "Beredningsunderlag",
-        "organ": found.group if found else "Kansliet",
-        "datum": today.isoformat(),
-        "dnr": application.case.number if application.case else "",
-        "rubrik": application.name,
+        **head(session, "Beredningsunderlag", application.name, application.case_number, by=by),
         "uppgifter": _facts(application, answers),
         "sammanfattning": _summary(session, application, answers),
         "belopp": [] if application.topic else _amounts(years, application.applied_ore),
         **_preparation(found),
         "ram": [_frame(one) for one in frame],
-        "forslag_inledning": lead if clauses else "",
+        "forslag_inledning": _lead(session) if clauses else "",
         "forslag": list(clauses),
     }
+
+
+def _lead(session: Session) -> str:
+    return association.charter(session).proposal_words.strip().rstrip(":")
 
 
 def _summary(session: Session, application: Application, answers: dict[str, Any]) -> list[Any]:
@@ -155,19 +138,19 @@ def _compared(table: ShownTable | None) -> list[Any]:
 
 def _facts(application: Application, answers: dict[str, Any]) -> list[dict[str, str]]:
     initiative = answers.get("initiative", {})
-    direction = domain.DIRECTION_WORDS[application.direction] if application.direction else ""
+
     owner = answers.get("parties", {}).get("owner") or ""
     pairs = (
         ("Sökande", application.applicant),
         ("Huvudman", owner if owner != application.organisation and not application.topic else ""),
         ("Gäller", application.kind_words),
-        ("Inriktning", direction),
+        ("Inriktning", application.direction_words),
         ("Tid", "" if application.topic else _preparation_period(application)),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Målgrupp", answers.get("target_group", {}).get("description") or ""),
         ("Sökt belopp", applied_words(application.applied_ore).capitalize()),
     )
-    return [{"etikett": label, "text": text} for label, text in pairs if text]
+    return labelled(pairs)
 
 
 def _preparation_period(application: Application) -> str:
@@ -181,7 +164,7 @@ def _amounts(years: Sequence[tuple[int, int]], total: int) -> list[dict[str, str
     return [*rows, {"ar": "Summa", "sokt": money.kronor(total)}] if rows else []
 
 
-def _preparation(found: Standing | None) -> Context:
+def _preparation(found: Preparation | None) -> Context:
     if found is None:
         return {
             "grupp": "",
@@ -201,7 +184,7 @@ def _preparation(found: Standing | None) -> Context:
     }
 
 
-def _opinion(one: OpinionRow) -> dict[str, str]:
+def _opinion(one: Opinion) -> dict[str, str]:
     return {
         "medlem": one.organisation,
         "yttrande": opinion_word(one),
@@ -210,14 +193,14 @@ def _opinion(one: OpinionRow) -> dict[str, str]:
     }
 
 
-def opinion_word(one: OpinionRow) -> str:
+def opinion_word(one: Opinion) -> str:
     """Return what an opinion says in a word: "Tillstyrker", "Jäv", "Inte lämnat"."""
     if one.state is OpinionState.OPEN:
         return "Inte lämnat"
     return domain.STANCE_WORDS[one.stance] if one.stance else OPINION_WORDS[one.state]
 
 
-def _reasons(one: OpinionRow) -> str:
+def _reasons(one: Opinion) -> str:
     if one.state is OpinionState.OPEN:
         return ""
     if one.state is OpinionState.RECUSED:
@@ -259,12 +242,8 @@ def _plain(name: str) -> str:
     return in_a_name(name)[:60].strip()
 
 
-Context = dict[str, Any]
-
 _OPENINGS = {
-    DecisionKind.GRANT: "Styrelsen har beslutat att bevilja er ansökan.",
-    DecisionKind.GRANT_IN_PART: "Styrelsen har beslutat att bevilja er ansökan till en del.",
-    DecisionKind.REJECT: "Styrelsen har beslutat att avslå er ansökan.",
+    **{kind: OUTCOME_SENTENCES[outcome] for kind, outcome in OUTCOMES.items()},
     DecisionKind.REFER_BACK: "Styrelsen har återremitterat ärendet om er ansökan.",
     DecisionKind.TABLE: "Styrelsen har bordlagt ärendet om er ansökan.",
 }
@@ -289,18 +268,6 @@ _NEXT = {
     ),
     DecisionKind.TABLE: ("Styrelsen tar upp ärendet på nytt. Ni behöver inte göra något.",),
 }
-_APPEALABLE = frozenset({DecisionKind.GRANT_IN_PART, DecisionKind.REJECT, DecisionKind.GRANT})
-
-
-def _head(session: Session, application: Application, kind: str, heading: str) -> Context:
-    return {
-        "forbund": letterhead(association.get_association(session)),
-        "dokumenttyp": kind,
-        "organ": "Kansliet",
-        "datum": clock.today().isoformat(),
-        "dnr": application.case.number if application.case else "",
-        "rubrik": heading,
-    }
 
 
 def _signed_by(session: Session) -> dict[str, str]:
@@ -333,11 +300,11 @@ def official_letter_context(
     lines = deciding.lines_of(session, application.id)
     answers = queries.answers(session, application.id)
     found = preparing.standing(session, application.id)
-    prepared = position_sentence(found) if found else "Ansökan har inte beretts i någon grupp."
+    prepared = found.sentence if found else "Ansökan har inte beretts i någon grupp."
     heading = f"{application.about}, {application.name}"
-    lead = association.charter(session).proposal_words.strip().rstrip(":")
+
     return {
-        **_head(session, application, "Tjänsteskrivelse", heading),
+        **head(session, "Tjänsteskrivelse", heading, application.case_number),
         "till": association.board(session).name,
         "sokande": application.applicant,
         "insats": application.name,
@@ -351,7 +318,7 @@ def official_letter_context(
         ),
         "ram": _frame_rows(frame, ruling, proposed=application.state is ApplicationState.ON_AGENDA),
         "skal": prose(ruling.reasons, pasted=True),
-        "foreslas_inledning": lead,
+        "foreslas_inledning": _lead(session),
         "forslag": list(clauses(ruling, deciding.matter_of(application), lines)),
         "underskrift": _signed_by(session),
     }
@@ -387,8 +354,8 @@ def _frame_row(one: FrameYear, asked: int, *, others: int) -> dict[str, str]:
 def letter_context(
     session: Session,
     application: Application,
-    row: ApplicationDecision,
-    paragraph: RecordedDecision,
+    row: models.ApplicationDecision,
+    paragraph: models.RecordedDecision,
     *,
     appeal_ends: date | None,
 ) -> Context:
@@ -401,11 +368,11 @@ def letter_context(
     table = changing.comparison(session, application) if row.kind in GRANTING else None
     label = paragraph.paragraph_label.replace(" ", money.HARD_SPACE)
     where = f"den {day_words(paragraph.meeting_on)}, {label}"
+    heading = f"Beslut om er ansökan, {application.name}"
     return {
-        **_head(
-            session, application, "Beslutsmeddelande", f"Beslut om er ansökan, {application.name}"
+        **head(
+            session, "Beslutsmeddelande", heading, application.case_number, by=paragraph.body_name
         ),
-        "organ": paragraph.body_name,
         "mottagare": {
             "namn": asking.organisation,
             "adress": _address_lines(organisation.get("postal_address") or ""),
@@ -422,7 +389,7 @@ def letter_context(
         "nu": list(_CHANGE_COMES if table else _NEXT[row.kind]),
         # Rule A5: whoever is refused something is told how to appeal; the charter has the words.
         "overklagande": _how_to_appeal(charter.how_to_appeal, appeal_ends)
-        if row.kind in _APPEALABLE
+        if row.kind in OUTCOMES
         else "",
         "underskrift": _signed_by(session),
     }
@@ -444,7 +411,7 @@ def _address_lines(address: str) -> str:
 def agreement_context(
     session: Session,
     application: Application,
-    terms: Terms,
+    terms: agreeing.Terms,
     granted: Mapping[int, int],
     moved: Mapping[tuple[str, int], int],
 ) -> Context:
@@ -455,21 +422,19 @@ def agreement_context(
     answers = queries.answers(session, application.id)
     organisation = answers.get("organisation", {})
     heading = f"Överenskommelse om insatsen {application.name}"
-    head = _head(session, application, "Överenskommelse", heading)
+    top = head(session, "Överenskommelse", heading, application.case_number)
     table = changing.comparison(session, application)
     nothing_new = {"belopp": "Inga medel" if table else "Inga nya medel"}
     cancels = application.topic is Topic.CANCEL
     return {
-        **head,
+        **top,
         "huvudman": {
             "namn": application.organisation,
             "orgnr": application.organisation_number,
             "adress": organisation.get("postal_address") or "",
         },
         "insats": application.name,
-        "inriktning": domain.DIRECTION_WORDS[application.direction]
-        if application.direction
-        else "",
+        "inriktning": application.direction_words,
         "period": "Genomförs inte" if cancels else _period(application),
         "beslutet": _decision(application),
         "beviljat": money.kronor(sum(granted.values())),
@@ -493,7 +458,7 @@ def agreement_context(
         "utbetalningar_summa": money.kronor(sum(one.ore for one in terms.payments)),
         "villkor": prose(terms.terms, pasted=True),
         "underskrifter": [
-            {"part": head["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
+            {"part": top["forbund"]["namn"], "ort_datum": "", "namn": terms.our_signatory},
             {"part": application.organisation, "ort_datum": "", "namn": terms.owner_signatory},
         ],
     }
@@ -541,7 +506,7 @@ def _budget_rows(budget: Budget) -> list[dict[str, str]]:
         rows += [
             {
                 "ar": year,
-                "kostnad": cost.text or category_words(cost.category),
+                "kostnad": cost.words,
                 "belopp": money.kronor(cost.amounts[year]),
             }
             for cost in costs

@@ -471,7 +471,7 @@ class Access:
         return self.can_be_written and key in self.asked
 
 
-WRITERS_ACTS = (
+WRITING = (
     "application.draft_created",
     "application.section_saved",
     "application.form_brought_in",
@@ -480,8 +480,7 @@ WRITERS_ACTS = (
     "application.add_collaborator",
     "application.change_part",
     "application.remove_collaborator",
-    "application.commented",
-    "application.comment_settled",
     "application.restored",
 )
+WRITERS_ACTS = (*WRITING, "application.commented", "application.comment_settled")
 """What those who write do among themselves: no page of others tells of it."""

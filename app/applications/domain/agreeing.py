@@ -1,18 +1,18 @@
 """The agreement with an initiative's owner: what has to add up before it is offered. Pure."""
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Protocol, TypeVar
 
-from app.applications.domain.budget import ASSOCIATION, Budget, Cost, category_words
+from app.applications.domain.budget import ASSOCIATION, Budget, Cost
 from app.applications.domain.changing import Grant, by_year, difference
 from app.applications.domain.granting import inside
 from app.applications.domain.tailoring import Rhythm
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 from app.kernel.words import capfirst
 
 USUAL_TERMS = """Medlen används till det som ansökan och beslutet säger. Medel som inte har \
@@ -160,11 +160,9 @@ class GrantedLine:
 
 def granted_lines(budgets: Iterable[Budget]) -> tuple[GrantedLine, ...]:
     """Return what several budgets come to, cost by cost and year by year; nothing is left out."""
-    sums: dict[str, dict[int, int]] = {}
+    sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
     for cost in (cost for budget in budgets for cost in budget.costs):
-        years = sums.setdefault(cost.text or category_words(cost.category), {})
-        for year, ore in cost.amounts.items():
-            years[int(year)] = years.get(int(year), 0) + ore
+        sums[cost.words].update({int(year): ore for year, ore in cost.amounts.items()})
     return tuple(
         GrantedLine(text, year, ore)
         for text, years in sums.items()
@@ -195,21 +193,13 @@ def _budget_faults(budget: Budget, granted: Mapping[int, int]) -> list[DomainErr
     sums = {int(period): ore for period, ore in budget.by_period().items()}
     found = []
     for year in sorted({*sums, *granted}):
-        if not granted.get(year, 0) and sums.get(year, 0):
+        made, given = sums.get(year, 0), granted.get(year, 0)
+        if made and not given:
             found.append(DomainError("agreement.budget_year_unknown", field="costs", year=year))
-        elif sums.get(year, 0) != granted.get(year, 0):
-            found.append(_differs(year, sums.get(year, 0), granted.get(year, 0)))
+        elif made != given:
+            both = {"sum": kronor(made), "granted": kronor(given)}
+            found.append(DomainError("agreement.budget_year", field="costs", year=year, **both))
     return found
-
-
-def _differs(year: int, made: int, granted: int) -> DomainError:
-    return DomainError(
-        "agreement.budget_year",
-        field="costs",
-        year=year,
-        sum=kronor(made),
-        granted=kronor(granted),
-    )
 
 
 def _report_faults(reports: Sequence[Report], starts_on: date) -> list[DomainError]:
@@ -275,7 +265,7 @@ def usual_payments(granted: Mapping[int, int], starts_on: date) -> tuple[Payment
 
 def changed_budget(budget: Budget, after: Grant) -> Budget:
     """Return all that holds after a change as a budget; costs keep the kinds that they had."""
-    kinds = {cost.text or category_words(cost.category): cost.category for cost in budget.costs}
+    kinds = {cost.words: cost.category for cost in budget.costs}
     costs = (
         Cost(
             kinds.get(text, "other"),
@@ -320,9 +310,7 @@ def changed_payments(
 
     What a year gives up is taken from its own last payments first; what it gets is a new payment.
     """
-    plan: Counter[date] = Counter()
-    for one in payments:
-        plan[one.due_on] += one.ore
+    plan = summed((one.due_on, one.ore) for one in payments)
     moved = by_year(difference(before, after))
     for year, ore in moved.items():
         left = max(0, -ore)
@@ -335,9 +323,7 @@ def changed_payments(
         plan[min(one.due_on, max(today, after.ends_on))] += one.ore
     first = after.starts_on if after.starts_on > before.starts_on else date.min
     last = max(today, after.ends_on) if after.ends_on < before.ends_on else date.max
-    inside_time: Counter[date] = Counter()
-    for day, ore in plan.items():
-        inside_time[min(max(day, first), last)] += ore
+    inside_time = summed((min(max(day, first), last), ore) for day, ore in plan.items())
     return tuple(Payment(day, ore) for day, ore in sorted(inside_time.items()) if ore)
 
 

@@ -12,7 +12,15 @@ from datetime import date
 from typing import Any
 
 from app.applications.domain.budget import FINANCING_FORMS
-from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Field, Section, Sort
+from app.applications.domain.form import (
+    BUDGET,
+    COST_CATEGORIES,
+    Answers,
+    Field,
+    Section,
+    Sort,
+    cost_kinds,
+)
 from app.applications.domain.refusals import Fault, Faults, Path
 from app.kernel import finding, reading, texts
 from app.kernel.errors import DomainError
@@ -226,9 +234,10 @@ def read_budget(
     ``given["applied"]`` is öre by year, or rows of year and öre as the page has them. Amounts are
     whole öre by the name of the period.
     """
-    for name in given.keys() - set(_TABLES):
-        found.add((name,), "application.unknown_field", name=name)
-    tables = {name: _rows(given, name, found) for name in ("costs", "financing")}
+    _refuse_unknown(given, (), set(_TABLES), found)
+    tables = {
+        name: _rows(given.get(name), (name,), found, MAX_COSTS) for name in ("costs", "financing")
+    }
     periods = _periods(given.get("periods") or [], tables["costs"], found)
     costs = [_cost(row, ("costs", i), periods, found) for i, row in enumerate(tables["costs"])]
     for index, row in enumerate(costs):
@@ -243,13 +252,13 @@ def read_budget(
     }
 
 
-def _rows(given: Mapping[str, Any], name: str, found: Faults) -> list[Mapping[str, Any]]:
-    rows = given.get(name) or []
+def _rows(given: Any, path: Path, found: Faults, limit: int | None) -> list[Mapping[str, Any]]:
+    rows = given or []
     if not isinstance(rows, list) or not all(isinstance(row, Mapping) for row in rows):
-        found.add((name,), "application.not_rows")
+        found.add(path, "application.not_rows")
         return []
-    if len(rows) > MAX_COSTS:
-        found.add((name,), "application.too_many_rows", number=len(rows), limit=MAX_COSTS)
+    if limit and len(rows) > limit:
+        found.add(path, "application.too_many_rows", number=len(rows), limit=limit)
     return rows
 
 
@@ -327,11 +336,9 @@ def _applied(given: Any, found: Faults) -> dict[str, int]:
     """Return öre by calendar year."""
     if isinstance(given, Mapping):
         given = [{"year": year, "ore": ore} for year, ore in given.items()]
-    if not isinstance(given, list) or not all(isinstance(row, Mapping) for row in given):
-        found.add(("applied",), "application.not_rows")
-        return {}
+
     years: dict[str, int] = {}
-    for index, row in enumerate(given):
+    for index, row in enumerate(_rows(given, ("applied",), found, None)):
         year = str(row.get("year") or "").strip()
         ore = read_ore(row.get("ore"), ("applied", index, "ore"), found)
         if not year and not ore:
@@ -365,13 +372,9 @@ def read_answers(
     """
     found = Faults(fine)
     if section.key == BUDGET:
-        costs = next((one for one in section.fields if one.name == "costs"), None)
-        categories = (costs.choices if costs else None) or COST_CATEGORIES
-        return read_budget(given, found, categories), tuple(found)
-    for name in given.keys() - {field.name for field in section.fields}:
-        found.add((name,), "application.unknown_field", name=name)
+        return read_budget(given, found, cost_kinds(section)), tuple(found)
+
     kept = _read_fields(section.fields, given, (), found)
-    _check_period(kept, (), found)
     _check_ages(kept, found)
     return kept, tuple(found)
 
@@ -379,6 +382,7 @@ def read_answers(
 def _read_fields(
     fields: Sequence[Field], given: Mapping[str, Any], path: Path, found: Faults
 ) -> dict[str, Any]:
+    _refuse_unknown(given, path, {field.name for field in fields}, found)
     kept = {}
     for field in fields:
         here = (*path, field.name)
@@ -386,26 +390,14 @@ def _read_fields(
         value = reader(field, given.get(field.name), here, found)
         if value is not None:
             kept[field.name] = value
+    _check_period(kept, path, found)
     return kept
 
 
 def _read_rows(field: Field, value: Any, path: Path, found: Faults) -> list[dict[str, Any]] | None:
-    given = value or []
-    if not isinstance(given, list) or not all(isinstance(row, Mapping) for row in given):
-        found.add(path, "application.not_rows")
-        return None
-    if len(given) > MAX_ROWS:
-        found.add(path, "application.too_many_rows", number=len(given), limit=MAX_ROWS)
-    rows = [_read_row(field, row, (*path, index), found) for index, row in enumerate(given)]
+    given = _rows(value, path, found, MAX_ROWS)
+    rows = [_read_fields(field.fields, row, (*path, at), found) for at, row in enumerate(given)]
     return [row for row in rows if row] or None
-
-
-def _read_row(field: Field, given: Mapping[str, Any], path: Path, found: Faults) -> dict[str, Any]:
-    for name in given.keys() - {column.name for column in field.fields}:
-        found.add((*path, name), "application.unknown_field", name=name)
-    row = _read_fields(field.fields, given, path, found)
-    _check_period(row, path, found)
-    return row
 
 
 def _check_period(kept: Answers, path: Path, found: Faults) -> None:

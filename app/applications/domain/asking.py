@@ -140,11 +140,7 @@ def _free(form: Form, page: Section) -> Iterator[Field]:
 
 def fixed_questions(form: Form, page: Section) -> list[str]:
     """Return the questions on a page that are always asked."""
-    return [
-        one.label
-        for one in page.fields
-        if (page.key, one.name) in tailoring.always_asked(form.start)
-    ]
+    return [one.label for one in page.fields if one not in _free(form, page)]
 
 
 def about_part(form: Form, page: Section) -> Section:

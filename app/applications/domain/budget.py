@@ -5,13 +5,13 @@ Amounts are whole öre. A cost row may name who pays for it; otherwise it is pai
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from app.applications.domain import INHERITING
 from app.applications.domain.form import BUDGET, COST_CATEGORIES, Answers, Column, Shown, ShownTable
 from app.applications.domain.refusals import Lack, error, warning
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 from app.kernel.texts import folded
 
 TOGETHER = ""
@@ -37,6 +37,11 @@ class Cost:
     text: str = ""
     financier: str = TOGETHER
     amounts: Mapping[str, int] = field(default_factory=dict)
+
+    @property
+    def words(self) -> str:
+        """Return what the cost is: its own text, or else its kind."""
+        return self.text or category_words(self.category)
 
     @property
     def total(self) -> int:
@@ -91,12 +96,8 @@ class Budget:
 
     def by_category(self) -> dict[str, int]:
         """Return the costs of each category that has any, in öre, in the form's order."""
-        own = (cost.category for cost in self.costs)
-        sums = {name: self._of(name) for name in dict.fromkeys([*COST_CATEGORIES, *own])}
-        return {name: ore for name, ore in sums.items() if ore}
-
-    def _of(self, category: str) -> int:
-        return sum(cost.total for cost in self.costs if cost.category == category)
+        sums = summed((cost.category, cost.total) for cost in self.costs)
+        return {name: sums[name] for name in [*COST_CATEGORIES, *sums] if sums[name]}
 
 
 def budget_of(answers: Mapping[str, Any] | None) -> Budget:
@@ -125,21 +126,9 @@ def answers_of(budget: Budget) -> dict[str, Any]:
     """Return the budget as the section's answers; reading them again gives the same budget."""
     return {
         "periods": list(budget.periods),
-        "costs": [_cost_answers(cost) for cost in budget.costs],
-        "financing": [
-            {"financier": one.financier, "form": one.form, "ore": one.ore}
-            for one in budget.financing
-        ],
+        "costs": [asdict(cost) for cost in budget.costs],
+        "financing": [asdict(one) for one in budget.financing],
         "applied": {str(year): ore for year, ore in sorted(budget.applied.items())},
-    }
-
-
-def _cost_answers(cost: Cost) -> dict[str, Any]:
-    return {
-        "category": cost.category,
-        "text": cost.text,
-        "financier": cost.financier,
-        "amounts": dict(cost.amounts),
     }
 
 

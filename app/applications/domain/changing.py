@@ -16,7 +16,7 @@ from typing import Any
 from app.applications.domain import Kind
 from app.applications.domain.form import Answers, Column, Content, Field, Section, ShownTable, Sort
 from app.applications.domain.refusals import Lack, error, warning
-from app.kernel.money import kronor
+from app.kernel.money import kronor, summed
 
 CHANGE, AMOUNTS = "change", "amounts"
 TITLES = {CHANGE: "Ändringen", AMOUNTS: "Pengarna"}
@@ -154,17 +154,13 @@ class Grant:
 
     def plus(self, difference: Mapping[Line, int]) -> Grant:
         """Return it with amounts added; those below zero are taken away."""
-        sums = self.amounts
-        for line, ore in difference.items():
-            sums[line] = sums.get(line, 0) + ore
+        sums = summed([*self.lines, *difference.items()])
         return replace(self, lines=tuple((line, ore) for line, ore in sums.items() if ore))
 
 
 def by_year(amounts: Mapping[Line, int]) -> dict[int, int]:
     """Return öre by calendar year; years that come to nothing are left out."""
-    sums: dict[int, int] = {}
-    for (_, year), ore in amounts.items():
-        sums[year] = sums.get(year, 0) + ore
+    sums = summed((year, ore) for (_, year), ore in amounts.items())
     return {year: ore for year, ore in sorted(sums.items()) if ore}
 
 
@@ -311,9 +307,8 @@ def asked_for(change: Change, content: Content) -> Grant:
         ends_on=date.fromisoformat(told.get("ends_on") or after.ends_on.isoformat()),
         lines=(),
     )
-    for _, line, ore in _written(change, content.get(AMOUNTS) or {}):
-        after = after.plus({line: ore})
-    return after
+    written = _written(change, content.get(AMOUNTS) or {})
+    return after.plus(summed((line, ore) for _, line, ore in written if ore))
 
 
 def applied_by_year(change: Change, content: Content) -> dict[int, int]:

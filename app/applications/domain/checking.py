@@ -16,12 +16,12 @@ from app.applications.domain import INHERITING, Kind, budget, tailoring
 from app.applications.domain.answering import CUT
 from app.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Lack, error, warning
-from app.applications.domain.tailoring import AnyForm, Ask, section
+from app.applications.domain.tailoring import Ask, Form, section
 from app.kernel.money import HARD_SPACE
 
 
 def missing(
-    form: AnyForm,
+    form: Form,
     content: Content,
     *,
     today: date,
@@ -49,13 +49,13 @@ def missing(
     return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
 
 
-def _is_asked(form: AnyForm, lack: Lack) -> bool:
+def _is_asked(form: Form, lack: Lack) -> bool:
     """Say whether the form has the question, and asks for an answer when one is missing."""
     page = section(form, lack.section)
     names = {field.name for field in page.fields} if page else set()
     if lack.code == budget.DISAGREES:  # about two tables, of which the costs may be there alone
         return "costs" in names
-    eased = not isinstance(form, int) and form.ask(lack.section, lack.field) is Ask.OPTIONAL
+    eased = form.ask(lack.section, lack.field) is Ask.OPTIONAL
     return lack.field.partition("-")[0] in names and not (eased and lack.level == "error")
 
 
@@ -265,7 +265,7 @@ class SectionState(StrEnum):
 
 
 def section_states(
-    form: AnyForm, content: Content, lacks: Sequence[Lack]
+    form: Form, content: Content, lacks: Sequence[Lack]
 ) -> Mapping[str, SectionState]:
     """Return how far each page has come; an empty page is untouched, not wrong."""
     levels: dict[str, set[str]] = {}

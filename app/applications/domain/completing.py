@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 
 from app.applications.domain import PENDING, ApplicationState, changing
-from app.applications.domain.tailoring import FILES, AnyForm, every_section, sections
+from app.applications.domain.tailoring import FILES, Form, every_section, sections
 from app.kernel.errors import DomainError
 from app.kernel.occasion import working_day_from
 
@@ -62,7 +62,7 @@ SENTENCES = {
 }
 
 
-def titles(form: AnyForm) -> dict[str, str]:
+def titles(form: Form) -> dict[str, str]:
     """Return what can be asked about: the title of each page of the form, then the attachments."""
     return {one.key: one.title for one in sections(form)} | {FILES: _FILES_TITLE}
 
@@ -75,13 +75,12 @@ def every_title(version: int) -> dict[str, str]:
 
 def suggested_due(today: date) -> date:
     """Return two weeks ahead, moved past days when nobody is at work."""
-    day = today + USUAL_TIME
-    return working_day_from(day)
+    return working_day_from(today + USUAL_TIME)
 
 
 def check_request(
     *,
-    form: AnyForm,
+    form: Form,
     state: ApplicationState,
     points: Sequence[tuple[str, str]],
     due_on: date,

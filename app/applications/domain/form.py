@@ -512,11 +512,7 @@ BUDGET = "budget"
 """The key of the page that is a table of its own kind."""
 
 
-def sections(version: int) -> tuple[Section, ...]:
-    """Return the pages of a version of the form, in order."""
-    return FORMS[version]
-
-
-def section(version: int, key: str) -> Section | None:
-    """Return one page of the form by its key, or None."""
-    return next((one for one in FORMS[version] if one.key == key), None)
+def cost_kinds(page: Section | None) -> Mapping[str, str]:
+    """Return the kinds of costs that can be chosen on the page of a budget."""
+    own = (one.choices for one in (page.fields if page else ()) if one.name == "costs")
+    return next(own, None) or COST_CATEGORIES

@@ -13,8 +13,9 @@ from datetime import date
 from types import MappingProxyType
 
 from app.applications.domain import DecisionKind, Kind, Outcome, changing
-from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget, Cost, category_words
+from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget
 from app.applications.domain.changing import Change, Grant, Line, Topic
+from app.kernel import money
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 from app.kernel.texts import att_clauses
@@ -115,10 +116,7 @@ class Ruling:
 
 
 def _sums(pairs: Iterable[tuple[int, int]]) -> dict[int, int]:
-    found: dict[int, int] = {}
-    for key, ore in pairs:
-        found[key] = found.get(key, 0) + ore
-    return {key: ore for key, ore in found.items() if ore}
+    return {key: ore for key, ore in money.summed(pairs).items() if ore}
 
 
 def applied_lines(budget: Budget, *, in_one: bool = False) -> tuple[AppliedLine, ...]:
@@ -146,7 +144,7 @@ def _own_lines(budget: Budget) -> tuple[AppliedLine, ...]:
     return tuple(
         AppliedLine(
             position,
-            _words(cost),
+            cost.words,
             {int(year): ore for year, ore in cost.amounts.items() if year.isdigit() and ore},
         )
         for position, cost in enumerate(own, start=1)
@@ -156,11 +154,7 @@ def _own_lines(budget: Budget) -> tuple[AppliedLine, ...]:
 def _shared(budget: Budget) -> str:
     """Return the words for the costs that are paid together: the cost's own when it is one."""
     shared = [cost for cost in budget.costs if cost.financier == TOGETHER and cost.total]
-    return _words(shared[0]) if len(shared) == 1 else SHARED_COSTS
-
-
-def _words(cost: Cost) -> str:
-    return cost.text or category_words(cost.category)
+    return shared[0].words if len(shared) == 1 else SHARED_COSTS
 
 
 def changed_lines(moved: Mapping[Line, int]) -> tuple[AppliedLine, ...]:
@@ -184,14 +178,11 @@ def in_full(lines: Iterable[AppliedLine]) -> dict[Cell, int]:
 def cell_errors(lines: Iterable[AppliedLine], amounts: Amounts) -> dict[Cell, DomainError]:
     """Return what is wrong with each amount: no line and year above what is applied (rule PART)."""
     applied = in_full(lines)
-    found: dict[Cell, DomainError] = {}
-    for cell, ore in amounts.items():
-        wrong = _wrong(ore, applied.get(cell, 0))
-        if wrong is not None:
-            year, position = cell
-            limit = applied.get(cell, 0)
-            found[cell] = DomainError(wrong, field=cell_name(year, position), applied=kronor(limit))
-    return found
+    return {
+        cell: DomainError(wrong, field=cell_name(*cell), applied=kronor(applied.get(cell, 0)))
+        for cell, ore in amounts.items()
+        if (wrong := _wrong(ore, applied.get(cell, 0)))
+    }
 
 
 def _wrong(ore: int, applied: int) -> str | None:

@@ -269,13 +269,10 @@ def _after_decision(standing: Standing) -> tuple[NextStep, ...]:
 
 _NOTHING = domain.Promise()
 _LABELS = ("Utkast", "Inskickad", "Beredning", "Styrelsen", "Beslut", "Överenskommelse", "Klar")
-_SENT, _APPLICANT_PREPARATION, _APPLICANT_BOARD, _DECISION, _APPLICANT_AGREEMENT = 1, 2, 3, 4, 5
+_APPLICANT_PREPARATION, _APPLICANT_BOARD, _APPLICANT_AGREEMENT = 2, 3, 5
 _APPLICANT_AT = {
     _S.DRAFT: 0,
-    _S.SUBMITTED: _APPLICANT_PREPARATION,
-    _S.REGISTERED: _APPLICANT_PREPARATION,
-    _S.IN_PREPARATION: _APPLICANT_PREPARATION,
-    _S.READY_FOR_BOARD: _APPLICANT_PREPARATION,
+    **dict.fromkeys(domain.PENDING, _APPLICANT_PREPARATION),
     _S.ON_AGENDA: _APPLICANT_BOARD,
     _S.DECIDED: _APPLICANT_AGREEMENT,
     _S.CLOSED: len(_LABELS),
@@ -326,10 +323,7 @@ def applicants_steps(seen: Seen) -> tuple[Step, ...]:
     """Return the steps of the whole life with the days that were, and those that are promised."""
     days = _days(seen)
     if seen.state in {_S.WITHDRAWN, _S.DISMISSED}:
-        return tuple(
-            Step(label, "done" if day else "skipped", day)
-            for label, day in zip(_LABELS, days, strict=True)
-        )
+        return tuple(map(_ended_early, _LABELS, days))
     return tuple(
         _applicant_step(seen, number, label, day)
         for number, (label, day) in enumerate(zip(_LABELS, days, strict=True))
@@ -382,7 +376,7 @@ def next_act(seen: Seen) -> Act:
         return _of_a_draft(seen)
     if seen.completion_open and seen.state in domain.PENDING:
         return Act.COMPLETE
-    if seen.state in domain.PENDING or seen.state is _S.ON_AGENDA:
+    if seen.state in domain.UNDECIDED:
         return Act.WAIT
     if seen.state is not _S.DECIDED:
         return Act.NOTHING

@@ -1,7 +1,7 @@
 """The list of applications: what it is narrowed to, its columns, the lengths of its bars. Pure."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import asdict, dataclass, field
 from datetime import date, datetime
 from enum import StrEnum
 from typing import NamedTuple
@@ -35,17 +35,11 @@ STATES_OF = {
     Standing.ENDED: ENDED,
 }
 OUTCOMES_OF = {
-    Standing.GRANTED: frozenset({domain.Outcome.GRANTED, domain.Outcome.GRANTED_IN_PART}),
+    Standing.GRANTED: domain.GRANTED,
     Standing.REJECTED: frozenset({domain.Outcome.REJECTED}),
 }
 # The board of the pipeline, from the left; what is decided leaves it.
-COLUMNS = (
-    domain.ApplicationState.SUBMITTED,
-    domain.ApplicationState.REGISTERED,
-    domain.ApplicationState.IN_PREPARATION,
-    domain.ApplicationState.READY_FOR_BOARD,
-    domain.ApplicationState.ON_AGENDA,
-)
+COLUMNS = tuple(state for state in domain.ApplicationState if state in domain.UNDECIDED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,15 +61,7 @@ class Wanted:
     @property
     def address(self) -> dict[str, str]:
         """Return the query of the address that gives the same list."""
-        values = {
-            "text": self.text,
-            "year": str(self.year or ""),
-            "standing": self.standing or "",
-            "kind": self.kind or "",
-            "direction": self.direction or "",
-            "municipality": self.municipality,
-        }
-        return {name: str(value) for name, value in values.items() if value}
+        return {name: str(value) for name, value in asdict(self).items() if value}
 
     @property
     def query(self) -> str:

@@ -4,10 +4,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import date
 
-from app.applications.domain import Direction
-from app.applications.domain.agreeing import USUAL_TERMS, Terms, usual_payments, usual_reports
-from app.applications.domain.budget import ASSOCIATION, Budget, Cost
-from app.applications.domain.granting import WHOLE_AMOUNT
+from app.applications.domain import Direction, agreeing, budget, granting
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,16 +34,16 @@ class EarlierGrant:
         return min(self.decided_on or date(self.starts_on.year - 1, 1, 1), self.starts_on)
 
     @property
-    def terms(self) -> Terms:
+    def terms(self) -> agreeing.Terms:
         """Return the whole amount as one line, with the usual reports and payments."""
         years = dict(sorted(self.ore.items()))
         amounts = {str(year): ore for year, ore in years.items()}
-        cost = Cost("other", WHOLE_AMOUNT, ASSOCIATION, amounts)
-        return Terms(
-            budget=Budget(tuple(amounts), (cost,), applied=years),
-            reports=usual_reports(self.starts_on, self.ends_on),
-            payments=usual_payments(years, self.starts_on),
-            terms=USUAL_TERMS,  # what the agreement about a change begins from
+        cost = budget.Cost("other", granting.WHOLE_AMOUNT, budget.ASSOCIATION, amounts)
+        return agreeing.Terms(
+            budget=budget.Budget(tuple(amounts), (cost,), applied=years),
+            reports=agreeing.usual_reports(self.starts_on, self.ends_on),
+            payments=agreeing.usual_payments(years, self.starts_on),
+            terms=agreeing.USUAL_TERMS,  # what the agreement about a change begins from
         )
 
 

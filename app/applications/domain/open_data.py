@@ -5,9 +5,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind
-from app.applications.domain.changing import TOPIC_WORDS, Topic
-from app.applications.domain.form import PURPOSES
+from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind, changing, form
 from app.kernel.money import to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 
@@ -40,19 +38,19 @@ class Granted:
     open: bool = True
     record_id: int = 0  # of the decision
     application_id: int = 0
-    topic: Topic | None = None
+    topic: changing.Topic | None = None
     applicant: str = ""  # another than ``organisation`` when that one takes over
     declined_on: date | None = None
 
     @property
     def purpose_words(self) -> tuple[str, ...]:
         """Return the purposes in FinsamL 7 § in words (rule F3)."""
-        return tuple(PURPOSES[one] for one in self.purposes if one in PURPOSES)
+        return tuple(form.PURPOSES[one] for one in self.purposes if one in form.PURPOSES)
 
     @property
     def kind_word(self) -> str:
         """Return what was applied for in words."""
-        return TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
+        return changing.TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
 
     @property
     def direction_word(self) -> str:
@@ -125,7 +123,7 @@ def as_360giving(rows: Iterable[Granted], funder: Funder) -> dict[str, Any]:
 
 
 def _grant(one: Granted, funder: Funder) -> dict[str, Any]:
-    found: dict[str, Any] = {
+    return {
         "id": grant_identifier(funder, one.number),
         "title": one.name,
         "description": one.summary,
@@ -143,7 +141,6 @@ def _grant(one: Granted, funder: Funder) -> dict[str, Any]:
         "beneficiaryLocation": [{"name": name} for name in one.municipalities],
         "grantProgramme": [{"title": one.kind_word}],
     }
-    return found
 
 
 def _dates(one: Granted) -> dict[str, str]:

@@ -10,11 +10,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from app.applications.domain import INHERITING, answering
-from app.applications.domain.budget import FINANCING_FORMS, payer_of
+from app.applications.domain import INHERITING, answering, budget, refusals, tailoring
 from app.applications.domain.form import BUDGET, Answers, Content, Field, Section, Sort
-from app.applications.domain.refusals import Faults
-from app.applications.domain.tailoring import AnyForm, sections
 from app.kernel import reading, texts
 from app.kernel.errors import DomainError
 from app.kernel.reading import UnreadableError
@@ -44,11 +41,11 @@ _BUDGET_HELP = {
 }
 
 
-def printed(form: AnyForm, places: Sequence[str]) -> tuple[Section, ...]:
+def printed(form: tailoring.Form, places: Sequence[str]) -> tuple[Section, ...]:
     """Return the pages with every alternative and column spelt out; ``places`` are kommuner."""
     return tuple(
         replace(page, fields=tuple(_printed(page, one, places) for one in page.fields))
-        for page in sections(form)
+        for page in tailoring.sections(form)
     )
 
 
@@ -82,7 +79,7 @@ def _columns(table: Field) -> tuple[Field, ...]:
         ),
         "financing": (
             answering.FINANCIER,
-            Field("form", "Form", Sort.CHOICE, choices=FINANCING_FORMS),
+            Field("form", "Form", Sort.CHOICE, choices=budget.FINANCING_FORMS),
             _AMOUNT,
         ),
         "applied": (Field("year", "År", Sort.LINE), _AMOUNT),
@@ -252,7 +249,7 @@ def _costs(rows: Sequence[Answers]) -> dict[str, Any]:
     """Return rows of one amount each as the budget has them, with a column for each period."""
     costs: dict[tuple[str, str, str], dict[str, int]] = {}
     for row in rows:
-        what = (row["category"], row.get("text", ""), payer_of(row.get("financier", "")))
+        what = (row["category"], row.get("text", ""), budget.payer_of(row.get("financier", "")))
         amounts = costs.setdefault(what, {})
         amounts[row["period"]] = amounts.get(row["period"], 0) + row["ore"]
     return {
@@ -297,7 +294,7 @@ def _read(question: Field, text: str) -> Any:
             sentence = "Välj ett av alternativen, och bara ett."
             raise UnreadableError(sentence)
         return chosen[0]
-    faults = Faults()
+    faults = refusals.Faults()
     value = answering.read_value(question, _READERS.get(question.sort, _one_line)(text), (), faults)
     if faults:
         raise UnreadableError(faults[0].text)

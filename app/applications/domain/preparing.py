@@ -8,9 +8,7 @@ from datetime import date
 from enum import StrEnum
 from typing import Any
 
-from app.applications.domain import OpinionState, Stance
-from app.applications.domain.budget import budget_of
-from app.applications.domain.form import CONTACT_ROLES
+from app.applications.domain import OpinionState, Stance, budget, form
 from app.kernel.errors import DomainError
 from app.kernel.money import kronor
 
@@ -277,14 +275,14 @@ def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
     organisation = answers.get("organisation", {})
     contacts = tuple(
         Contact(
-            CONTACT_ROLES.get(row.get("role") or "", "Kontaktperson").lower(),
+            form.CONTACT_ROLES.get(row.get("role") or "", "Kontaktperson").lower(),
             row.get("name") or "",
             row.get("email") or "",
         )
         for row in answers.get("contacts", {}).get("people") or ()
     )
     owner = answers.get("parties", {}).get("owner") or ""
-    financiers = [one.financier for one in budget_of(answers.get("budget")).financing]
+    financiers = [one.financier for one in budget.budget_of(answers.get("budget")).financing]
     named = [("sökande", organisation.get("name") or ""), ("huvudman för insatsen", owner)]
     named += [("medfinansiär", name) for name in financiers]
     addresses = [organisation.get("email") or "", *(contact.email for contact in contacts)]
@@ -297,9 +295,12 @@ def involved(answers: Mapping[str, Mapping[str, Any]]) -> Involved:
 
 def reasons(person: Sitting, about: Involved) -> tuple[str, ...]:
     """Return in Swedish what points to a recusal; a suggestion, never a ruling (K12, K13)."""
-    return tuple(
-        dict.fromkeys([*_named(person, about), *_works(person, about), *_for(person, about)])
+    members = (
+        f"företräder en medlem som berörs: {reason}"
+        for member in person.members
+        for reason in member_reasons(member, about)
     )
+    return tuple(dict.fromkeys([*_named(person, about), *_works(person, about), *members]))
 
 
 def member_reasons(member: str, about: Involved) -> tuple[str, ...]:
@@ -324,12 +325,6 @@ def _works(person: Sitting, about: Involved) -> Iterator[str]:
             yield f"arbetar hos {name}, som är {what}"
     if _domain(person.email) in about.domains:
         yield "har e-postadress hos samma organisation som sökandens kontaktpersoner"
-
-
-def _for(person: Sitting, about: Involved) -> Iterator[str]:
-    for member in person.members:
-        for reason in member_reasons(member, about):
-            yield f"företräder en medlem som berörs: {reason}"
 
 
 def _domain(email: str) -> str:

@@ -6,7 +6,7 @@ been answered keeps the questions that were asked.
 
 import hashlib
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from enum import StrEnum
 from functools import lru_cache
 from typing import Any
@@ -105,38 +105,30 @@ class Form:
         return tuple(question for key, question in self.own if key == page)
 
 
-AnyForm = Form | int
-"""A version stands for the whole form as it is."""
-
-
-def sections(form: AnyForm) -> tuple[Section, ...]:
-    """Return the pages of a form, in order."""
-    return whole.sections(form) if isinstance(form, int) else _tailored(form)
-
-
-def section(form: AnyForm, key: str) -> Section | None:
+def section(form: Form, key: str) -> Section | None:
     """Return one page of a form by its key, or None."""
     return next((one for one in sections(form) if one.key == key), None)
 
 
-def as_answered(form: AnyForm, content: Content) -> AnyForm:
+def as_answered(form: Form, content: Content) -> Form:
     """Return the form without the questions that other answers have made pointless."""
     if (content.get("initiative") or {}).get("direction") != Direction.STRUCTURAL:
         return form
-    return replace(Form(form) if isinstance(form, int) else form, has_participants=False)
+    return replace(form, has_participants=False)
 
 
 def every_section(version: int) -> tuple[Section, ...]:
     """Return the pages that an association can choose among."""
-    pages = list(whole.sections(version))
+    pages = list(whole.FORMS[version])
     at = next(place for place, page in enumerate(pages) if page.key == whole.BUDGET)
     return (*pages[:at], _MORE, *pages[at:])
 
 
 @lru_cache(maxsize=128)
-def _tailored(form: Form) -> tuple[Section, ...]:
+def sections(form: Form) -> tuple[Section, ...]:
+    """Return the pages of a form, in order."""
     if form.change:
-        return changing.pages(form.change, whole.sections(form.version))
+        return changing.pages(form.change, whole.FORMS[form.version])
     pages = (_page(form, one) for one in every_section(form.version))
     asked = (page for page in pages if page.fields and page.key not in form.left_out)
     return tuple(asked if form.has_participants else map(_without_participants, asked))
@@ -165,21 +157,19 @@ def _fields(form: Form, page: Section) -> Iterator[Field]:
             yield found
 
 
-def attachments(form: AnyForm) -> tuple[OwnQuestion, ...]:
+def attachments(form: Form) -> tuple[OwnQuestion, ...]:
     """Return the attachments that are asked for by name."""
-    return () if isinstance(form, int) or form.change else form.own_of(FILES)
+    return () if form.change else form.own_of(FILES)
 
 
-def attachments_missing(form: AnyForm, attached: Collection[str]) -> list[OwnQuestion]:
+def attachments_missing(form: Form, attached: Collection[str]) -> list[OwnQuestion]:
     """Return the attachments that have to be there and are not; ``attached`` are titles."""
     return [one for one in attachments(form) if one.required and one.label not in attached]
 
 
-def cost_categories(form: AnyForm) -> Mapping[str, str]:
+def cost_categories(form: Form) -> Mapping[str, str]:
     """Return the kinds of costs that can be chosen."""
-    page = section(form if isinstance(form, int) else replace(form, change=None), whole.BUDGET)
-    costs = next((one for one in page.fields if one.name == "costs"), None) if page else None
-    return (costs.choices if costs else None) or whole.COST_CATEGORIES
+    return whole.cost_kinds(section(replace(form, change=None), whole.BUDGET))
 
 
 _NAMES = frozenset({("organisation", "name"), ("initiative", "name"), ("initiative", "kind")})
@@ -237,14 +227,14 @@ def ready(start: Start, version: int = whole.LATEST_FORM) -> Form:
     if start is Start.WHOLE:
         return Form(version)
     asked, asks = _READY[start], {}
-    for page in whole.sections(version):
+    for page in whole.FORMS[version]:
         names = asked.get(page.key, "").split()
         for one in page.fields if names else ():
             if f"{one.name}?" in names:
                 asks[page.key, one.name] = Ask.OPTIONAL
             elif one.name not in names:
                 asks[page.key, one.name] = Ask.OFF
-    left_out = frozenset(page.key for page in whole.sections(version) if page.key not in asked)
+    left_out = frozenset(page.key for page in whole.FORMS[version] if page.key not in asked)
     own = ((FILES, _THE_FILE),) if start is Start.FILE else ()
     return Form(version, start, left_out, frozenset(asks.items()), own)
 
@@ -258,15 +248,8 @@ def stored(form: Form) -> dict[str, Any] | None:
         asks.setdefault(page, {})[name] = str(ask)
     own: dict[str, list[dict[str, Any]]] = {}
     for page, one in form.own:
-        own.setdefault(page, []).append(
-            {
-                "label": one.label,
-                "sort": str(one.sort),
-                "required": one.required,
-                "help": one.help,
-                "choices": list(one.choices),
-            }
-        )
+        kept = asdict(one) | {"sort": str(one.sort), "choices": list(one.choices)}
+        own.setdefault(page, []).append(kept)
     return {
         "start": str(form.start),
         "left_out": sorted(form.left_out),

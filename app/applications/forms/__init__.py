@@ -5,7 +5,10 @@ from typing import Any, Concatenate, ParamSpec, TypeVar
 
 from sqlalchemy.orm import Session
 
-from app.applications.services import explain
+from app.applications.domain import Part
+from app.applications.models import Application
+from app.applications.notifications import letter_place
+from app.applications.services import collaborating, explain
 from app.kernel.authz import acting
 from app.kernel.errors import DomainError
 from app.kernel.forms import EmailAddress, Form, Text
@@ -29,7 +32,13 @@ class NamedForm(Form):
         return self.given_name.data or "", self.family_name.data or "", self.email.data or ""
 
     @property
-    def told(self) -> str:
+    def given(self) -> dict[str, Any]:
+        """Return the person as a ``colleague``."""
+        part = Part(self["part"].data) if "part" in self else Part.SUBMIT
+        return {"colleague": collaborating.Colleague(*self.who, part)}
+
+    @property
+    def mailed(self) -> str:
         """Return what is said once the person has been mailed."""
         return f"{self.given_name.data} {self.family_name.data} får ett brev nu."
 
@@ -86,6 +95,20 @@ class NumbersForm(Form):
             return act(session, *args, **given)
 
         return explained
+
+    def saves(self, act: Callable[..., T], application: Application, /, **more: Any) -> T | None:
+        """Return what a service makes of a text about an application, once it is sent and right."""
+        if not self.validate_on_submit():
+            return None
+        explained = self.explaining(letter_place(application), act)
+        return self.makes(
+            explained, actor=acting(), application_id=application.id, **self.given | more
+        )
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in by name, without the answer about a number."""
+        return {name: value for name, value in super().given.items() if name != "what_number"}
 
     def texts(self) -> dict[str, Any]:
         """Return what may hold a number."""

@@ -10,25 +10,20 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
-from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, Part
-from app.applications.domain.tailoring import OwnQuestion
+from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, Part, tailoring
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
-from app.kernel.forms import Day, Form, LongText, Text, ValidationError
+from app.kernel.forms import Day, Form, LongText, Text, ValidationError, chosen_id
 
 _NO_CALL = "0"
-
-
-def _number(value: object) -> int:
-    return int(str(value)) if str(value).isdigit() else 0
 
 
 class StartForm(Form):
     """What is applied for, and in which call."""
 
     kind = RadioField("Ansökan gäller", [InputRequired("Välj vad ansökan gäller.")])
-    call_id = SelectField("Utlysning", coerce=_number)
+    call_id = SelectField("Utlysning", coerce=chosen_id)
     as_file = BooleanField("Filen som kom är ansökan")
 
     @classmethod
@@ -147,7 +142,7 @@ class AttachmentForm(NumbersForm):
     )
 
     @classmethod
-    def wanting(cls, attachments: Iterable[OwnQuestion]) -> AttachmentForm:
+    def wanting(cls, attachments: Iterable[tailoring.OwnQuestion]) -> AttachmentForm:
         """Return the form; it asks which of the wanted attachments a file is, if there are any."""
         form = cls()
         names = [one.label for one in attachments]

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import asdict, astuple, replace
 from datetime import date
-from typing import Any, cast
+from typing import Any
 
 from flask_wtf.file import FileField
 from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
@@ -72,36 +73,32 @@ class RulingForm(NumbersForm):
 
     def cell(self, year: int, position: int) -> Any:
         """Return the field of one amount, or None where nothing is applied for."""
-        name = granting.cell_name(year, position)
-        return self._fields.get(name)
-
-    def to_values(self) -> dict[str, Any]:
-        """Return what was typed, as the services want it."""
-        amounts = {
-            (year, position): self.cell(year, position).data or 0 for year, position in self.cells
-        }
-        return {
-            "kind": self.kind.data,
-            "amounts": amounts,
-            "conditions": (self.conditions.data or "").splitlines(),
-            "reasons": self.reasons.data or "",
-            "refer_to": self.refer_to.data or "",
-            "table_to": self.table_to.data,
-            "ends_on": self.ends_on.data if self.ends_on.data != self.new_end else None,
-        }
+        return self._fields.get(granting.cell_name(year, position))
 
     @property
     def ruling(self) -> Ruling:
         """Return what was typed as a value."""
-        values = self.to_values()
-        return Ruling(**{**values, "conditions": tuple(values["conditions"])})
+        return Ruling(
+            kind=self.kind.data,
+            amounts={cell: self.cell(*cell).data or 0 for cell in self.cells},
+            conditions=tuple((self.conditions.data or "").splitlines()),
+            reasons=self.reasons.data or "",
+            refer_to=self.refer_to.data or "",
+            table_to=self.table_to.data,
+            ends_on=self.ends_on.data if self.ends_on.data != self.new_end else None,
+        )
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return {"wanted": self.ruling, "version": self.version.data or 0}
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Say beside each cell what is wrong with its amount (rule PART)."""
         fine = bool(super().validate(extra_validators))
         if self.kind.data is not DecisionKind.GRANT_IN_PART:
             return fine
-        faults = granting.cell_errors(self.lines, self.to_values()["amounts"])
+        faults = granting.cell_errors(self.lines, self.ruling.amounts)
         for (year, position), error in faults.items():
             field = self.cell(year, position)
             field.errors = [*field.errors, sentence(error)]
@@ -118,23 +115,17 @@ def ruling_form(
         for year in line.years
         if granting.can_be_parted(lines)
     }
-    made = type(
-        "RulingFormOfLines", (RulingForm,), {**fields, "lines": tuple(lines), "new_end": new_end}
-    )
+
     shown = ruling or Ruling(DecisionKind.GRANT, granting.in_full(lines))
     amounts = shown.amounts or granting.in_full(lines)
-    form: RulingForm = made(
-        data={
-            "kind": shown.kind,
-            "conditions": "\n".join(shown.conditions),
-            "reasons": shown.reasons,
-            "refer_to": shown.refer_to,
-            "table_to": shown.table_to,
-            "ends_on": shown.ends_on or new_end,
-            "version": version,
-            **{granting.cell_name(*cell): amounts.get(cell, 0) for cell in granting.in_full(lines)},
-        }
-    )
+    data = {
+        **asdict(replace(shown, amounts={})),
+        "conditions": "\n".join(shown.conditions),
+        "ends_on": shown.ends_on or new_end,
+        "version": version,
+        **{granting.cell_name(*cell): amounts.get(cell, 0) for cell in granting.in_full(lines)},
+    }
+    form = RulingForm.with_fields({**fields, "lines": tuple(lines), "new_end": new_end}, data=data)
     if not form.cells:
         whole = DECISION_WORDS.keys() - {DecisionKind.GRANT_IN_PART}
         form.kind.choices = {str(k): word for k, word in DECISION_WORDS.items() if k in whole}
@@ -174,9 +165,6 @@ class FrameForm(forms.Form):
         "Beslut", description="Var ramen är beslutad, till exempel Budget 2017, § 66/2016."
     )
     version = forms.Version()
-
-
-SPARE = 1  # empty rows after the filled ones; an emptied row is taken away
 
 
 class ReportRow(Plain):
@@ -222,32 +210,21 @@ class AgreementForm(NumbersForm):
 
     def to_terms(self) -> Terms:
         """Return what was typed as a value; empty rows are left out."""
+        reports = (Report(**row) for row in self.reports.data if row["due_on"])
+        payments = (Payment(**row) for row in self.payments.data if all(row.values()))
         return Terms(
             budget=self._budget(),
-            reports=tuple(
-                sorted(
-                    (
-                        Report(row["due_on"], bool(row["final"]))
-                        for row in self.reports.data
-                        if row["due_on"]
-                    ),
-                    key=lambda one: one.due_on,
-                )
-            ),
-            payments=tuple(
-                sorted(
-                    (
-                        Payment(row["due_on"], row["ore"])
-                        for row in self.payments.data
-                        if row["due_on"] and row["ore"]
-                    ),
-                    key=lambda one: (one.due_on, one.ore),
-                )
-            ),
+            reports=tuple(sorted(reports, key=lambda one: one.due_on)),
+            payments=tuple(sorted(payments, key=astuple)),
             terms=self.terms.data or "",
             owner_signatory=self.owner_signatory.data or "",
             our_signatory=self.our_signatory.data or "",
         )
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was typed, as the service wants it."""
+        return {"terms": self.to_terms(), "version": self.version.data or 0}
 
     def _budget(self) -> Budget:
         rows = [_cost(row, self.years) for row in self.costs.data]
@@ -287,12 +264,10 @@ def agreement_form(
     }
     row = type("CostRow", (Plain,), row_fields)
     parts = {"costs": FieldList(FormField(row)), "years": tuple(years), "granted": granted}
-    made = type("AgreementFormOfYears", (AgreementForm,), parts)
-    form = cast("AgreementForm", made(data={**_data(terms), "version": version}))
+    form = AgreementForm.with_fields(parts, data={**_data(terms), "version": version})
     if not form.is_submitted():
         for name in ("costs", "reports", "payments"):
-            for _ in range(SPARE):
-                form[name].append_entry()
+            form[name].append_entry()  # an empty row after the filled ones; an emptied one goes
     _ask_for(form)
     return form
 
@@ -305,21 +280,11 @@ def _ask_for(form: AgreementForm) -> None:
 
 
 def _data(terms: Terms) -> dict[str, Any]:
-    return {
-        "costs": [
-            {
-                "category": cost.category,
-                "text": cost.text,
-                **{f"ore_{year}": ore for year, ore in cost.amounts.items()},
-            }
-            for cost in terms.budget.costs
-        ],
-        "reports": [{"due_on": one.due_on, "final": one.final} for one in terms.reports],
-        "payments": [{"due_on": one.due_on, "ore": one.ore} for one in terms.payments],
-        "terms": terms.terms,
-        "owner_signatory": terms.owner_signatory,
-        "our_signatory": terms.our_signatory,
-    }
+    costs = [
+        asdict(cost) | {f"ore_{year}": ore for year, ore in cost.amounts.items()}
+        for cost in terms.budget.costs
+    ]
+    return asdict(terms) | {"costs": costs}
 
 
 class LetOutForm(forms.Form):

@@ -6,6 +6,7 @@ The posted values are moved, not the fields: what cannot be read yet moves along
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import asdict
 from typing import Any
 
 from werkzeug.datastructures import MultiDict
@@ -13,7 +14,7 @@ from wtforms import FieldList, FormField
 
 from app.applications.domain.answering import read_answers
 from app.applications.domain.budget import FINANCING_FORMS, Budget, budget_of, payer_of, payer_words
-from app.applications.domain.form import COST_CATEGORIES, Answers, Section
+from app.applications.domain.form import COST_CATEGORIES, Answers, Section, cost_kinds
 from app.applications.domain.refusals import Path
 from app.applications.forms.section import OneOf, RowForm, SectionForm, mark_optional
 from app.kernel.forms import LONG_TEXT, Money, Text
@@ -201,8 +202,8 @@ def budget_form(page: Section, answers: Answers, version: int, initiative: Answe
 
 
 def _class_of(page: Section) -> type[BudgetForm]:
-    kinds = next((one.choices for one in page.fields if one.name == "costs"), None)
-    category = _instead_of(CostRow.category, OneOf("Slag", kinds or COST_CATEGORIES))
+
+    category = _instead_of(CostRow.category, OneOf("Slag", cost_kinds(page)))
     row = type("OwnCostRow", (CostRow,), {"category": category})
     costs = _instead_of(BudgetForm.costs, FieldList(FormField(row), "Kostnader"))
     return type("PageForm", (BudgetForm,), {"page": page, "costs": costs})
@@ -232,20 +233,12 @@ def _typed(answers: Answers, years: Sequence[str]) -> dict[str, Any]:
     return {
         "periods": periods,
         "costs": [_typed_cost(cost, periods) for cost in budget.costs] or [empty_cost],
-        "financing": [
-            {"financier": one.financier, "form": one.form, "ore": one.ore}
-            for one in budget.financing
-        ]
-        or [{}],
+        "financing": [asdict(one) for one in budget.financing] or [{}],
         "applied": [{"year": str(year), "ore": ore} for year, ore in sorted(budget.applied.items())]
         or [{"year": year, "ore": None} for year in years],
     }
 
 
 def _typed_cost(cost: Any, periods: Sequence[str]) -> dict[str, Any]:
-    return {
-        "category": cost.category,
-        "text": cost.text,
-        "financier": payer_words(cost.financier),
-        "amounts": [cost.amounts.get(period) for period in periods],
-    }
+    amounts = [cost.amounts.get(period) for period in periods]
+    return asdict(cost) | {"financier": payer_words(cost.financier), "amounts": amounts}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from dataclasses import fields
 from datetime import date
 from enum import StrEnum
 from typing import Any, TypeVar
@@ -10,14 +11,12 @@ from typing import Any, TypeVar
 from wtforms import BooleanField, Field, RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind
-from app.applications.domain.asking import START_WORDS
+from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind, asking
 from app.applications.domain.listing import STANDING_WORDS, Standing, Wanted
 from app.applications.domain.tailoring import Start
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call, Collaborator
 from app.applications.services.calls import CallFacts
-from app.kernel import clock
 from app.kernel.forms import Day, Form, LongText, Text, Version
 from app.kernel.texts import searched
 
@@ -28,7 +27,7 @@ class StartingForm(Form):
     start = RadioField(
         "Formulär",
         [InputRequired("Välj ett formulär.")],
-        choices={str(start): words for start, words in START_WORDS.items()},
+        choices={str(start): words for start, words in asking.START_WORDS.items()},
     )
 
 
@@ -59,14 +58,8 @@ class CallForm(Form):
 
     def to_facts(self) -> CallFacts:
         """Return what was typed, as the service wants it."""
-        return CallFacts(
-            title=self.title.data or "",
-            text=self.text.data or "",
-            criteria=self.criteria.data or "",
-            opens_on=self.opens_on.data or clock.today(),
-            closes_on=self.closes_on.data,
-            open_to_all=bool(self.open_to_all.data),
-        )
+        given = self.given
+        return CallFacts(**{one.name: given[one.name] for one in fields(CallFacts)})
 
 
 class NewCallForm(CallForm):
@@ -74,7 +67,7 @@ class NewCallForm(CallForm):
 
     start = RadioField(
         "Formulär",
-        choices={str(start): words for start, words in START_WORDS.items()},
+        choices={str(start): words for start, words in asking.START_WORDS.items()},
         default=str(Start.WHOLE),
     )
 
@@ -152,13 +145,13 @@ class CompletionForm(NumbersForm):
         cls, titles: Mapping[str, str], *, due_on: date, suggested: Mapping[str, str]
     ) -> CompletionForm:
         """Return the form with a field for each part; ``suggested`` are texts to begin with."""
-        fields = {
+        parts = {
             f"{_PREFIX}{key}": LongText(
                 f"Vad som saknas under {title}, och varför det behövs", limit=_MOST
             )
             for key, title in titles.items()
         }
-        made: CompletionForm = type("CompletionFormOfParts", (cls,), fields)()
+        made = cls.with_fields(parts)
         for field in made.parts().values():
             field.flags.optional = False  # that a part may be left empty is said once, at the top
         if not made.is_submitted():
@@ -175,7 +168,8 @@ class CompletionForm(NumbersForm):
             if field.name.startswith(_PREFIX)
         }
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was written, as the service wants it; empty parts are left out."""
         return {
             "points": [(key, field.data) for key, field in self.parts().items() if field.data],
@@ -201,7 +195,7 @@ class WholeForm(NumbersForm):
     def choosing(cls, calls: Iterable[Call], due_on: date) -> WholeForm:
         """Return the form with the ready forms, and those of the calls that ask otherwise."""
         form = cls(due_on=due_on)
-        ready = {str(start): START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
+        ready = {str(start): asking.START_WORDS[start] for start in (Start.WHOLE, Start.SHORT)}
         form.asks.choices = ready | {
             str(one.id): f"Som i utlysningen {one.title}"
             for one in calls

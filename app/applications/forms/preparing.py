@@ -15,8 +15,7 @@ from app.applications.forms import NumbersForm
 from app.kernel.forms import Day, Form, LongText, Money, Text, Version
 
 if TYPE_CHECKING:
-    from app.applications.models import GroupMeeting
-    from app.applications.queries.preparing import OpinionRow, Standing
+    from app.applications.models import GroupMeeting, Opinion, Preparation
     from app.association.models import Body
     from app.association.queries import SeatRow
 
@@ -84,13 +83,12 @@ class OpinionForm(NumbersForm):
     version = Version()
 
     @classmethod
-    def for_opinion(cls, opinion: OpinionRow) -> OpinionForm:
+    def for_opinion(cls, opinion: Opinion) -> OpinionForm:
         """Return the form filled from what has been written so far."""
-        form = cls(obj=opinion)
+        form = cls(obj=opinion, version=opinion.version_id)
         for later in (form.stance, form.text, form.ground):
             later.flags.optional = False  # a draft may lack it, what is sent may not
         if not form.is_submitted():
-            form.version.data = opinion.version_id
             form.stance.data = STANCE_WORDS[opinion.stance] if opinion.stance else None
             if opinion.ground:
                 form.stance.data = preparing.RECUSED_WORD
@@ -116,20 +114,13 @@ class OpinionForm(NumbersForm):
             field.errors = [*field.errors, preparing.SENTENCES[code]]
         return right and not wrong
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return {
+        return super().given | {
             "stance": _BY_WORD.get(self.stance.data or ""),
-            "ore": self.ore.data,
-            "text": self.text.data or "",
             "ground": Ground(self.ground.data) if self.recused and self.ground.data else None,
         }
-
-
-class SendForm(Form):
-    """Send the opinion that has been read through."""
-
-    version = Version()
 
 
 class PositionForm(NumbersForm):
@@ -148,7 +139,7 @@ class PositionForm(NumbersForm):
     version = Version()
 
     @classmethod
-    def for_round(cls, found: Standing) -> PositionForm:
+    def for_round(cls, found: Preparation) -> PositionForm:
         """Return the form filled from the round, or from what the opinions point to."""
         form = cls()
         form.stance.flags.optional = False
@@ -162,15 +153,10 @@ class PositionForm(NumbersForm):
         form.text.data, form.notes.data = found.position_text, found.notes
         return form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        stance: Stance | None = _BY_WORD.get(self.stance.data or "")
-        return {
-            "stance": stance,
-            "ore": self.ore.data,
-            "text": self.text.data or "",
-            "notes": self.notes.data or "",
-        }
+        return super().given | {"stance": _BY_WORD.get(self.stance.data or "")}
 
 
 class NewMeetingForm(Form):
@@ -219,23 +205,24 @@ class GroupMeetingForm(NumbersForm):
     @classmethod
     def for_meeting(cls, meeting: GroupMeeting, seats: Sequence[SeatRow]) -> GroupMeetingForm:
         """Return the form filled from a meeting; nobody noted yet means that all were there."""
-        form = cls(obj=meeting)
+        form = cls(obj=meeting, version=meeting.version_id)
         names = list(dict.fromkeys(_line(seat) for seat in seats))
         present = [line for line in meeting.present.splitlines() if line.strip()]
         form.seated.choices = {name: name for name in names}
         if not form.is_submitted():
-            form.version.data = meeting.version_id
             untouched = not present and not meeting.absent
             form.seated.data = names if untouched else [n for n in names if n in present]
             form.others.data = "\n".join(line for line in present if line not in names)
         return form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         choices = [str(name) for name in self.seated.choices or ()]
         chosen = [name for name in choices if name in (self.seated.data or ())]
         others = [line.strip() for line in (self.others.data or "").splitlines() if line.strip()]
         return {
+            "version": self.version.data or 0,
             "held_on": self.held_on.data,
             "place": self.place.data or "",
             "present": self._or_lines(self.present, [*chosen, *others]),
@@ -259,8 +246,8 @@ class MatterForm(Form):
     preparation_id = SelectField("Ärende", [InputRequired("Välj ett ärende.")])
 
     @classmethod
-    def for_matters(cls, matters: Iterable[tuple[int, str]]) -> MatterForm:
+    def for_matters(cls, matters: Iterable[Preparation]) -> MatterForm:
         """Return the form with the matters to choose among."""
         form = cls()
-        form.preparation_id.choices = {str(number): name for number, name in matters}
+        form.preparation_id.choices = {str(one.id): one.application.name for one in matters}
         return form

@@ -22,14 +22,10 @@ from wtforms import (
 from wtforms import Form as PlainForm
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
+from app.applications.domain import checking, differences, refusals, tailoring
 from app.applications.domain.answering import YES_NO_WORDS, numbers_in, read_answers
-from app.applications.domain.checking import KIND_CODE
-from app.applications.domain.differences import fingerprints
 from app.applications.domain.form import Answers, Field, Section, Sort
-from app.applications.domain.refusals import Fault, Lack, Path
-from app.applications.domain.tailoring import AnyForm, section
-from app.kernel import partly, reading
-from app.kernel.errors import NotFound
+from app.kernel import db, partly, reading
 from app.kernel.forms import LONG_TEXT, Day, Form, LongText, Money, Text, Version, Whole
 
 
@@ -117,7 +113,7 @@ _MANY = 6  # choices; more are a list, fewer stand in sight
 
 def packed(answers: Answers) -> str:
     """Return the fingerprints of answers as the page carries them."""
-    return json.dumps(fingerprints(answers), sort_keys=True)
+    return json.dumps(differences.fingerprints(answers), sort_keys=True)
 
 
 class RowForm(PlainForm):
@@ -183,13 +179,13 @@ class SectionForm(Form):
         partly.put_back(self, whole_rows=True)
         return not read_answers(self.page, self.content())[1]
 
-    def point_out(self, lacks: Sequence[Lack]) -> None:
+    def point_out(self, lacks: Sequence[refusals.Lack]) -> None:
         """Put what cannot stand, rather than is missing, beside the field where it was chosen."""
         for lack in lacks:
-            if lack.code == KIND_CODE:
+            if lack.code == checking.KIND_CODE:
                 self[lack.field].errors = [lack.text]
 
-    def show(self, faults: Sequence[Fault]) -> None:
+    def show(self, faults: Sequence[refusals.Fault]) -> None:
         """Put each sentence beside its field, or in the summary when it has none."""
         for fault in faults:
             field = self.field_at(fault.path)
@@ -198,7 +194,7 @@ class SectionForm(Form):
             elif not partly.own_errors(field):  # what cannot be read has said so already
                 field.errors = [*field.errors, fault.text]
 
-    def field_at(self, path: Path) -> Any:
+    def field_at(self, path: refusals.Path) -> Any:
         """Return the field where an answer stands, or None."""
         found: Any = self
         for step in path:
@@ -234,22 +230,21 @@ def _value_of(field: Field, bound: Any) -> Any:
 
 
 @lru_cache(maxsize=256)
-def section_form(form: AnyForm, key: str, places: tuple[str, ...] = ()) -> type[SectionForm]:
-    """Return the form of a page; ``places`` are the kommuner that can be chosen.
+def _class_of(asked: tailoring.Form, key: str, places: tuple[str, ...]) -> type[SectionForm]:
+    """Build the form once for each page and set of kommuner: a table of questions never changes."""
+    return form_class(db.required(tailoring.section(asked, key)), places)
 
-    Built once for each page and set of kommuner: a table of questions never changes.
 
-    Raises:
-        NotFound: when the form has no such page.
-    """
-    page = section(form, key)
-    if page is None:
-        raise NotFound
-    return form_class(page, places)
+def form_of(
+    asked: tailoring.Form, key: str, *, places: Sequence[str], answers: Answers, version: int
+) -> SectionForm:
+    """Return the form of a page filled from stored answers, or from what was posted."""
+    chosen = dict.fromkeys([*places, *(answers.get(_PLACES) or ())]) if places else ()
+    return filled(_class_of(asked, key, tuple(chosen)), answers, version)
 
 
 def form_class(page: Section, places: tuple[str, ...] = ()) -> type[SectionForm]:
-    """Return the form of a page that stands alone."""
+    """Return the form of a page; ``places`` are the kommuner that can be chosen."""
     fields = {field.name: _field(field, places) for field in page.fields}
     return type("PageForm", (SectionForm,), {"page": page, **fields})
 
@@ -290,14 +285,6 @@ _MAKERS: Mapping[Sort, Callable[[Field], Any]] = {
     Sort.CHOICE: _choice,
     Sort.CHOICES: lambda f: SomeOf(f.label, f.choices or {}, description=f.help),
 }
-
-
-def form_of(
-    asked: AnyForm, key: str, *, places: Sequence[str], answers: Answers, version: int
-) -> SectionForm:
-    """Return the form of a page filled from stored answers, or from what was posted."""
-    chosen = dict.fromkeys([*places, *(answers.get(_PLACES) or ())]) if places else ()
-    return filled(section_form(asked, key, tuple(chosen)), answers, version)
 
 
 def filled(kind: type[SectionForm], answers: Answers, version: int) -> SectionForm:

@@ -4,21 +4,12 @@ from collections.abc import Collection, Sequence
 from typing import Any
 
 from sqlalchemy import Select, select
-from sqlalchemy.orm import Session, joinedload, selectinload
+from sqlalchemy.orm import Session, joinedload
 
+from app.applications import models
 from app.applications.domain import Access, ApplicationState, CompletionState, Part
-from app.applications.models import (
-    Application,
-    ApplicationFile,
-    ApplicationSection,
-    Collaborator,
-    CompletionPoint,
-    CompletionRequest,
-    Preparation,
-    Submission,
-)
+from app.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.kernel import db
-from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
 
 TOPIC = Application.own_form[("change", "topic")].as_string()
@@ -27,10 +18,8 @@ TOPIC = Application.own_form[("change", "topic")].as_string()
 
 def application(session: Session, application_id: int) -> Application:
     """Return the application with its case; raises NotFound."""
-    found = session.get(Application, application_id, options=[joinedload(Application.case)])
-    if found is None:
-        raise NotFound
-    return found
+    with_case = [joinedload(Application.case)]
+    return db.required(session.get(Application, application_id, options=with_case))
 
 
 def cases_of(session: Session, ids: Collection[int]) -> Sequence[tuple[int, int | None]]:
@@ -46,68 +35,48 @@ def cases_to_register() -> Select[int | None]:
 
 def application_of_case(session: Session, case_id: int) -> Application | None:
     """Return the application that the case is about, or None."""
-    return db.remembered(
-        session, f"application of case {case_id}", lambda: _application_of_case(session, case_id)
-    )
-
-
-def _application_of_case(session: Session, case_id: int) -> Application | None:
-    return session.scalar(select(Application).filter_by(case_id=case_id, moved_in=False))
-
-
-def _parts(application_id: int) -> Select[*tuple[Any, ...]]:
-    return select(Collaborator.person_id, Collaborator.part).where(
-        Collaborator.application_id == application_id
-    )
+    asked = select(Application).filter_by(case_id=case_id, moved_in=False)
+    return db.remembered(session, f"application of case {case_id}", lambda: session.scalar(asked))
 
 
 def access(session: Session, application: Application) -> Access:
     """Return the facts that the policies look at."""
-    asked = session.execute(
-        select(CompletionRequest.id, CompletionPoint.key)
-        .outerjoin(CompletionPoint, CompletionPoint.request_id == CompletionRequest.id)
-        .where(
-            CompletionRequest.application_id == application.id,
-            CompletionRequest.state == CompletionState.OPEN,
-        )
-    ).all()
-    parts = session.execute(_parts(application.id)).all()
-    bodies = session.execute(
-        select(Preparation.body_id).where(Preparation.application_id == application.id)
+    asked, own = open_request(session, application.id), {"application_id": application.id}
+    parts = session.execute(
+        select(Collaborator.person_id, Collaborator.part).filter_by(**own)
     ).all()
     return Access(
         application_id=application.id,
         state=application.state,
         on_paper=application.on_paper,
-        completion_open=bool(asked),
-        parts={person_id: Part(part) for person_id, part in parts if part != Part.FORMER},
-        former=frozenset(person_id for person_id, part in parts if part == Part.FORMER),
-        body_ids=frozenset(body_id for (body_id,) in bodies),
-        asked=frozenset(key for _, key in asked if key),
+        completion_open=asked is not None,
+        parts={person_id: part for person_id, part in parts if part is not Part.FORMER},
+        former=frozenset(person_id for person_id, part in parts if part is Part.FORMER),
+        body_ids=frozenset(session.scalars(select(models.Preparation.body_id).filter_by(**own))),
+        asked=frozenset(point.key for point in asked.points) if asked else frozenset(),
     )
+
+
+def section_rows(session: Session, application_id: int) -> dict[str, models.ApplicationSection]:
+    """Return every part that has been saved, by its key."""
+    rows = session.scalars(
+        select(models.ApplicationSection).filter_by(application_id=application_id)
+    )
+    return {row.key: row for row in rows}
 
 
 def answers(session: Session, application_id: int) -> dict[str, dict[str, Any]]:
     """Return everything that has been answered, by section key."""
-    rows = session.scalars(
-        select(ApplicationSection).where(ApplicationSection.application_id == application_id)
-    )
-    return {row.key: row.content for row in rows}
+    return {key: row.content for key, row in section_rows(session, application_id).items()}
 
 
-def section_row(session: Session, application_id: int, key: str) -> ApplicationSection | None:
+def section_row(
+    session: Session, application_id: int, key: str
+) -> models.ApplicationSection | None:
     """Return the stored answers of one page of the form, or None before the first save."""
     return session.scalar(
-        select(ApplicationSection).where(
-            ApplicationSection.application_id == application_id, ApplicationSection.key == key
-        )
+        select(models.ApplicationSection).filter_by(application_id=application_id, key=key)
     )
-
-
-def writers(session: Session, application_id: int) -> frozenset[int]:
-    """Return the persons on the applicant's side, by id."""
-    rows = session.execute(_parts(application_id)).all()
-    return frozenset(person_id for person_id, part in rows if part != Part.FORMER)
 
 
 def collaborators(session: Session, application_id: int) -> Sequence[Collaborator]:
@@ -118,6 +87,11 @@ def collaborators(session: Session, application_id: int) -> Sequence[Collaborato
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     ).all()
+
+
+def writers(session: Session, application_id: int) -> frozenset[int]:
+    """Return the persons on the applicant's side, by id."""
+    return frozenset(one.person_id for one in collaborators(session, application_id))
 
 
 def was_removed(session: Session, application: Application, person_id: int) -> bool:
@@ -144,14 +118,8 @@ def submissions(session: Session, application_id: int) -> Sequence[Submission]:
 
 def submission(session: Session, application_id: int, number: int) -> Submission:
     """Return one sending; raises NotFound."""
-    found = session.scalar(
-        select(Submission)
-        .where(Submission.application_id == application_id, Submission.number == number)
-        .options(joinedload(Submission.file_version))
-    )
-    if found is None:
-        raise NotFound
-    return found
+    asked = select(Submission).filter_by(application_id=application_id, number=number)
+    return db.required(session.scalar(asked))
 
 
 def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
@@ -164,38 +132,51 @@ def counting_answers(session: Session, application_id: int) -> dict[str, Any]:
     return last["sections"] if last else answers(session, application_id)
 
 
-def open_request(session: Session, application_id: int) -> CompletionRequest | None:
+def completion_requests(
+    session: Session, application_id: int, **only: object
+) -> list[models.CompletionRequest]:
+    """Return what has been asked for with its points, the latest first."""
+    asked = select(models.CompletionRequest).filter_by(application_id=application_id, **only)
+    asked = asked.options(joinedload(models.CompletionRequest.points))
+    return list(session.scalars(asked.order_by(models.CompletionRequest.number.desc())).unique())
+
+
+def completion_request(
+    session: Session, application_id: int, number: int
+) -> models.CompletionRequest:
+    """Return one request; raises NotFound."""
+    found = completion_requests(session, application_id, number=number)
+    return db.required(next(iter(found), None))
+
+
+def open_request(session: Session, application_id: int) -> models.CompletionRequest | None:
     """Return the request that waits for an answer, or None."""
-    return session.scalar(
-        select(CompletionRequest)
-        .where(
-            CompletionRequest.application_id == application_id,
-            CompletionRequest.state == CompletionState.OPEN,
-        )
-        .options(selectinload(CompletionRequest.points))
-    )
+    found = completion_requests(session, application_id, state=CompletionState.OPEN)
+    return next(iter(found), None)
 
 
 def application_for_update(session: Session, application_id: int) -> Application:
     """Return the application, locked until the transaction ends; raises NotFound."""
-    found = session.scalar(
-        select(Application)
-        .where(Application.id == application_id)
-        .with_for_update()
-        .execution_options(populate_existing=True)
-    )
-    if found is None:
-        raise NotFound
-    return found
+    asked = select(Application).filter_by(id=application_id).with_for_update()
+    return db.required(session.scalar(asked.execution_options(populate_existing=True)))
 
 
-def attached_files(session: Session, application_id: int) -> Sequence[ApplicationFile]:
-    """Return the attachments that have not been taken off, in the order that they came."""
+def every_file(session: Session, application_id: int) -> Sequence[ApplicationFile]:
+    """Return the attachments, those that have been taken off too, in the order that they came."""
     return session.scalars(
         select(ApplicationFile)
-        .where(
-            ApplicationFile.application_id == application_id, ApplicationFile.removed_at.is_(None)
-        )
+        .where(ApplicationFile.application_id == application_id)
         .options(joinedload(ApplicationFile.file_version))
         .order_by(ApplicationFile.id)
     ).all()
+
+
+def attached_files(session: Session, application_id: int) -> list[ApplicationFile]:
+    """Return the attachments that have not been taken off, in the order that they came."""
+    return [one for one in every_file(session, application_id) if one.removed_at is None]
+
+
+def attachment(session: Session, application_id: int, file_id: int) -> ApplicationFile:
+    """Return one attachment that has not been taken off this application; raises NotFound."""
+    found = (one for one in attached_files(session, application_id) if one.id == file_id)
+    return db.required(next(found, None))

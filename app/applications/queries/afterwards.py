@@ -7,21 +7,9 @@ from typing import Any
 from sqlalchemy import Select, exists, func, select
 from sqlalchemy.orm import Session, aliased
 
-from app.applications.domain import (
-    AgreementState,
-    ApplicationState,
-    DecisionKind,
-    Outcome,
-    Stage,
-    changing,
-)
-from app.applications.models import (
-    Agreement,
-    Application,
-    ApplicationDecision,
-    DecisionLetter,
-    RecordedDecision,
-)
+from app.applications import domain, models
+from app.applications.domain import ApplicationState, DecisionKind, Outcome, Stage, changing
+from app.applications.models import Agreement, Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import TOPIC
 from app.kernel import clock
 
@@ -109,7 +97,7 @@ def to_state(session: Session) -> list[WaitingRow]:
 
 def to_tell(session: Session) -> list[WaitingRow]:
     """Return the applications whose decision nobody has told; tabling needs no letter."""
-    told = exists().where(DecisionLetter.decision_id == ApplicationDecision.id)
+    told = exists().where(models.DecisionLetter.decision_id == ApplicationDecision.id)
     return _rows(
         session,
         _in_effect().where(
@@ -121,7 +109,7 @@ def to_tell(session: Session) -> list[WaitingRow]:
 def to_agree(session: Session) -> list[WaitingRow]:
     """Return the granted applications whose agreement has not been sent for signature."""
     sent = exists().where(
-        Agreement.application_id == Application.id, Agreement.state == AgreementState.OFFERED
+        Agreement.application_id == Application.id, Agreement.state == domain.AgreementState.OFFERED
     )
     return _rows(
         session,

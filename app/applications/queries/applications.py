@@ -13,28 +13,14 @@ from typing import Any, NamedTuple
 from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, func, or_, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from app.applications import domain
-from app.applications.domain import ApplicationState, CompletionState, Direction, Kind, Stage
+from app.applications import domain, models, queries
+from app.applications.domain import ApplicationState, CompletionState, Direction, Kind
 from app.applications.domain.listing import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
-from app.applications.models import (
-    Application,
-    ApplicationDecision,
-    ApplicationPlace,
-    ApplicationSection,
-    AppliedYear,
-    Call,
-    Collaborator,
-    CompletionRequest,
-    GrantLine,
-    Preparation,
-    SavedView,
-    Submission,
-)
-from app.applications.queries import TOPIC
+from app.applications.models import Application, AppliedYear, Call, SavedView, Submission
+from app.applications.queries.frame import standing_grants
 from app.kernel import db, searching, texts
 from app.kernel.actor import Actor, applicant, auditor, board, office
 from app.kernel.db import Statement, prepared
-from app.kernel.errors import NotFound
 from app.registry import queries as registry
 from app.registry.models import Case
 
@@ -53,11 +39,13 @@ def visible(actor: Actor) -> ColumnElement[bool]:
     if board(actor, None):
         ways.append(Application.state.in_(domain.BOARD_SEES))
     if bodies := [body_id for _, body_id in actor.seats if body_id is not None]:
-        assigned = select(Preparation.application_id).where(Preparation.body_id.in_(bodies))
+        assigned = select(models.Preparation.application_id).where(
+            models.Preparation.body_id.in_(bodies)
+        )
         ways.append(and_(Application.state != ApplicationState.DRAFT, Application.id.in_(assigned)))
     if applicant(actor, None):
-        own = Collaborator.person_id == actor.person_id
-        ways.append(Application.id.in_(select(Collaborator.application_id).where(own)))
+        own = models.Collaborator.person_id == actor.person_id
+        ways.append(Application.id.in_(select(models.Collaborator.application_id).where(own)))
     return and_(~Application.moved_in, or_(*ways))
 
 
@@ -85,24 +73,24 @@ def _rows() -> Select[*tuple[Any, ...]]:
         Application.ends_on,
         Application.decided_on,
         Application.paragraph_label,
-        select(CompletionRequest.id)
+        select(models.CompletionRequest.id)
         .where(
-            CompletionRequest.application_id == Application.id,
-            CompletionRequest.state == CompletionState.OPEN,
+            models.CompletionRequest.application_id == Application.id,
+            models.CompletionRequest.state == CompletionState.OPEN,
         )
         .exists()
         .label("completion_open"),
         Application.declined_on,
-        select(ApplicationDecision.kind)
+        select(models.ApplicationDecision.kind)
         .where(
-            ApplicationDecision.application_id == Application.id,
-            ApplicationDecision.record_id.is_not(None),
+            models.ApplicationDecision.application_id == Application.id,
+            models.ApplicationDecision.record_id.is_not(None),
         )
-        .order_by(ApplicationDecision.round.desc())
+        .order_by(models.ApplicationDecision.round.desc())
         .limit(1)
         .scalar_subquery()
         .label("last_decision"),
-        TOPIC.label("topic"),
+        queries.TOPIC.label("topic"),
     ).outerjoin(Case, Case.id == Application.case_id)
 
 
@@ -143,8 +131,8 @@ def _narrowing(wanted: Wanted) -> Iterator[ColumnElement[bool]]:
     if wanted.direction is not None:
         yield Application.direction == wanted.direction
     if wanted.municipality:
-        there = ApplicationPlace.municipality == wanted.municipality
-        yield Application.id.in_(select(ApplicationPlace.application_id).where(there))
+        there = models.ApplicationPlace.municipality == wanted.municipality
+        yield Application.id.in_(select(models.ApplicationPlace.application_id).where(there))
 
 
 def pipeline(session: Session, actor: Actor) -> list[Listed]:
@@ -169,7 +157,7 @@ def years(session: Session) -> tuple[int, ...]:
 
 def municipalities(session: Session) -> Sequence[str]:
     """Return the kommuner that applications name."""
-    name = ApplicationPlace.municipality
+    name = models.ApplicationPlace.municipality
     return session.scalars(select(name).distinct().order_by(name)).all()
 
 
@@ -221,10 +209,7 @@ def views(session: Session, person_id: int) -> list[View]:
 
 def view(session: Session, *, person_id: int, view_id: int) -> SavedView:
     """Return one of a person's own views; raises NotFound."""
-    found = session.get(SavedView, view_id)
-    if found is None or found.person_id != person_id:
-        raise NotFound
-    return found
+    return db.required(session.scalar(select(SavedView).filter_by(id=view_id, person_id=person_id)))
 
 
 _HANDED_IN = Application.case_id.is_not(None)
@@ -262,22 +247,9 @@ def applied_by_year(session: Session, first: int) -> dict[str, int]:
 
 def granted_by_year(session: Session, first: int) -> dict[str, int]:
     """Return what attested decisions have granted, by the calendar year of the money, in öre."""
-    return {
-        str(year): int(ore)
-        for year, ore in session.execute(
-            select(GrantLine.year, func.sum(GrantLine.ore))
-            .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
-            .join(Application, Application.id == ApplicationDecision.application_id)
-            .where(
-                _KEPT,
-                ApplicationDecision.stage == Stage.DECISION,
-                ApplicationDecision.record_id.is_not(None),
-                GrantLine.year >= first,
-            )
-            .group_by(GrantLine.year)
-            .order_by(GrantLine.year)
-        )
-    }
+    here = models.ApplicationDecision.record_id.is_not(None)
+    rows = session.execute(standing_grants().where(here, models.GrantLine.year >= first))
+    return {str(year): int(ore) for year, ore in sorted(rows)}
 
 
 def _since(first: int) -> ColumnElement[bool]:
@@ -293,10 +265,10 @@ def by_kind(session: Session, first: int) -> list[KindSum]:
 
 def by_municipality(session: Session, first: int) -> list[tuple[str, int, int]]:
     """Return [(kommun, applied, granted)] in öre; what is in several counts whole in each."""
-    name = ApplicationPlace.municipality
+    name = models.ApplicationPlace.municipality
     rows = session.execute(
         select(name, _APPLIED, _GRANTED)
-        .join(Application, Application.id == ApplicationPlace.application_id)
+        .join(Application, Application.id == models.ApplicationPlace.application_id)
         .where(_since(first))
         .group_by(name)
         .order_by(name)
@@ -318,11 +290,14 @@ def named_in(
     sought = {email.lower() for email in emails}
     rows = [
         *session.execute(
-            select(Application.id, Application.name, ApplicationSection.content)
-            .join(ApplicationSection, ApplicationSection.application_id == Application.id)
+            select(Application.id, Application.name, models.ApplicationSection.content)
+            .join(
+                models.ApplicationSection,
+                models.ApplicationSection.application_id == Application.id,
+            )
             .where(
-                ApplicationSection.key == _CONTACTS,
-                _may_contain(ApplicationSection.content, sought, words),
+                models.ApplicationSection.key == _CONTACTS,
+                _may_contain(models.ApplicationSection.content, sought, words),
             )
             .order_by(Application.id)
         ),

@@ -6,21 +6,8 @@ from datetime import date, datetime
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
-from app.applications.domain import (
-    PENDING,
-    AgreementEvent,
-    AgreementState,
-    ApplicationState,
-    CompletionState,
-)
-from app.applications.models import (
-    Agreement,
-    Application,
-    Call,
-    CompletionRequest,
-    Opinion,
-    Preparation,
-)
+from app.applications import domain
+from app.applications.models import Agreement, Application, Call, CompletionRequest
 from app.kernel.history import StateChange
 
 
@@ -29,26 +16,12 @@ def open_requests(session: Session) -> Sequence[CompletionRequest]:
     return session.scalars(
         select(CompletionRequest)
         .join(CompletionRequest.application)
-        .where(CompletionRequest.state == CompletionState.OPEN, Application.state.in_(PENDING))
+        .where(
+            CompletionRequest.state == domain.CompletionState.OPEN,
+            Application.state.in_(domain.PENDING),
+        )
         .options(joinedload(CompletionRequest.application), selectinload(CompletionRequest.points))
         .order_by(CompletionRequest.due_on, CompletionRequest.id)
-    ).all()
-
-
-def open_rounds(session: Session) -> Sequence[Preparation]:
-    """Return the rounds in which groups prepare applications now, with their opinions."""
-    return session.scalars(
-        select(Preparation)
-        .join(Preparation.application)
-        .where(
-            Preparation.closed_at.is_(None), Application.state == ApplicationState.IN_PREPARATION
-        )
-        .options(
-            joinedload(Preparation.application),
-            joinedload(Preparation.meeting),
-            selectinload(Preparation.opinions).joinedload(Opinion.member_organisation),
-        )
-        .order_by(Preparation.id)
     ).all()
 
 
@@ -59,7 +32,7 @@ def closing_drafts(session: Session, today: date) -> Sequence[tuple[Application,
         select(Application, last_day)
         .outerjoin(Call, Call.id == Application.call_id)
         .where(
-            Application.state == ApplicationState.DRAFT,
+            Application.state == domain.ApplicationState.DRAFT,
             Application.on_paper.is_(False),
             or_(Application.reopened_until >= today, Call.closes_on >= today),
         )
@@ -74,7 +47,7 @@ def unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]
         select(StateChange.subject_id, func.max(StateChange.at).label("at"))
         .where(
             StateChange.subject_type == Agreement.__tablename__,
-            StateChange.event == AgreementEvent.OFFER,
+            StateChange.event == domain.AgreementEvent.OFFER,
         )
         .group_by(StateChange.subject_id)
         .subquery()
@@ -82,7 +55,7 @@ def unsigned_agreements(session: Session) -> Sequence[tuple[Agreement, datetime]
     rows = session.execute(
         select(Agreement, offered.c.at)
         .join(offered, offered.c.subject_id == Agreement.id)
-        .where(Agreement.state == AgreementState.OFFERED)
+        .where(Agreement.state == domain.AgreementState.OFFERED)
         .options(joinedload(Agreement.application))
         .order_by(Agreement.id)
     )

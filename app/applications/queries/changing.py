@@ -7,14 +7,12 @@ from dataclasses import dataclass
 from sqlalchemy import and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import GRANTED, UNDECIDED, ApplicationState, Part, changing
-from app.applications.domain.agreeing import Terms
+from app.applications.domain import GRANTED, UNDECIDED, ApplicationState, Part, agreeing, changing
 from app.applications.domain.changing import STILL_CHANGED, Change, Grant, Line, Topic
 from app.applications.domain.form import Content, ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, granted_after
 from app.applications.models import Application, Collaborator, RecordedDecision
-from app.applications.queries import counting_answers, deciding
-from app.applications.queries.applicant import granted_of
+from app.applications.queries import applicant, counting_answers, deciding
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
@@ -26,7 +24,7 @@ class InForce:
     """An initiative after all its signed agreements; ``applications`` are theirs, in order."""
 
     grant: Grant
-    terms: Terms
+    terms: agreeing.Terms
     paid: Mapping[Line, int]
     moved: Mapping[Line, int]
     used: Mapping[Line, int]
@@ -132,7 +130,7 @@ def obstacle(session: Session, earlier: Application, now: InForce | None) -> Dom
 def changeable(session: Session, actor: Actor) -> list[Application]:
     """Return the first application of each initiative that somebody can ask to have changed."""
     found = {}
-    for one in granted_of(session, actor):
+    for one in applicant.granted_of(session, actor):
         now = in_force(session, one)
         if (now is None or now.is_written_by(actor)) and not obstacle(session, one, now):
             first = now.applications[0] if now else one

@@ -4,36 +4,18 @@ from collections.abc import Sequence
 from datetime import date
 from typing import Any
 
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
-from app.applications.domain import (
-    AgreementState,
-    DecisionKind,
-    Kind,
-    Stage,
-    changing,
-    form,
-    granting,
-)
+from app.applications import domain, models
+from app.applications.domain import DecisionKind, Kind, Stage, changing, form, granting
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import Change, Grant
 from app.applications.domain.differences import FieldChange, asked_otherwise
 from app.applications.domain.granting import AppliedLine, Matter, Ruling
-from app.applications.models import (
-    Agreement,
-    AgreementReport,
-    Application,
-    ApplicationDecision,
-    ApplicationFile,
-    DecisionLetter,
-    GrantLine,
-    RecordedDecision,
-    Submission,
-)
-from app.applications.queries import answers, counting_answers, section_row
+from app.applications.models import Agreement, Application, ApplicationDecision, RecordedDecision
+from app.applications.queries import answers, counting_answers, every_file, section_row
 from app.kernel import db
-from app.kernel.errors import NotFound
 
 _ROUND_ENDS = (DecisionKind.REFER_BACK, DecisionKind.TABLE)
 
@@ -56,44 +38,40 @@ def rulings(session: Session, application_id: int) -> Sequence[ApplicationDecisi
 
     They are a handful; a page that only reads asks for them once.
     """
-    return db.remembered(
-        session, f"rulings of {application_id}", lambda: _rulings(session, application_id)
-    )
-
-
-def _rulings(session: Session, application_id: int) -> Sequence[ApplicationDecision]:
-    return session.scalars(
+    asked = (
         select(ApplicationDecision)
         .where(ApplicationDecision.application_id == application_id)
         .options(selectinload(ApplicationDecision.lines))
         .order_by(ApplicationDecision.round.desc(), ApplicationDecision.stage.desc())
-    ).all()
+    )
+    return db.remembered(
+        session, f"rulings of {application_id}", lambda: session.scalars(asked).all()
+    )
 
 
 def ruling_row(
-    session: Session, application_id: int, round_number: int, stage: Stage
+    session: Session, application_id: int, stage: Stage, number: int = 0
 ) -> ApplicationDecision | None:
-    """Return the proposal or the decision of a round, or None."""
-    found = (
-        one
-        for one in rulings(session, application_id)
-        if (one.round, one.stage) == (round_number, stage)
-    )
+    """Return the proposal or the decision of a round, the present one unless it is given."""
+    wanted = (number or current_round(session, application_id), stage)
+    found = (one for one in rulings(session, application_id) if (one.round, one.stage) == wanted)
     return next(found, None)
 
 
 def proposal(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return the office's proposal of the present round, or None."""
-    return ruling_row(
-        session, application_id, current_round(session, application_id), Stage.PROPOSAL
-    )
+    return ruling_row(session, application_id, Stage.PROPOSAL)
 
 
 def decision(session: Session, application_id: int) -> ApplicationDecision | None:
     """Return what the board decided in the present round, or None; see ``record_id`` for effect."""
-    return ruling_row(
-        session, application_id, current_round(session, application_id), Stage.DECISION
-    )
+    return ruling_row(session, application_id, Stage.DECISION)
+
+
+def board_day(session: Session, application_id: int) -> date | None:
+    """Return the day of the board's meeting whose agenda the application has been put on."""
+    proposals = (one for one in rulings(session, application_id) if one.stage is Stage.PROPOSAL)
+    return next((one.meeting_on for one in proposals), None)
 
 
 def latest_in_effect(session: Session, application_id: int) -> ApplicationDecision | None:
@@ -115,9 +93,7 @@ def effect(
 
 def case_id_of(application: Application) -> int:
     """Return the id of the application's case; raises NotFound before it has one."""
-    if application.case_id is None:
-        raise NotFound
-    return application.case_id
+    return db.required(application.case_id)
 
 
 def ruling_of(row: ApplicationDecision) -> Ruling:
@@ -135,15 +111,7 @@ def ruling_of(row: ApplicationDecision) -> Ruling:
 
 def matter_of(application: Application) -> Matter:
     """Return what a ruling about the application names."""
-    return Matter(
-        organisation=application.organisation,
-        name=application.name,
-        kind=application.kind,
-        starts_on=application.starts_on,
-        ends_on=application.ends_on,
-        change=application.form.change,
-        organisation_number=application.organisation_number,
-    )
+    return db.part(Matter, application, change=application.form.change)
 
 
 def lines_of(session: Session, application_id: int) -> tuple[AppliedLine, ...]:
@@ -176,13 +144,13 @@ def after_change(session: Session, application: Application, change: Change) -> 
 
 def _ruled_in_one(session: Session, application_id: int) -> bool:
     """Say whether a proposal or a decision already gives the whole amount as one line."""
-    ruled = select(GrantLine.id).join(
-        ApplicationDecision, GrantLine.decision_id == ApplicationDecision.id
+    ruled = select(models.GrantLine.id).join(
+        ApplicationDecision, models.GrantLine.decision_id == ApplicationDecision.id
     )
     ruled = ruled.where(
         ApplicationDecision.application_id == application_id,
-        GrantLine.position == 0,
-        GrantLine.text == granting.WHOLE_AMOUNT,
+        models.GrantLine.position == 0,
+        models.GrantLine.text == granting.WHOLE_AMOUNT,
     )
     return session.scalar(ruled.limit(1)) is not None
 
@@ -219,13 +187,20 @@ def waiting_paragraph(session: Session, application: Application) -> RecordedDec
     )
 
 
-def letter(session: Session, decision_id: int) -> DecisionLetter | None:
+def letter(session: Session, decision_id: int) -> models.DecisionLetter | None:
     """Return the letter about a decision, or None."""
     return session.scalar(
-        select(DecisionLetter)
-        .where(DecisionLetter.decision_id == decision_id)
-        .options(joinedload(DecisionLetter.file_version))
+        select(models.DecisionLetter)
+        .where(models.DecisionLetter.decision_id == decision_id)
+        .options(joinedload(models.DecisionLetter.file_version))
     )
+
+
+def sent_letter(session: Session, application_id: int) -> models.DecisionLetter | None:
+    """Return the letter about the latest decision in effect, once it has been sent."""
+    row = latest_in_effect(session, application_id)
+    found = letter(session, row.id) if row else None
+    return found if found and found.sent_at else None
 
 
 def last_signatory(session: Session) -> str:
@@ -243,7 +218,7 @@ def agreement(session: Session, application_id: int) -> Agreement | None:
         select(Agreement)
         .where(
             Agreement.application_id == application_id,
-            Agreement.state != AgreementState.GIVEN_UP,
+            Agreement.state != domain.AgreementState.GIVEN_UP,
         )
         .options(
             selectinload(Agreement.reports),
@@ -256,28 +231,29 @@ def agreement(session: Session, application_id: int) -> Agreement | None:
 
 def last_agreement_number(session: Session, application_id: int) -> int:
     """Return the number of the latest agreement, given up or not; 0 before the first."""
+    last = select(func.max(Agreement.number)).filter_by(application_id=application_id)
+    return session.scalar(last) or 0
+
+
+def granted_lines() -> Select[*tuple[Any, ...]]:
+    """Return the statement of what rulings grant, by year."""
     return (
-        session.scalar(
-            select(func.max(Agreement.number)).where(Agreement.application_id == application_id)
-        )
-        or 0
+        select(models.GrantLine.year, func.sum(models.GrantLine.ore))
+        .join(ApplicationDecision, ApplicationDecision.id == models.GrantLine.decision_id)
+        .where(ApplicationDecision.kind.in_(granting.GRANTING))
+        .group_by(models.GrantLine.year)
     )
+
+
+def by_year(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
+    """Return the öre of each year in a statement; years without money are left out."""
+    return {year: int(ore) for year, ore in session.execute(statement) if ore}
 
 
 def granted_by_year(session: Session, application_ids: Sequence[int]) -> dict[int, int]:
     """Return what attested §§ have granted these applications, in öre by calendar year."""
-    rows = session.execute(
-        select(GrantLine.year, func.sum(GrantLine.ore))
-        .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
-        .where(
-            ApplicationDecision.application_id.in_(application_ids),
-            IN_EFFECT,
-            ApplicationDecision.kind.in_(granting.GRANTING),
-        )
-        .group_by(GrantLine.year)
-        .order_by(GrantLine.year)
-    )
-    return {year: int(ore) for year, ore in rows if ore}
+    own = granted_lines().where(ApplicationDecision.application_id.in_(application_ids), IN_EFFECT)
+    return by_year(session, own.order_by(models.GrantLine.year))
 
 
 def chain(session: Session, application: Application) -> list[Application]:
@@ -295,7 +271,9 @@ def last_report_before(session: Session, application: Application) -> date | Non
         earlier.append(one.id)
         if one.topic:  # its agreement took the place of those before it
             break
-    days = select(func.max(AgreementReport.due_on)).join_from(AgreementReport, Agreement)
+    days = select(func.max(models.AgreementReport.due_on)).join_from(
+        models.AgreementReport, Agreement
+    )
     return session.scalar(days.where(Agreement.application_id.in_(earlier)))
 
 
@@ -330,11 +308,9 @@ def asked_changes(session: Session, application: Application) -> tuple[FieldChan
     return asked_otherwise(application.form, before, now)
 
 
-def files_sent(session: Session, sent: Submission) -> list[ApplicationFile]:
+def files_sent(session: Session, sent: models.Submission) -> list[models.ApplicationFile]:
     """Return the attachments that a submission had, the same bytes once."""
-    own = select(ApplicationFile).filter_by(application_id=sent.application_id)
-    rows = session.scalars(own.order_by(ApplicationFile.id))
-    by_bytes = {one.file_version.sha256: one for one in rows}
+    by_bytes = {one.file_version.sha256: one for one in every_file(session, sent.application_id)}
     wanted = {one["sha256"] for one in sent.content["files"]}
     return [one for sha256, one in by_bytes.items() if sha256 in wanted]
 

@@ -8,19 +8,12 @@ from typing import Any
 from sqlalchemy import BigInteger, Select, cast, func, select
 from sqlalchemy.orm import Session
 
-from app.applications import domain
-from app.applications.domain import ApplicationState, Stage, granting
+from app.applications import domain, models
 from app.applications.domain.calls import FrameFacts, FrameYear, frame_years
 from app.applications.domain.changing import Line
 from app.applications.domain.granting import Ruling
-from app.applications.models import (
-    Application,
-    ApplicationDecision,
-    AppliedYear,
-    FundFrame,
-    GrantLine,
-)
-from app.applications.queries.deciding import IN_EFFECT, lines_of, ruling_of
+from app.applications.models import Application, ApplicationDecision, FundFrame, GrantLine
+from app.applications.queries import deciding
 from app.kernel import clock
 from app.kernel.hooks import Hook
 
@@ -88,18 +81,15 @@ def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
         .having(ore != 0)
         .order_by(GrantLine.year, Application.decided_on, Application.id)
     )
-    return [
-        DecidedRow(year, application, sum_)
-        for year, application, sum_ in session.execute(statement)
-    ]
+    return [DecidedRow(*row) for row in session.execute(statement)]
 
 
 def standing_grants() -> Select[*tuple[Any, ...]]:
     """Return the statement of what is granted and not declined, by year (rule FRAME)."""
     return (
-        _granted()
+        deciding.granted_lines()
         .join(Application, Application.id == ApplicationDecision.application_id)
-        .where(IN_EFFECT, Application.declined_on.is_(None))
+        .where(deciding.IN_EFFECT, Application.declined_on.is_(None))
     )
 
 
@@ -107,7 +97,7 @@ def takes(session: Session, application: Application, ruling: Ruling) -> dict[in
     """Return what a ruling would take of each year's frame, or below zero give it (rule FRAME)."""
     found = dict(ruling.by_year)
     if application.extends_id and any(ore < 0 for ore in ruling.amounts.values()):
-        texts = {one.position: one.text for one in lines_of(session, application.id)}
+        texts = {one.position: one.text for one in deciding.lines_of(session, application.id)}
         lines = {(texts.get(at, ""), year): ore for (year, at), ore in ruling.amounts.items()}
         for answer in back_already(session, application.extends_id, lines):
             found |= {year: found.get(year, 0) + ore for year, ore in answer.items()}
@@ -122,8 +112,8 @@ def _on_agendas(session: Session) -> dict[int, int]:
         lowering = _proposed().with_only_columns(GrantLine.decision_id).where(GrantLine.ore < 0)
         for decision_id in set(session.scalars(lowering.group_by(GrantLine.decision_id))):
             row = session.get_one(ApplicationDecision, decision_id)
-            found.update(takes(session, row.application, ruling_of(row)))
-            found.subtract(ruling_of(row).by_year)
+            found.update(takes(session, row.application, deciding.ruling_of(row)))
+            found.subtract(deciding.ruling_of(row).by_year)
     return {year: ore for year, ore in found.items() if ore}
 
 
@@ -135,24 +125,28 @@ def frame_facts(
     A sixth asks for what is reserved for the application on the page.
     """
     reserved = _reserved(session)
-    here = application is not None and application.state in domain.PENDING and ruling is not None
-    reserved_here = here and application is not None and application.reserved
+    here: dict[int, int] = {}
+    here_reserved: dict[int, int] = {}
+    if application and ruling and application.state in domain.PENDING:
+        here = takes(session, application, ruling)
+        if application.reserved:
+            here_reserved = deciding.by_year(
+                session, _applied().where(Application.id == application.id)
+            )
     return FrameFacts(
         frames={one.year: one.ore for one in frames(session)},
         decided=_decided(session),
         reserved=reserved[False],
         reserved_on_agenda=reserved[True],
         on_agenda=_on_agendas(session),
-        here=takes(session, application, ruling) if here and application and ruling else {},
-        here_reserved=_sums(session, _applied().where(Application.id == application.id))
-        if reserved_here and application
-        else {},
+        here=here,
+        here_reserved=here_reserved,
     )
 
 
 def _decided(session: Session) -> dict[int, int]:
     """Return what §§ have granted, less what has been declined or never used (rule FRAME)."""
-    found = _sums(session, standing_grants())
+    found = deciding.by_year(session, standing_grants())
     for year, ore in (one for answer in never_used(session) for one in answer):
         found[year] = found.get(year, 0) - ore
     return found
@@ -160,11 +154,11 @@ def _decided(session: Session) -> dict[int, int]:
 
 def _reserved(session: Session) -> dict[bool, dict[int, int]]:
     """Return what is reserved by year, for what is on an agenda (True) and for other pending."""
-    on_agenda = Application.state == ApplicationState.ON_AGENDA
+    on_agenda = Application.state == domain.ApplicationState.ON_AGENDA
     rows = session.execute(
         _applied()
         .add_columns(on_agenda)
-        .where(Application.state.in_([*domain.PENDING, ApplicationState.ON_AGENDA]))
+        .where(Application.state.in_([*domain.PENDING, domain.ApplicationState.ON_AGENDA]))
         .group_by(on_agenda)
     )
     found: dict[bool, dict[int, int]] = {True: {}, False: {}}
@@ -174,25 +168,12 @@ def _reserved(session: Session) -> dict[bool, dict[int, int]]:
     return found
 
 
-def _sums(session: Session, statement: Select[*tuple[Any, ...]]) -> dict[int, int]:
-    return {year: int(ore) for year, ore in session.execute(statement) if ore}
-
-
-def _granted() -> Select[*tuple[Any, ...]]:
-    return (
-        select(GrantLine.year, func.sum(GrantLine.ore))
-        .join(ApplicationDecision, ApplicationDecision.id == GrantLine.decision_id)
-        .where(ApplicationDecision.kind.in_(granting.GRANTING))
-        .group_by(GrantLine.year)
-    )
-
-
 def _applied() -> Select[*tuple[Any, ...]]:
     return (
-        select(AppliedYear.year, func.sum(AppliedYear.ore))
-        .join(Application, Application.id == AppliedYear.application_id)
-        .where(Application.reserved.is_(True), AppliedYear.ore > 0)
-        .group_by(AppliedYear.year)
+        select(models.AppliedYear.year, func.sum(models.AppliedYear.ore))
+        .join(Application, Application.id == models.AppliedYear.application_id)
+        .where(Application.reserved.is_(True), models.AppliedYear.ore > 0)
+        .group_by(models.AppliedYear.year)
     )
 
 
@@ -205,11 +186,11 @@ def _proposed() -> Select[*tuple[Any, ...]]:
         .scalar_subquery()
     )
     return (
-        _granted()
+        deciding.granted_lines()
         .join(Application, Application.id == ApplicationDecision.application_id)
         .where(
-            Application.state == ApplicationState.ON_AGENDA,
-            ApplicationDecision.stage == Stage.PROPOSAL,
+            Application.state == domain.ApplicationState.ON_AGENDA,
+            ApplicationDecision.stage == domain.Stage.PROPOSAL,
             ApplicationDecision.round == latest,
         )
     )

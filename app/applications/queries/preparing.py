@@ -6,164 +6,57 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from sqlalchemy import ColumnElement, Select, and_, func, or_, select
-from sqlalchemy.orm import Session, joinedload
+from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
 
 from app.accounts.models import Person
-from app.applications.domain import ApplicationState, OpinionState, Stance, preparing
-from app.applications.domain.preparing import Tally, Voice, tally
+from app.applications.domain import ApplicationState, OpinionState
 from app.applications.models import Application, AppliedYear, GroupMeeting, Opinion, Preparation
 from app.association.models import Body, MemberOrganisation, Seat
 from app.documents.models import Document, FileVersion
 from app.kernel import clock, db
-from app.kernel.errors import NotFound
-from app.registry.models import Case, Record, RecordFile
+from app.registry.models import Record, RecordFile
 
 BRIEF = "beredningsunderlag"
 
 
-@dataclass(frozen=True, slots=True)
-class OpinionRow:
-    """One member organisation's opinion, as it stands."""
-
-    id: int
-    member_id: int
-    organisation: str
-    state: OpinionState
-    stance: Stance | None
-    ore: int | None
-    text: str
-    ground: str
-    given_by: str
-    sent_at: datetime | None
-    version_id: int
-
-    @property
-    def voice(self) -> Voice:
-        """Return the opinion as it counts."""
-        return Voice(self.state, self.stance, self.ore)
-
-
-@dataclass(frozen=True, slots=True)
-class Standing:
-    """One round in a group: who has said what, and where the group stands."""
-
-    preparation_id: int
-    application_id: int
-    number: int
-    body_id: int
-    group: str
-    meeting_id: int | None
-    meets_on: date | None
-    due_on: date | None
-    assigned_at: datetime
-    closed_at: datetime | None
-    notes: str
-    position: Stance | None
-    position_ore: int | None
-    position_text: str
-    position_at: datetime | None
-    version_id: int
-    opinions: tuple[OpinionRow, ...] = ()
-
-    @property
-    def tally(self) -> Tally:
-        """Return the opinions counted."""
-        return tally(one.voice for one in self.opinions)
-
-    @property
-    def proposed(self) -> tuple[Stance | None, int | None]:
-        """Return the position that the opinions point to."""
-        return preparing.proposed_position(one.voice for one in self.opinions)
-
-    @property
-    def sentence(self) -> str:
-        """Return where the group stands in a sentence."""
-        return preparing.position_sentence(self.group, self.position, self.position_ore)
-
-    @property
-    def by_when(self) -> date | None:
-        """Return the last day for opinions, or else the day of the group's meeting."""
-        return self.due_on or self.meets_on
-
-    @property
-    def open(self) -> bool:
-        """Say whether the round goes on."""
-        return self.closed_at is None
-
-
-def standing(session: Session, application_id: int) -> Standing | None:
-    """Return the latest round of an application as facts, or None before the first."""
+def standing(session: Session, application_id: int) -> Preparation | None:
+    """Return the latest round of an application, or None before the first."""
     return next(iter(rounds(session, application_id)), None)
 
 
-def rounds(session: Session, application_id: int) -> tuple[Standing, ...]:
-    """Return every round of an application as facts, the latest first."""
-    return _standings(session, Preparation.application_id == application_id)
+def rounds(session: Session, application_id: int) -> tuple[Preparation, ...]:
+    """Return every round of an application, the latest first."""
+    return _rounds(session, Preparation.application_id == application_id)[::-1]
 
 
-def treated(session: Session, meeting_id: int) -> tuple[Standing, ...]:
+def treated(session: Session, meeting_id: int) -> tuple[Preparation, ...]:
     """Return the rounds that a group treats in a meeting, in the order they came."""
-    return tuple(reversed(_standings(session, Preparation.meeting_id == meeting_id)))
+    return _rounds(session, Preparation.meeting_id == meeting_id)
 
 
-def _standings(session: Session, *where: ColumnElement[bool]) -> tuple[Standing, ...]:
-    found = session.execute(
-        select(
-            Preparation.id.label("preparation_id"),
-            Preparation.application_id,
-            Preparation.number,
-            Preparation.body_id,
-            Body.name.label("group"),
-            Preparation.meeting_id,
-            GroupMeeting.held_on.label("meets_on"),
-            Preparation.due_on,
-            Preparation.assigned_at,
-            Preparation.closed_at,
-            Preparation.notes,
-            Preparation.position,
-            Preparation.position_ore,
-            Preparation.position_text,
-            Preparation.position_at,
-            Preparation.version_id,
-        )
-        .join(Body, Body.id == Preparation.body_id)
-        .outerjoin(GroupMeeting, GroupMeeting.id == Preparation.meeting_id)
-        .where(*where)
-        .order_by(Preparation.id.desc())
-    ).all()
-    opinions = _opinions(session, [row.preparation_id for row in found])
-    return tuple(
-        Standing(**row._asdict(), opinions=tuple(opinions[row.preparation_id])) for row in found
+_GOES_ON = Preparation.closed_at.is_(None) & (Application.state == ApplicationState.IN_PREPARATION)
+
+
+def open_rounds(session: Session) -> tuple[Preparation, ...]:
+    """Return the rounds in which groups prepare applications now, in the order they came."""
+    return _rounds(session, _GOES_ON)
+
+
+def addable(session: Session, meeting: GroupMeeting) -> list[Preparation]:
+    """Return the group's open rounds outside a meeting."""
+    own = _rounds(session, _GOES_ON, Preparation.body_id == meeting.body_id)
+    return [one for one in own if one.meeting_id != meeting.id]
+
+
+def _rounds(session: Session, *where: ColumnElement[bool]) -> tuple[Preparation, ...]:
+    whole = (
+        contains_eager(Preparation.application).joinedload(Application.case),
+        joinedload(Preparation.body),
+        joinedload(Preparation.meeting),
+        selectinload(Preparation.opinions).joinedload(Opinion.member_organisation),
     )
-
-
-def _opinions(session: Session, preparation_ids: Collection[int]) -> dict[int, list[OpinionRow]]:
-    by_round: dict[int, list[OpinionRow]] = defaultdict(list)
-    if not preparation_ids:
-        return by_round
-    rows = session.execute(
-        select(
-            Opinion.preparation_id,
-            Opinion.id,
-            Opinion.member_organisation_id.label("member_id"),
-            MemberOrganisation.name.label("organisation"),
-            Opinion.state,
-            Opinion.stance,
-            Opinion.ore,
-            Opinion.text,
-            Opinion.ground,
-            Opinion.given_by,
-            Opinion.sent_at,
-            Opinion.version_id,
-        )
-        .join(MemberOrganisation, MemberOrganisation.id == Opinion.member_organisation_id)
-        .where(Opinion.preparation_id.in_(preparation_ids))
-        .order_by(Opinion.position, Opinion.id)
-    )
-    for row in rows:
-        opinion = row._asdict()
-        by_round[opinion.pop("preparation_id")].append(OpinionRow(**opinion))
-    return by_round
+    asked = select(Preparation).join(Application).where(*where).options(*whole)
+    return tuple(session.scalars(asked.order_by(Preparation.id)))
 
 
 def open_preparation(session: Session, application_id: int) -> Preparation | None:
@@ -187,19 +80,13 @@ def last_preparation(session: Session, application_id: int) -> Preparation | Non
 
 
 def preparation(session: Session, preparation_id: int) -> Preparation:
-    """Return one round with its application; raises NotFound."""
-    found = session.get(Preparation, preparation_id, options=[joinedload(Preparation.application)])
-    if found is None:
-        raise NotFound
-    return found
+    """Return one round; raises NotFound."""
+    return db.required(session.get(Preparation, preparation_id))
 
 
 def opinion(session: Session, opinion_id: int) -> Opinion:
-    """Return one opinion with its member organisation; raises NotFound."""
-    found = session.get(Opinion, opinion_id, options=[joinedload(Opinion.member_organisation)])
-    if found is None:
-        raise NotFound
-    return found
+    """Return one opinion; raises NotFound."""
+    return db.required(session.get(Opinion, opinion_id))
 
 
 def _of_day(day: date) -> ColumnElement[bool]:
@@ -230,10 +117,10 @@ def spoken_for(session: Session, person_id: int, day: date) -> dict[int, frozens
     return {body_id: frozenset(members) for body_id, members in found.items()}
 
 
-def own_opinions(session: Session, found: Standing, person_id: int) -> list[OpinionRow]:
+def own_opinions(session: Session, found: Preparation, person_id: int) -> list[Opinion]:
     """Return the opinions in a round of the organisations that a person speaks for today."""
-    members = spoken_for(session, person_id, clock.today()).get(found.body_id, frozenset())
-    return [one for one in found.opinions if one.member_id in members]
+    members = spoken_for(session, person_id, clock.today()).get(found.body_id, ())
+    return [one for one in found.opinions if one.member_organisation_id in members]
 
 
 @dataclass(frozen=True, slots=True)
@@ -245,7 +132,6 @@ class AskedRow:
     applicant: str
     applied_ore: int
     group: str
-    opinion_id: int
     organisation: str
     state: OpinionState
     sent_at: datetime | None
@@ -275,9 +161,7 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
             for body_id, members in sorted(seats.items())
         )
     )
-    goes_on = and_(
-        Preparation.closed_at.is_(None), Application.state == ApplicationState.IN_PREPARATION
-    )
+
     statement = (
         select(
             Application.id.label("application_id"),
@@ -285,13 +169,12 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
             Application.organisation.label("applicant"),
             Application.applied_ore,
             Body.name.label("group"),
-            Opinion.id.label("opinion_id"),
             MemberOrganisation.name.label("organisation"),
             Opinion.state,
             Opinion.sent_at,
             Preparation.due_on,
             GroupMeeting.held_on.label("meets_on"),
-            goes_on.label("open"),
+            _GOES_ON.label("open"),
         )
         .join(Preparation, Preparation.application_id == Application.id)
         .join(Opinion, Opinion.preparation_id == Preparation.id)
@@ -302,26 +185,6 @@ def asked_of(session: Session, person_id: int, day: date) -> list[AskedRow]:
         .order_by(Preparation.id.desc(), Opinion.position, Opinion.id)
     )
     return db.read(session, AskedRow, statement)
-
-
-def waiting_rounds(session: Session) -> list[tuple[Standing, str]]:
-    """Return the rounds that go on with their applications' names, for the office's list."""
-    goes_on = and_(
-        Preparation.closed_at.is_(None),
-        Preparation.application_id.in_(
-            select(Application.id).where(Application.state == ApplicationState.IN_PREPARATION)
-        ),
-    )
-    found = _standings(session, goes_on)
-    if not found:
-        return []
-    named = session.execute(
-        select(Application.id, Application.name).where(
-            Application.id.in_([one.application_id for one in found])
-        )
-    )
-    names = dict(named.all())
-    return [(one, names[one.application_id]) for one in reversed(found)]
 
 
 def applied_years(session: Session, application_id: int) -> list[tuple[int, int]]:
@@ -382,10 +245,7 @@ def matters_by_meeting(session: Session) -> dict[int, int]:
 
 def group_meeting(session: Session, meeting_id: int) -> GroupMeeting:
     """Return one group meeting with its body; raises NotFound."""
-    found = session.scalar(_meetings().where(GroupMeeting.id == meeting_id))
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.scalar(_meetings().where(GroupMeeting.id == meeting_id)))
 
 
 def group_meeting_of(session: Session, *, body_id: int, held_on: date) -> GroupMeeting | None:
@@ -393,51 +253,6 @@ def group_meeting_of(session: Session, *, body_id: int, held_on: date) -> GroupM
     return session.scalar(
         select(GroupMeeting).where(GroupMeeting.body_id == body_id, GroupMeeting.held_on == held_on)
     )
-
-
-@dataclass(frozen=True, slots=True)
-class MatterRow:
-    """An application as a matter of a group: what the report says of it."""
-
-    application_id: int
-    name: str
-    applicant: str
-    applied_ore: int
-    case_id: int | None
-    case_number: str
-
-
-def matters(session: Session, application_ids: Collection[int]) -> dict[int, MatterRow]:
-    """Return what the groups' reports say of some applications, by application id."""
-    statement = (
-        select(
-            Application.id.label("application_id"),
-            Application.name,
-            Application.organisation.label("applicant"),
-            Application.applied_ore,
-            Application.case_id,
-            func.coalesce(Case.number, "").label("case_number"),
-        )
-        .outerjoin(Case, Case.id == Application.case_id)
-        .where(Application.id.in_(application_ids))
-    )
-    return {one.application_id: one for one in db.read(session, MatterRow, statement)}
-
-
-def addable(session: Session, meeting: GroupMeeting) -> list[tuple[int, str]]:
-    """Return the group's open rounds outside a meeting, as (preparation id, application's name)."""
-    rows = session.execute(
-        select(Preparation.id, Application.name)
-        .join(Application, Application.id == Preparation.application_id)
-        .where(
-            Preparation.body_id == meeting.body_id,
-            Preparation.closed_at.is_(None),
-            Application.state == ApplicationState.IN_PREPARATION,
-            or_(Preparation.meeting_id.is_(None), Preparation.meeting_id != meeting.id),
-        )
-        .order_by(Preparation.id)
-    )
-    return [(preparation_id, name) for preparation_id, name in rows]
 
 
 def cases_holding(session: Session, document_id: int) -> list[int]:

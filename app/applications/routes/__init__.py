@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from functools import wraps
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec
 
 from flask import Blueprint, Response, flash, url_for
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import documents, models, notifications, queries
+from app.applications.documents.board import board_filename
 from app.applications.domain import Access, ApplicationState, Part, tailoring
-from app.applications.models import Application
+from app.documents.domain import DOCX
+from app.documents.kinds import DocumentKind
+from app.documents.services import RenderedFile, fill
 from app.kernel import db, settings
 from app.kernel.actor import Permission
-from app.kernel.authz import acting
+from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
-from app.kernel.web import download_stored, see_other
+from app.kernel.web import Answer, View, download, download_stored, see_other
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
@@ -24,9 +28,10 @@ P = ParamSpec("P")
 
 pages = Blueprint("applications", __name__, url_prefix="/ansokningar")
 ONE = "/<int:application_id>"
+POST = ("POST",)
 
 
-def opened(application_id: int, needed: Permission) -> tuple[Application, Access]:
+def opened(application_id: int, needed: Permission) -> tuple[models.Application, Access]:
     """Return the application and its access facts for one who may; raises NotFound otherwise.
 
     Somebody else's application does not exist for those who may not read it: 404, never 403.
@@ -40,7 +45,25 @@ def opened(application_id: int, needed: Permission) -> tuple[Application, Access
     return found, facts
 
 
-def _removed(session: Session, application: Application, facts: Access) -> str:
+def view(
+    rule: str, needed: Permission, methods: Sequence[str] = ("GET",)
+) -> Callable[[View], View]:
+    """Add a page about one application, as :func:`opened` lets a person have it.
+
+    The view is called with the application and its access facts, then with the rest of the address.
+    """
+
+    def add(show: View) -> View:
+        @wraps(show)
+        def opening(application_id: int, **rest: Any) -> Answer:
+            return show(*opened(application_id, needed), **rest)
+
+        return pages.route(rule, methods=methods)(requires(needed)(opening))
+
+    return add
+
+
+def _removed(session: Session, application: models.Application, facts: Access) -> str:
     """Say whom to ask, to somebody who wrote the application until a colleague said otherwise."""
     person_id = acting().person_id
     if person_id in facts.parts or not queries.was_removed(session, application, person_id):
@@ -70,7 +93,7 @@ def see_page(endpoint: str, application_id: int, told: str = "", **values: Any) 
     return see_other(endpoint, application_id=application_id, **values)
 
 
-def if_sent(application: Application, told: str) -> str:
+def if_sent(application: models.Application, told: str) -> str:
     """Return ``told``, which says that a letter has gone; when it reached nobody, warn instead."""
     if any(one.email for one in notifications.recipients(db.session(), application)):
         return told
@@ -89,7 +112,7 @@ def see_part(application_id: int, key: str, told: str = "") -> Response:
     return see_page("applications.section", application_id, told, key=key)
 
 
-def back_from(endpoint: str, application: Application, told: str) -> Response:
+def back_from(endpoint: str, application: models.Application, told: str) -> Response:
     """Send the office on to the application, or back to the page when it may not read the draft."""
     if application.on_paper or application.state is not ApplicationState.DRAFT:
         endpoint = "applications.workspace"
@@ -98,9 +121,17 @@ def back_from(endpoint: str, application: Application, told: str) -> Response:
 
 def stored(file: FileVersion | None) -> Response:
     """Answer with a stored file; raises NotFound when there is none."""
-    if file is None:
-        raise NotFound
-    return download_stored(file)
+    return download_stored(db.required(file))
+
+
+def word(made: RenderedFile) -> Response:
+    """Answer with a Word document that is not kept."""
+    return download(made.rendered.content, filename=made.filename, media_type=DOCX)
+
+
+def filled(kind: DocumentKind, context: documents.Context) -> Response:
+    """Answer with a document of the board's as it would be now."""
+    return word(RenderedFile(board_filename(context), fill(db.session(), kind, context)))
 
 
 def done(act: Callable[Concatenate[Session, P], Any], *args: P.args, **given: P.kwargs) -> bool:

@@ -3,11 +3,10 @@
 from collections.abc import Callable
 from typing import Any
 
-from flask import flash, render_template, request
+from flask import render_template, request
 from sqlalchemy.orm import Session
 
-from app.applications import domain, notifications, routes
-from app.applications.documents.board import Context, board_filename
+from app.applications import documents, domain, notifications, routes
 from app.applications.domain import Access, AgreementState, tailoring
 from app.applications.forms.board import AgreementForm, LetOutForm, SigningForm, agreement_form
 from app.applications.models import Agreement, Application, ApplicationDecision
@@ -15,13 +14,13 @@ from app.applications.policies import HANDLE_APPLICATION, READ_APPLICATION
 from app.applications.queries import changing, deciding
 from app.applications.services import agreeing, lettering
 from app.applications.services.changing import welcome_owner
-from app.documents.domain import DOCX
-from app.documents.engine import Rendered
+from app.documents import kinds
 from app.kernel import db, settings
-from app.kernel.authz import acting, requires
+from app.kernel.actor import Actor
+from app.kernel.authz import acting
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.finding import Find, in_data
-from app.kernel.web import Answer, download
+from app.kernel.web import BOTH, Answer
 from app.release import queries as release_queries
 from app.release import services as release
 
@@ -29,12 +28,10 @@ _AGREEMENT = f"{routes.ONE}/overenskommelse"
 _RELEASE = "release"
 
 
-@routes.pages.route(f"{routes.ONE}/beslutsmeddelande", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def letter(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/beslutsmeddelande", HANDLE_APPLICATION, BOTH)
+def letter(found: Application, _: Access) -> Answer:
     """Read the letter about the decision, and send it."""
     session = db.session()
-    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     if request.form.get("do") == _RELEASE:
         _let_out(found, _letter(found)[1])
         return routes.see_page("applications.letter", found.id)
@@ -58,72 +55,56 @@ def letter(application_id: int) -> Answer:
     )
 
 
-def _finds(application: Application, context: Context) -> list[Find]:
+def _finds(application: Application, context: documents.Context) -> list[Find]:
     place = notifications.letter_place(application)
     return list(in_data(context, place=place, where="Brevet"))
 
 
-def _inside(application: Application, context: Context) -> list[Find]:
+def _inside(application: Application, context: documents.Context) -> list[Find]:
     return release_queries.undecided(db.session(), _finds(application, context))
 
 
-def _let_out(application: Application, context: Context) -> None:
+def _let_out(application: Application, context: documents.Context) -> None:
     """Keep why what was found in a letter may go by plain mail."""
     form = LetOutForm()
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            release.still_inside(
-                session,
-                actor=acting(),
-                finds=_finds(application, context),
-                reason=form.release_reason.data or "",
-            )
-    for _, text in form.summary_errors:
-        flash(text, "error")
+        finds, reason = _finds(application, context), form.release_reason.data or ""
+        form.does(release.still_inside, actor=acting(), finds=finds, reason=reason)
+    form.flash_refusals()
 
 
-def _letter(application: Application) -> tuple[ApplicationDecision, Context]:
+def _letter(application: Application) -> tuple[ApplicationDecision, documents.Context]:
     try:
         return lettering.letter(db.session(), application)
     except DomainError as error:
         raise NotFound from error
 
 
-@routes.pages.get(f"{routes.ONE}/beslutsmeddelande/word")
-@requires(READ_APPLICATION)
-def letter_document(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/beslutsmeddelande/word", READ_APPLICATION)
+def letter_document(found: Application, access: Access) -> Answer:
     """Download the letter in Word: as sent, or for the office as it would be now."""
-    found, access = routes.opened(application_id, READ_APPLICATION)
     row, context = _letter(found)
     sent = deciding.letter(db.session(), row.id)
     if sent is not None:
         return routes.stored(sent.file_version)
-    return _as_now(access, context, lettering.rendered_letter)
+    return _as_now(access, kinds.BESLUTSMEDDELANDE, context)
 
 
-def _as_now(
-    access: Access, context: Context, fill: Callable[[Session, Context], Rendered]
-) -> Answer:
+def _as_now(access: Access, kind: kinds.DocumentKind, context: documents.Context) -> Answer:
     """Answer the office with a document that is not sent yet."""
     if not acting().may(HANDLE_APPLICATION, access):
         raise NotFound
-    content = fill(db.session(), context).content
-    return download(content, filename=board_filename(context), media_type=DOCX)
+    return routes.filled(kind, context)
 
 
 def _agreement(application: Application) -> Agreement:
-    row = deciding.agreement(db.session(), application.id)
-    if row is None:
-        raise NotFound
-    return row
+    return db.required(deciding.agreement(db.session(), application.id))
 
 
-@routes.pages.route(_AGREEMENT, methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def agreement(application_id: int) -> Answer:
+@routes.view(_AGREEMENT, HANDLE_APPLICATION, BOTH)
+def agreement(found: Application, _: Access) -> Answer:
     """Begin, write and read the agreement."""
     session = db.session()
-    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     row = deciding.agreement(session, found.id)
     if row is None:
         return _begin(found)
@@ -138,13 +119,7 @@ def agreement(application_id: int) -> Answer:
     act = request.form.get("do", "")
     if form.is_submitted() and form.add_row(act):
         return _writing(found, row, form)
-    if form.validate_on_submit() and form.does(
-        form.explaining(notifications.letter_place(found), agreeing.save_agreement),
-        actor=acting(),
-        application_id=found.id,
-        version=form.version.data or 0,
-        terms=form.to_terms(),
-    ):
+    if form.saves(agreeing.save_agreement, found):
         return routes.see_page("applications.agreement", found.id, "Överenskommelsen är sparad.")
     return _writing(found, row, form)
 
@@ -164,7 +139,6 @@ def _writing(application: Application, row: Agreement, form: AgreementForm) -> A
     return form.rendered(
         "applications/agreement.html",
         application=application,
-        agreement=row,
         granted=agreeing.granted(session, application),
         comparison=changing.comparison(session, application),
         sums=form.to_terms().budget.by_period(),
@@ -197,11 +171,9 @@ _STEPS: dict[str, tuple[Callable[..., Agreement], str]] = {
 }
 
 
-@routes.pages.post(f"{_AGREEMENT}/steg")
-@requires(HANDLE_APPLICATION)
-def agreement_step(application_id: int) -> Answer:
+@routes.view(f"{_AGREEMENT}/steg", HANDLE_APPLICATION, routes.POST)
+def agreement_step(found: Application, _: Access) -> Answer:
     """Offer the agreement, or take it back."""
-    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     act = request.form.get("do", "")
     if act == _RELEASE:
         context = agreeing.agreement_context(db.session(), found, _agreement(found))
@@ -215,11 +187,9 @@ def agreement_step(application_id: int) -> Answer:
     return routes.see_page("applications.agreement", found.id, routes.if_sent(found, told))
 
 
-@routes.pages.route(f"{_AGREEMENT}/lat-falla", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def give_up_agreement(application_id: int) -> Answer:
+@routes.view(f"{_AGREEMENT}/lat-falla", HANDLE_APPLICATION, BOTH)
+def give_up_agreement(found: Application, _: Access) -> Answer:
     """Ask, then give the agreement up."""
-    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     row = _agreement(found)
     if row.state is AgreementState.SIGNED:
         return routes.see_page("applications.agreement", found.id)
@@ -233,23 +203,13 @@ def give_up_agreement(application_id: int) -> Answer:
     return routes.see_page("applications.agreement", found.id, told)
 
 
-@routes.pages.route(f"{_AGREEMENT}/underskrift", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def sign_agreement(application_id: int) -> Answer:
+@routes.view(f"{_AGREEMENT}/underskrift", HANDLE_APPLICATION, BOTH)
+def sign_agreement(found: Application, _: Access) -> Answer:
     """Register that both parties have signed; the initiative exists from then on (rule AGR)."""
-    found, _ = routes.opened(application_id, HANDLE_APPLICATION)
     if _agreement(found).state is not AgreementState.OFFERED:
         return routes.see_page("applications.agreement", found.id)
     form = SigningForm()
-    upload = form.file.data
-    if form.validate_on_submit() and form.does(
-        _sign,
-        application_id=found.id,
-        signed_on=form.signed_on.data,
-        signed_by=form.signed_by.data,
-        filename=getattr(upload, "filename", "") or "",
-        content=upload.read() if upload else b"",
-    ):
+    if form.submits(_sign, application_id=found.id):
         told = "Överenskommelsen är undertecknad, och insatsen finns under Insatser."
         if found.extends_id:
             told = "Överenskommelsen är undertecknad, och ändringen gäller."
@@ -257,8 +217,13 @@ def sign_agreement(application_id: int) -> Answer:
     return form.rendered("applications/agreement_sign.html", application=found)
 
 
-def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
-    actor = acting()
+def _sign(
+    session: Session, /, *, actor: Actor, application_id: int, file: Any, **signed: Any
+) -> None:
+    signed |= {
+        "filename": getattr(file, "filename", "") or "",
+        "content": file.read() if file else b"",
+    }
     agreeing.sign_agreement(session, actor=actor, application_id=application_id, **signed)
     initiative = next(filter(None, agreeing.leads_to(session, application_id, actor)))
     page = settings.full_address(initiative.href)
@@ -267,21 +232,17 @@ def _sign(session: Session, /, *, application_id: int, **signed: Any) -> None:
     )
 
 
-@routes.pages.get(f"{_AGREEMENT}/word")
-@requires(READ_APPLICATION)
-def agreement_document(application_id: int) -> Answer:
+@routes.view(f"{_AGREEMENT}/word", READ_APPLICATION)
+def agreement_document(found: Application, access: Access) -> Answer:
     """Download the agreement in Word: as offered, or for the office the draft."""
-    found, access = routes.opened(application_id, READ_APPLICATION)
     row = _agreement(found)
     if row.state is not AgreementState.DRAFT and row.file_version is not None:
         return routes.stored(row.file_version)
     context = agreeing.agreement_context(db.session(), found, row)
-    return _as_now(access, context, agreeing.rendered_agreement)
+    return _as_now(access, kinds.OVERENSKOMMELSE, context)
 
 
-@routes.pages.get(f"{_AGREEMENT}/undertecknad")
-@requires(READ_APPLICATION)
-def signed_document(application_id: int) -> Answer:
+@routes.view(f"{_AGREEMENT}/undertecknad", READ_APPLICATION)
+def signed_document(found: Application, _: Access) -> Answer:
     """Download the signed pages."""
-    found, _ = routes.opened(application_id, READ_APPLICATION)
     return routes.stored(_agreement(found).signed_file)

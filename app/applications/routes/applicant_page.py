@@ -1,46 +1,31 @@
 """The applicant's own page of one application, and what the applicant has been told."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
 from textwrap import shorten
 from typing import Any
 
 from flask import render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.applications import domain, queries
-from app.applications.domain import (
-    SETTLED,
-    UNDECIDED,
-    Access,
-    AgreementState,
-    ApplicationState,
-    Outcome,
-    journey,
-    way_ahead,
-)
-from app.applications.domain.checking import SectionState, hindering, is_late, section_states
+from app.applications import domain, policies, queries
+from app.applications.domain import Access, AgreementState, ApplicationState, Outcome, journey
+from app.applications.domain.checking import SectionState
 from app.applications.domain.completing import titles
 from app.applications.domain.journey import Act, NextStep, Seen, Step
-from app.applications.domain.refusals import Lack
 from app.applications.domain.tailoring import FILES
 from app.applications.models import Application
-from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
-from app.applications.queries import applicant, attached_files, deciding, preparing, whole
+from app.applications.queries import applicant, attached_files, changing, deciding, preparing, whole
 from app.applications.queries.applications import open_calls
-from app.applications.queries.changing import comparison, replaced_by
-from app.applications.routes import ONE, opened, pages, part_address
+from app.applications.routes import ONE, part_address, view
 from app.applications.services.agreeing import leads_to, left_behind
 from app.applications.services.changing import may_decline
-from app.applications.services.submitting import lacks_of, promised
+from app.applications.services.submitting import Checked, check, is_late, promised
 from app.association import queries as association
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
-from app.kernel.authz import requires
 from app.kernel.errors import NotFound
 from app.kernel.web import Answer
 from app.registry import services as registry
-from app.registry.domain import DecisionCited
 from app.registry.services import decisions_published
 
 STATE_MARKS = {
@@ -92,15 +77,7 @@ _SECTION_WORDS = {
 }
 # What the applicant's side has done itself; the office's handling is not told here.
 _OWN = (
-    "application.draft_created",
-    "application.section_saved",
-    "application.form_brought_in",
-    "application.file_added",
-    "application.file_removed",
-    "application.add_collaborator",
-    "application.change_part",
-    "application.remove_collaborator",
-    "application.restored",
+    *domain.WRITING,
     "application.reopen",
     "application.submit",
     "application.withdraw",
@@ -108,40 +85,14 @@ _OWN = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Draft:
-    """What a draft lacks, and how far each page has come."""
-
-    lacks: tuple[Lack, ...]
-    hinders: tuple[Lack, ...]
-    states: dict[str, SectionState]
-
-
-def draft_of(session: Session, application: Application) -> Draft:
-    """Check the answers as they stand."""
-    answers = queries.answers(session, application.id)
-    lacks = lacks_of(session, application, answers)
-    return Draft(
-        lacks=lacks,
-        hinders=hindering(lacks, parties_override=bool(application.parties_override)),
-        states=dict(section_states(application.form, answers, lacks)),
-    )
-
-
-def too_late(application: Application) -> bool:
-    """Say whether the last day to send the application has passed."""
-    closes_on = application.call.closes_on if application.call else None
-    return is_late(clock.today(), closes_on=closes_on, reopened_until=application.reopened_until)
-
-
 def applicant_page(session: Session, application: Application, access: Access, actor: Actor) -> str:
     """Return the page of somebody who takes part in the application."""
     is_draft = application.state is ApplicationState.DRAFT
-    draft = draft_of(session, application) if is_draft else None
+    draft = check(session, application) if is_draft else None
     seen = _seen(session, application, access, draft)
     act = journey.next_act(seen)
-    may_write = actor.may(WRITE_APPLICATION, access)
-    leads = actor.may(SUBMIT_APPLICATION, access)
+    may_write = actor.may(policies.WRITE_APPLICATION, access)
+    leads = actor.may(policies.SUBMIT_APPLICATION, access)
     step = _to_write(application, draft) if draft and may_write and act is Act.WRITE else None
     former = actor.person_id in access.former  # what is said after her time is the new owner's
     return render_template(
@@ -156,12 +107,12 @@ def applicant_page(session: Session, application: Application, access: Access, a
         steps=step_rows(journey.applicants_steps(seen)),
         next=step or _next(session, application, act, seen, leads=leads),
         outcome=journey.OUTCOME_SENTENCES.get(application.outcome) if application.outcome else None,
-        comparison=comparison(session, application),
+        comparison=changing.comparison(session, application),
         initiatives=list(
             filter(None, leads_to(session, application.extends_id or application.id, actor))
         ),
         put_off=deciding.effect(session, application.id)
-        if application.state in UNDECIDED and seen.last_decision
+        if application.state in domain.UNDECIDED and seen.last_decision
         else None,
         may_decline=leads
         and application.awaits_agreement
@@ -169,15 +120,15 @@ def applicant_page(session: Session, application: Application, access: Access, a
         told=_told(session, application, seen, act),
         refused=_refused(session, application),
         sections=_sections(application, draft) if draft else (),
-        closes_on=application.reopened_until or (application.call and application.call.closes_on),
+        closes_on=application.last_day,
         files=attached_files(session, application.id),
         people=people(session, application.id),
         submissions=queries.submissions(session, application.id),
         questions=question_rows(session, application.id),
         messages=() if former else applicant.messages(session, application),
-        entries=applicant.events(session, application, _OWN),
-        may_attach=may_write and FILES in applicant.writable_sections(session, application, access),
-        may_withdraw=leads and application.state not in SETTLED,
+        entries=whole.events(session, application.id, _OWN),
+        may_attach=may_write and access.opens(FILES),
+        may_withdraw=leads and application.state not in domain.SETTLED,
     )
 
 
@@ -192,15 +143,12 @@ def _mark(application: Application, act: Act) -> str:
 
 def _refused(session: Session, application: Application) -> dict[str, Any] | None:
     """Return why the board said no and the ways on, when the applicant has been told."""
-    effect = deciding.effect(session, application.id)
-    if application.outcome is not Outcome.REJECTED or effect is None:
+    rejected = application.outcome is Outcome.REJECTED
+    sent = deciding.sent_letter(session, application.id) if rejected else None
+    if sent is None or sent.file_version.data is None:
         return None
-    row, paragraph = effect
-    sent = deciding.letter(session, row.id)
-    if sent is None or sent.sent_at is None or sent.file_version.data is None:
-        return None
-    cited = DecisionCited(paragraph.record_id, application.paragraph_label)
-    last_day = next(filter(None, registry.appeal_ends(session, paragraph.record_id)), None)
+    cited = application.decision_cited
+    last_day = next(filter(None, registry.appeal_ends(session, cited.record_id)), None)
     return {
         "letter": sent.file_version.data,
         "published": next(
@@ -213,13 +161,15 @@ def _refused(session: Session, application: Application) -> dict[str, Any] | Non
     }
 
 
-def _seen(session: Session, application: Application, access: Access, draft: Draft | None) -> Seen:
-    agreement, agreed_on = applicant.agreement_of(session, application.id) or (None, None)
-    decided = None if draft else deciding.latest_in_effect(session, application.id)
+def _seen(
+    session: Session, application: Application, access: Access, draft: Checked | None
+) -> Seen:
+    agreement, agreed_on = whole.agreement_of(session, application.id)
+    decided = deciding.latest_in_effect(session, application.id)
     return Seen(
         state=application.state,
         begun_on=clock.day_of(application.created_at),
-        taken=applicant.taken(session, application),
+        taken=whole.taken(session, application),
         promise=promised(session, application),
         completion_open=access.completion_open,
         outcome=application.outcome,
@@ -227,10 +177,10 @@ def _seen(session: Session, application: Application, access: Access, draft: Dra
         agreement=agreement,
         agreed_on=agreed_on,
         missing=len(draft.hinders) if draft else 0,
-        late=too_late(application),
+        late=is_late(application, clock.today()),
         declined=application.declined_on is not None,
         last_decision=decided.kind if decided else None,
-        letter_sent=applicant.letter_sent_at(session, application.id) is not None,
+        letter_sent=deciding.sent_letter(session, application.id) is not None,
     )
 
 
@@ -265,12 +215,12 @@ def question_rows(session: Session, application_id: int) -> list[dict[str, str]]
 def people(session: Session, application_id: int) -> list[dict[str, str]]:
     """Return those on the applicant's side, as the component ``people`` wants them."""
     return [
-        {"name": name, "note": domain.PART_WORDS[part]}
-        for name, part in whole.writers(session, application_id)
+        {"name": one.person.name, "note": domain.PART_WORDS[one.part]}
+        for one in queries.collaborators(session, application_id)
     ]
 
 
-def _to_write(application: Application, draft: Draft) -> dict[str, str]:
+def _to_write(application: Application, draft: Checked) -> dict[str, str]:
     if stop := next((one for one in draft.hinders if not one.field), None):  # no answer mends it
         return {"text": stop.text}
     key = draft.hinders[0].section
@@ -278,7 +228,7 @@ def _to_write(application: Application, draft: Draft) -> dict[str, str]:
         "label": f"Fortsätt skriva: {titles(application.form)[key]}",
         "href": part_address(application.id, key),
         "text": _NEXT[Act.TOO_LATE].text
-        if too_late(application)
+        if is_late(application, clock.today())
         else "Kontrollsidan visar allt som saknas innan ansökan kan skickas in.",
     }
 
@@ -288,7 +238,7 @@ def _next(
 ) -> dict[str, str] | None:
     """Return the button of the one next step and what it is for; without href only the words."""
     if act is Act.WAIT:
-        return {"text": f"Ni behöver inte göra något nu. {way_ahead(seen.promise)}".strip()}
+        return {"text": f"Ni behöver inte göra något nu. {domain.way_ahead(seen.promise)}".strip()}
     if (
         act is Act.NOTHING
         and application.state is ApplicationState.DECIDED
@@ -298,8 +248,9 @@ def _next(
     step = _READ_THROUGH if act is Act.SUBMIT and not leads else _NEXT.get(act)
     if step is None:
         return None
-    asked = applicant.open_request_number(session, application.id) if act is Act.COMPLETE else None
-    href = step.endpoint and url_for(step.endpoint, application_id=application.id, number=asked)
+    asked = queries.open_request(session, application.id) if act is Act.COMPLETE else None
+    number = asked.number if asked else None
+    href = step.endpoint and url_for(step.endpoint, application_id=application.id, number=number)
     return {"label": step.label, "href": href, "text": step.text}
 
 
@@ -321,7 +272,7 @@ def _told(
     ]
 
 
-def _sections(application: Application, draft: Draft) -> list[dict[str, str]]:
+def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
     known = titles(application.form)
     return [
         {
@@ -334,52 +285,39 @@ def _sections(application: Application, draft: Draft) -> list[dict[str, str]]:
     ]
 
 
-@pages.get(f"{ONE}/besked")
-@requires(READ_APPLICATION)
-def told(application_id: int) -> Answer:
+@view(f"{ONE}/besked", policies.READ_APPLICATION)
+def told(application: Application, _: Access) -> Answer:
     """Show the letter about the decision as it was sent; before that it is not there (rule DEC)."""
-    session = db.session()
-    application, _ = opened(application_id, READ_APPLICATION)
-    row = deciding.latest_in_effect(session, application_id)
-    sent = deciding.letter(session, row.id) if row else None
-    if sent is None or sent.sent_at is None or sent.file_version.data is None:
-        raise NotFound
-    return render_template(
-        "applications/told.html", application=application, d=sent.file_version.data, sent=sent
-    )
+    sent = db.required(deciding.sent_letter(db.session(), application.id))
+    data = db.required(sent.file_version.data)
+    return render_template("applications/told.html", application=application, d=data, sent=sent)
 
 
-@pages.get(f"{ONE}/overenskommelse/las")
-@requires(READ_APPLICATION)
-def agreement_told(application_id: int) -> Answer:
+@view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
+def agreement_told(application: Application, _: Access) -> Answer:
     """Show the agreement as it was offered; a draft is the office's own."""
     session = db.session()
-    application, _ = opened(application_id, READ_APPLICATION)
-    row = deciding.agreement(session, application_id)
-    if row is None or row.state is AgreementState.DRAFT:
-        raise NotFound
-    if row.file_version is None or row.file_version.data is None:
+    row = db.required(deciding.agreement(session, application.id))
+    if row.state is AgreementState.DRAFT:
         raise NotFound
     return render_template(
         "applications/agreement_told.html",
         application=application,
-        d=row.file_version.data,
+        d=db.required(db.required(row.file_version).data),
         agreement=row,
-        replaced_by=replaced_by(session, application),
+        replaced_by=changing.replaced_by(session, application),
         signed=row.state is AgreementState.SIGNED,
     )
 
 
-@pages.get(f"{ONE}/yttranden")
-@requires(READ_APPLICATION)
-def opinions_told(application_id: int) -> Answer:
+@view(f"{ONE}/yttranden", policies.READ_APPLICATION)
+def opinions_told(application: Application, _: Access) -> Answer:
     """Show the opinions, public records since the § was attested; 404 before."""
     session = db.session()
-    application, _ = opened(application_id, READ_APPLICATION)
     if application.outcome is None:
         raise NotFound
     return render_template(
         "applications/opinions_told.html",
         application=application,
-        rounds=preparing.rounds(session, application_id),
+        rounds=preparing.rounds(session, application.id),
     )

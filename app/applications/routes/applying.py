@@ -1,5 +1,7 @@
 """Beginning an application, those who write it, and their remarks to each other."""
 
+from typing import Any
+
 from flask import flash, request
 
 from app.applications import domain, policies, queries, routes
@@ -11,20 +13,20 @@ from app.applications.queries import applicant, changing
 from app.applications.routes.changing import to_change
 from app.applications.services import collaborating as services
 from app.applications.services import drafting
-from app.applications.services.collaborating import Colleague, remarks_place, replace_contact
+from app.applications.services.collaborating import remarks_place, replace_contact
 from app.kernel import clock, db
 from app.kernel.actor import office
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_other
+from app.kernel.web import BOTH, Answer, see_other
 
 _PEOPLE = f"{routes.ONE}/medarbetare"
 _PERSON = f"{_PEOPLE}/<int:person_id>"
 _LARGEST_ID = 2_147_483_647  # no row has a larger one
 
 
-@routes.pages.route("/ny", methods=["GET", "POST"])
+@routes.pages.route("/ny", methods=BOTH)
 @requires(policies.APPLY)
 def start() -> Answer:
     """Begin an application; the office writes for one that came on paper or by e-mail."""
@@ -80,24 +82,21 @@ def _earlier() -> Application | None:
     return found if found.outcome in domain.GRANTED else None
 
 
-@routes.pages.route(_PEOPLE, methods=["GET", "POST"])
-@requires(policies.READ_APPLICATION)
-def collaborators(application_id: int) -> Answer:
+@routes.view(_PEOPLE, policies.READ_APPLICATION, BOTH)
+def collaborators(application: Application, access: Access) -> Answer:
     """Show those who write the application; those who lead it invite and change."""
-    application, access = routes.opened(application_id, policies.READ_APPLICATION)
     form = ColleagueForm()
     if form.is_submitted():
-        routes.opened(application_id, policies.SUBMIT_APPLICATION)
-    if form.validate_on_submit() and form.does(
-        services.add_collaborator,
-        actor=acting(),
-        application_id=application_id,
-        colleague=Colleague(*form.who, Part(form.part.data)),
-        link_of=routes.login_link,
-        page=routes.application_page(application_id),
-    ):
-        return routes.see_page("applications.collaborators", application_id, form.told)
+        routes.opened(application.id, policies.SUBMIT_APPLICATION)
+    if form.submits(services.add_collaborator, **_inviting(application.id)):
+        return routes.see_page("applications.collaborators", application.id, form.mailed)
     return _people_page(application, access, form)
+
+
+def _inviting(application_id: int) -> dict[str, Any]:
+    """Return what a service needs to let somebody in and mail the way there."""
+    page = routes.application_page(application_id)
+    return {"application_id": application_id, "link_of": routes.login_link, "page": page}
 
 
 def _people_page(application: Application, access: Access, form: ColleagueForm) -> Answer:
@@ -116,62 +115,47 @@ def _people_page(application: Application, access: Access, form: ColleagueForm) 
     )
 
 
-@routes.pages.post(f"{_PERSON}/uppgift")
-@requires(policies.SUBMIT_APPLICATION)
-def collaborator_part(application_id: int, person_id: int) -> Answer:
+@routes.view(f"{_PERSON}/uppgift", policies.SUBMIT_APPLICATION, routes.POST)
+def collaborator_part(application: Application, access: Access, person_id: int) -> Answer:
     """Change what one colleague may do."""
-    application, access = routes.opened(application_id, policies.SUBMIT_APPLICATION)
     form, refused = PartForm(prefix=f"p{person_id}-"), ColleagueForm(formdata=None)
     if form.validate_on_submit() and refused.does(
         services.change_part,
         actor=acting(),
-        application_id=application_id,
+        application_id=application.id,
         person_id=person_id,
         part=Part(form.part.data),
     ):
-        return routes.see_page("applications.collaborators", application_id, "Uppgiften är ändrad.")
+        return routes.see_page("applications.collaborators", application.id, "Uppgiften är ändrad.")
     refused.refusal_sentences += [text for _, text in form.summary_errors]
     return _people_page(application, access, refused)
 
 
-@routes.pages.route(f"{_PERSON}/ta-bort", methods=["GET", "POST"])
-@requires(policies.SUBMIT_APPLICATION)
-def collaborator_remove(application_id: int, person_id: int) -> Answer:
+@routes.view(f"{_PERSON}/ta-bort", policies.SUBMIT_APPLICATION, BOTH)
+def collaborator_remove(application: Application, _: Access, person_id: int) -> Answer:
     """Ask, and then let a colleague go."""
-    application, _ = routes.opened(application_id, policies.SUBMIT_APPLICATION)
-    person = services.colleague(db.session(), application_id, person_id).person
+    person = services.colleague(db.session(), application.id, person_id).person
     form = Form()
-    if form.validate_on_submit() and form.does(
-        services.remove_collaborator,
-        actor=acting(),
-        application_id=application_id,
-        person_id=person_id,
+    if form.submits(
+        services.remove_collaborator, application_id=application.id, person_id=person_id
     ):
         flash(f"{person.name} arbetar inte längre med ansökan.", "success")
         if person_id == acting().person_id:
             return see_other("applications.index")
-        return routes.see_page("applications.collaborators", application_id)
+        return routes.see_page("applications.collaborators", application.id)
     page = "applications/collaborator_remove.html"
     return form.rendered(page, application=application, person=person)
 
 
-@routes.pages.route(f"{routes.ONE}/byt-kontakt", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/byt-kontakt", methods=BOTH)
 @requires(policies.REPLACE_CONTACT)
 def change_contact(application_id: int) -> Answer:
     """Ask who comes and who leaves; of a draft the office sees its name and its writers only."""
     session = db.session()
     found = queries.application(session, application_id)
     form = ContactForm.choosing(queries.collaborators(session, application_id))
-    if form.validate_on_submit() and form.does(
-        replace_contact,
-        actor=acting(),
-        application_id=application_id,
-        colleague=Colleague(*form.who),
-        leaving_id=form.leaving.data or None,
-        link_of=routes.login_link,
-        page=routes.application_page(application_id),
-    ):
-        return routes.back_from("applications.change_contact", found, form.told)
+    if form.submits(replace_contact, leaving_id=form.leaving.data or None, **_inviting(found.id)):
+        return routes.back_from("applications.change_contact", found, form.mailed)
     return form.rendered("applications/contact.html", application=found)
 
 
@@ -181,39 +165,30 @@ def remarks_on(application_id: int, key: str) -> dict[str, object]:
     return {"key": key, "found": found, "form": RemarkForm(formdata=None)}
 
 
-@routes.pages.post(f"{routes.ONE}/del/<key>/kommentar")
-@requires(policies.COMMENT_APPLICATION)
-def comment(application_id: int, key: str) -> Answer:
+@routes.view(f"{routes.ONE}/del/<key>/kommentar", policies.COMMENT_APPLICATION, routes.POST)
+def comment(found: Application, _: Access, key: str) -> Answer:
     """Write a remark on one part."""
-    found, _ = routes.opened(application_id, policies.COMMENT_APPLICATION)
-    known = completing.titles(found.form)
-    if key not in known:
-        raise NotFound
+    title = db.required(completing.titles(found.form).get(key))
     form = RemarkForm()
-    if form.validate_on_submit() and form.does(
-        form.explaining(remarks_place(application_id), services.add_comment),
-        actor=acting(),
-        application_id=application_id,
-        key=key,
-        text=form.text.data or "",
-    ):
-        return routes.see_part(application_id, key, "Kommentaren är sparad.")
+    add = form.explaining(remarks_place(found.id), services.add_comment)
+    if form.submits(add, application_id=found.id, key=key):
+        return routes.see_part(found.id, key, "Kommentaren är sparad.")
     return form.rendered(
         "applications/comment.html",
         application=found,
-        title=known[key],
+        title=title,
         key=key,
-        back=routes.part_address(application_id, key),
+        back=routes.part_address(found.id, key),
     )
 
 
-@routes.pages.post(f"{routes.ONE}/kommentar/<int:comment_id>/klar")
-@requires(policies.COMMENT_APPLICATION)
-def settle_comment(application_id: int, comment_id: int) -> Answer:
+@routes.view(
+    f"{routes.ONE}/kommentar/<int:comment_id>/klar", policies.COMMENT_APPLICATION, routes.POST
+)
+def settle_comment(found: Application, _: Access, comment_id: int) -> Answer:
     """Mark a remark as settled."""
-    routes.opened(application_id, policies.COMMENT_APPLICATION)
     with db.transaction() as session:
         settled = services.settle_comment(
-            session, actor=acting(), application_id=application_id, comment_id=comment_id
+            session, actor=acting(), application_id=found.id, comment_id=comment_id
         )
-    return routes.see_part(application_id, settled.key, "Kommentaren är markerad som klar.")
+    return routes.see_part(found.id, settled.key, "Kommentaren är markerad som klar.")

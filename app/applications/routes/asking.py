@@ -18,13 +18,12 @@ from app.applications.routes import pages
 from app.applications.services import asking as services
 from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_done
+from app.kernel.web import BOTH, Answer, see_done
 
 _QUESTIONS = "/utlysningar/<int:call_id>/fragor"
 
 
-@pages.route(_QUESTIONS, methods=["GET", "POST"])
+@pages.route(_QUESTIONS, methods=BOTH)
 @requires(MANAGE_CALLS)
 def call_questions(call_id: int) -> Answer:
     """Show what a call asks, and say which parts it has and what the money comes with."""
@@ -72,29 +71,27 @@ def _row(call: Call, part: Section) -> dict[str, Any]:
     """Return one part as ``link_list`` wants it."""
     form, own = call.form, len(call.form.own_of(part.key))
     asked = section(form, part.key)
+    left_out = not asked and part.key in form.left_out
     number = own if part.key == FILES else len(asked.fields) if asked else 0
-    word = "bilaga" if part.key == FILES else "fråga"
-    several = "bilagor" if part.key == FILES else "frågor"
+    word, several = ("bilaga", "bilagor") if part.key == FILES else ("fråga", "frågor")
     note = f"{number} {word if number == 1 else several}" if number else f"Inga {several}"
     if own and part.key != FILES:
         note += f", varav {own} {'egen' if own == 1 else 'egna'}"
     return {
         "href": url_for("applications.call_part", call_id=call.id, key=part.key),
         "text": part.title,
-        "note": note if asked or part.key == FILES or part.key not in form.left_out else "",
-        "state": "" if asked or not form.left_out & {part.key} else "Inte med",
-        "kind": "" if asked or not form.left_out & {part.key} else "skipped",
+        "note": "" if left_out and part.key != FILES else note,
+        "state": "Inte med" if left_out else "",
+        "kind": "skipped" if left_out else "",
     }
 
 
-@pages.route(f"{_QUESTIONS}/<key>", methods=["GET", "POST"])
+@pages.route(f"{_QUESTIONS}/<key>", methods=BOTH)
 @requires(MANAGE_CALLS)
 def call_part(call_id: int, key: str) -> Answer:
     """Say which questions of a part are asked, and write the association's own."""
     found = queries.call(db.session(), call_id)
-    part = next((one for one in asking.parts(found.form) if one.key == key), None)
-    if part is None:
-        raise NotFound
+    part = db.required({one.key: one for one in asking.parts(found.form)}.get(key))
     page = asking.about_part(found.form, part)
     form = filled(form_class(page), asking.answers_about_part(found.form, part), found.version_id)
     if moved := moved_form(form, MultiDict(request.form), request.form.get("do", "")):

@@ -5,23 +5,21 @@ from collections.abc import Sequence
 from flask import flash, request
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
-from app.applications.documents.board import board_filename
-from app.applications.domain import DECISION_WORDS, ApplicationState, DecisionKind
+from app.applications.domain import DECISION_WORDS, Access, ApplicationState
 from app.applications.domain.granting import AppliedLine, Ruling, clauses, in_full, tidied
 from app.applications.forms.board import AgendaForm, FrameForm, RulingForm, ruling_form
 from app.applications.models import Application, ApplicationDecision
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
 from app.applications.queries import changing, deciding
 from app.applications.queries import frame as frame_queries
-from app.applications.routes import ONE, opened, pages
+from app.applications.routes import ONE, POST, filled, pages, see_page, view
 from app.applications.services import calls, lettering, proposing
 from app.applications.services import deciding as decisions
-from app.documents.domain import DOCX
+from app.documents import kinds
 from app.kernel import clock, db, money
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.registry.services import places_of
 
 Change = tuple[str, str, str]
@@ -53,15 +51,13 @@ def ruling_changes(
         ("Villkor", "\n".join(before.conditions), "\n".join(after.conditions)),
         ("Skäl", before.reasons, after.reasons),
         ("Återremitteras till och för", before.refer_to, after.refer_to),
-        ("Bordläggs till", _day(before), _day(after)),
+        ("Bordläggs till", str(before.table_to or ""), str(after.table_to or "")),
     ]
     return tuple((label, old, new) for label, old, new in pairs if old != new)
 
 
 def _amounts(before: Ruling, after: Ruling, lines: Sequence[AppliedLine]) -> list[Change]:
-    kinds = {before.kind, after.kind}
-    if not kinds & {DecisionKind.GRANT, DecisionKind.GRANT_IN_PART}:
-        return []
+
     texts = {line.position: line.text for line in lines}
     return [
         (
@@ -73,24 +69,12 @@ def _amounts(before: Ruling, after: Ruling, lines: Sequence[AppliedLine]) -> lis
     ]
 
 
-def _day(ruling: Ruling) -> str:
-    return ruling.table_to.isoformat() if ruling.table_to else ""
-
-
-@pages.route(f"{ONE}/forslag", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def proposal(application_id: int) -> Answer:
+@view(f"{ONE}/forslag", HANDLE_APPLICATION, BOTH)
+def proposal(found: Application, _: Access) -> Answer:
     """Write the proposal; its att-satser are shown before it is saved."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
     row = deciding.proposal(db.session(), found.id)
     form = _form(found, row)
-    if _saves(form) and form.does(
-        form.explaining(notifications.letter_place(found), proposing.save_proposal),
-        actor=acting(),
-        application_id=found.id,
-        version=form.version.data or 0,
-        **form.to_values(),
-    ):
+    if _saves(form) and form.saves(proposing.save_proposal, found) is not None:
         _show_done(found, "Förslaget är sparat.")
         return see_other("applications.put_on_agenda", application_id=found.id)
     may = found.state in proposing.PROPOSABLE
@@ -165,27 +149,22 @@ def _previewed(application: Application, form: RulingForm) -> Ruling | None:
         return None
 
 
-@pages.get(f"{ONE}/forslag/tjansteskrivelse")
-@requires(HANDLE_APPLICATION)
-def proposal_document(application_id: int) -> Answer:
+@view(f"{ONE}/forslag/tjansteskrivelse", HANDLE_APPLICATION)
+def proposal_document(found: Application, _: Access) -> Answer:
     """Download the official letter to the board in Word, from the saved proposal."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
-    context, rendered = lettering.official_letter(db.session(), found)
-    return download(rendered.content, filename=board_filename(context), media_type=DOCX)
+    return filled(kinds.TJANSTESKRIVELSE, lettering.official_letter(db.session(), found))
 
 
-@pages.route(f"{ONE}/dagordning", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def put_on_agenda(application_id: int) -> Answer:
+@view(f"{ONE}/dagordning", HANDLE_APPLICATION, BOTH)
+def put_on_agenda(found: Application, access: Access) -> Answer:
     """Choose the meeting and put the case on its agenda."""
     session = db.session()
-    found, access = opened(application_id, HANDLE_APPLICATION)
     ahead, standing = proposing.meetings_ahead(session), proposing.standing_on(session, found)
     form = AgendaForm(data={"background": proposing.background(session, found)})
     here = {one.meeting_id for one in standing}
     on_agenda = found.state is ApplicationState.ON_AGENDA
     form.offer([one for one in ahead if one.meeting_id in here] if on_agenda else ahead)
-    if form.validate_on_submit() and form.does(_place, form, found.id):
+    if form.validate_on_submit() and form.does(_place, form, found):
         _show_done(found, "Ärendet står på dagordningen med förslaget.", placed=True)
         return see_other("applications.put_on_agenda", application_id=found.id)
     row = deciding.proposal(session, found.id)
@@ -204,18 +183,14 @@ def put_on_agenda(application_id: int) -> Answer:
     )
 
 
-def _place(session: Session, form: AgendaForm, application_id: int) -> None:
-    papers = []
-    if form.with_brief.data:
-        brief = lettering.make_brief(session, actor=acting(), application_id=application_id)
-        papers.append(proposing.paper("Beredningsunderlag", brief))
+def _place(session: Session, form: AgendaForm, application: Application) -> None:
+    papers = [proposing.brief_paper(session, acting(), application)] if form.with_brief.data else []
     if form.with_application.data:
-        application = queries.application(session, application_id)
         papers += proposing.application_paper(session, application)
     proposing.put_on_agenda(
         session,
         actor=acting(),
-        application_id=application_id,
+        application_id=application.id,
         meeting_id=form.meeting_id.data,
         background=form.background.data or "",
         presenter=form.presenter.data or "",
@@ -223,37 +198,22 @@ def _place(session: Session, form: AgendaForm, application_id: int) -> None:
     )
 
 
-@pages.post(f"{ONE}/dagordning/ta-av")
-@requires(HANDLE_APPLICATION)
-def take_off_agenda(application_id: int) -> Answer:
+@view(f"{ONE}/dagordning/ta-av", HANDLE_APPLICATION, POST)
+def take_off_agenda(found: Application, _: Access) -> Answer:
     """Take the case off the agenda."""
-    found, _ = opened(application_id, HANDLE_APPLICATION)
     with db.transaction() as session:
         proposing.take_off_agenda(session, actor=acting(), application_id=found.id)
-    return see_done(
-        "Ärendet är borttaget från dagordningen och åter klart för styrelsen.",
-        "applications.put_on_agenda",
-        application_id=found.id,
-    )
+    done = "Ärendet är borttaget från dagordningen och åter klart för styrelsen."
+    return see_page("applications.put_on_agenda", found.id, done)
 
 
-@pages.route(f"{ONE}/beslut", methods=["GET", "POST"])
-@requires(HANDLE_APPLICATION)
-def decision(application_id: int) -> Answer:
+@view(f"{ONE}/beslut", HANDLE_APPLICATION, BOTH)
+def decision(found: Application, _: Access) -> Answer:
     """State what the board decided; it takes effect when the § is attested (rule DEC)."""
     session = db.session()
-    found, _ = opened(application_id, HANDLE_APPLICATION)
     row, stated = deciding.proposal(session, found.id), deciding.decision(session, found.id)
     form = _form(found, stated, instead=row)
-    if _saves(form) and (
-        made := form.makes(
-            form.explaining(notifications.letter_place(found), decisions.state_decision),
-            actor=acting(),
-            application_id=found.id,
-            version=form.version.data or 0,
-            **form.to_values(),
-        )
-    ):
+    if _saves(form) and (made := form.saves(decisions.state_decision, found)):
         return see_done(_told(made), "applications.decision", application_id=found.id)
     on_agenda = found.state is ApplicationState.ON_AGENDA
     proposed = deciding.ruling_of(row) if row else None
@@ -300,14 +260,7 @@ def frame() -> Answer:
 def set_frame() -> Answer:
     """Write the frame of a year."""
     form = FrameForm()
-    if form.validate_on_submit() and form.does(
-        calls.set_frame,
-        actor=acting(),
-        year=form.year.data or 0,
-        ore=form.ore.data,
-        source=form.source.data or "",
-        version=form.version.data or 0,
-    ):
+    if form.submits(calls.set_frame, year=form.year.data or 0):
         return see_done(f"Ramen för {form.year.data} är sparad.", "applications.frame")
     return _page(form)
 

@@ -4,24 +4,21 @@ from urllib.parse import urlsplit
 
 from flask import Blueprint, redirect, render_template, request, url_for
 
-from app.applications.domain import ApplicationState, asking
-from app.applications.domain.calls import CALL_WORDS, CallState, call_state
-from app.applications.domain.tailoring import Start
-from app.applications.forms import NamedForm
-from app.applications.forms.handling import CallForm, NewCallForm, ReopenForm
+from app.applications.domain import ApplicationState, asking, tailoring
+from app.applications.domain.calls import CALL_WORDS, CallState
+from app.applications.forms import NamedForm, handling
 from app.applications.models import Application, Call
 from app.applications.policies import APPLY, MANAGE_CALLS, READ_PUBLIC
 from app.applications.queries import applicant as queries
 from app.applications.routes import application_page, login_link, page_address, pages
 from app.applications.routes.asking import counted
 from app.applications.services import calls as services
-from app.applications.services.collaborating import Colleague
 from app.applications.services.submitting import reopen as open_again
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, current_actor, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other
 
 _ALL = "/utlysningar"
 _EARLIER_FORMS = 5  # of the latest calls, to begin from
@@ -57,11 +54,11 @@ def call(call_id: int) -> Answer:
     )
 
 
-@pages.route(f"{_ALL}/ny", methods=["GET", "POST"])
+@pages.route(f"{_ALL}/ny", methods=BOTH)
 @requires(MANAGE_CALLS)
 def call_new() -> Answer:
     """Write a call."""
-    form = NewCallForm(opens_on=clock.today())
+    form = handling.NewCallForm(opens_on=clock.today())
     tailored = [one.call for one in queries.calls(db.session(), clock.today()) if one.call.own_form]
     earlier = {str(one.id): one for one in tailored[:_EARLIER_FORMS]}
     form.start.choices = {
@@ -73,7 +70,7 @@ def call_new() -> Answer:
             services.create_call,
             actor=acting(),
             facts=form.to_facts(),
-            start=earlier.get(form.start.data) or Start(form.start.data),
+            start=earlier.get(form.start.data) or tailoring.Start(form.start.data),
         )
     ):
         told = "Utlysningen är sparad. Se över frågorna, och publicera den när den är klar."
@@ -81,12 +78,12 @@ def call_new() -> Answer:
     return form.rendered("applications/call_form.html", start_help=asking.START_HELP)
 
 
-@pages.route(f"{_ONE}/andra", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/andra", methods=BOTH)
 @requires(MANAGE_CALLS)
 def call_edit(call_id: int) -> Answer:
     """Change a call."""
     found = queries.call(db.session(), call_id)
-    form = CallForm(obj=found, version=found.version_id)
+    form = handling.CallForm(obj=found, version=found.version_id)
     if form.validate_on_submit() and form.does(
         services.edit_call,
         actor=acting(),
@@ -116,38 +113,26 @@ def call_unpublish(call_id: int) -> Answer:
     return see_done("Utlysningen visas inte längre.", "applications.call", call_id=call_id)
 
 
-@pages.route(f"{_ONE}/bjud-in", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/bjud-in", methods=BOTH)
 @requires(MANAGE_CALLS)
 def call_invite(call_id: int) -> Answer:
     """Begin an application for a named person, who gets a mail."""
     found = queries.call(db.session(), call_id)
     form = NamedForm()
-    if form.validate_on_submit() and form.does(
-        services.invite_to_call,
-        actor=acting(),
-        call_id=call_id,
-        colleague=Colleague(*form.who),
-        link_of=login_link,
-        page_of=application_page,
+    if form.submits(
+        services.invite_to_call, call_id=call_id, link_of=login_link, page_of=application_page
     ):
-        return see_done(form.told, "applications.call", call_id=call_id)
+        return see_done(form.mailed, "applications.call", call_id=call_id)
     return form.rendered("applications/call_invite.html", call=found)
 
 
-@pages.route(f"{_ONE}/oppna/<int:application_id>", methods=["GET", "POST"])
+@pages.route(f"{_ONE}/oppna/<int:application_id>", methods=BOTH)
 @requires(MANAGE_CALLS)
 def call_reopen(call_id: int, application_id: int) -> Answer:
     """Let a draft be sent after the last day."""
     found, draft = _draft(call_id, application_id)
-    form = ReopenForm()
-    if form.validate_on_submit() and form.does(
-        open_again,
-        actor=acting(),
-        application_id=application_id,
-        until=form.until.data or clock.today(),
-        reason=form.reason.data or "",
-        link=application_page(application_id),
-    ):
+    form = handling.ReopenForm()
+    if form.submits(open_again, application_id=draft.id, link=application_page(draft.id)):
         told = "Ansökan är öppnad. De som skriver den får ett brev."
         return see_done(told, "applications.call", call_id=call_id)
     return form.rendered("applications/reopen.html", call=found, application=draft)
@@ -176,7 +161,7 @@ def public_calls() -> Answer:
 
 
 def _row(call: Call) -> dict[str, object]:
-    state = call_state(queries.days_of(call), clock.today())
+    state = call.state_on(clock.today())
     return {"call": call, "state": state, "word": CALL_WORDS[state], "mark": MARKS[state]}
 
 
@@ -190,7 +175,7 @@ def public_call(call_id: int) -> Answer:
     return render_template("applications/public_call.html", **_row(found), may_apply=may_apply)
 
 
-@funding.route("/<int:call_id>/ansok", methods=["GET", "POST"])
+@funding.route("/<int:call_id>/ansok", methods=BOTH)
 @requires(READ_PUBLIC)
 def apply(call_id: int) -> Answer:
     """Take a name and an e-mail address; the answer is the same whoever has a login."""

@@ -2,39 +2,37 @@
 
 from flask import url_for
 
-from app.applications import notifications, queries
+from app.applications import domain, models, policies, queries
 from app.applications.domain.changing import TOPIC_HELP, Topic, declined
 from app.applications.forms.board import WHOLE_FORM, DeclineForm, TopicForm
-from app.applications.models import Application
-from app.applications.policies import APPLY, DECLINE_GRANT, READ_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import applications, changing, deciding
-from app.applications.routes import ONE, opened, pages, see_page, see_part
+from app.applications.routes import ONE, opened, pages, see_page, see_part, view
 from app.applications.services import agreeing
 from app.applications.services import changing as services
 from app.kernel import db
 from app.kernel.actor import office
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound, sentence
-from app.kernel.web import Answer, see_other
+from app.kernel.web import BOTH, Answer, see_other
 
 
-def to_change(application_id: int) -> tuple[Application, changing.InForce | None]:
+def to_change(application_id: int) -> tuple[models.Application, changing.InForce | None]:
     """Return an application and its initiative to the office and the owner's writers."""
     session, actor = db.session(), acting()
     found = queries.application(session, application_id)
     now = changing.in_force(session, found)
     if office(actor, None):
         if not found.moved_in:
-            opened(application_id, READ_APPLICATION)
+            opened(application_id, policies.READ_APPLICATION)
     elif now is None:
-        opened(application_id, WRITE_APPLICATION)
+        opened(application_id, policies.WRITE_APPLICATION)
     elif not now.is_written_by(actor):
         raise NotFound
     return found, now
 
 
-@pages.route(f"{ONE}/andra", methods=["GET", "POST"])
-@requires(APPLY)
+@pages.route(f"{ONE}/andra", methods=BOTH)
+@requires(policies.APPLY)
 def change(application_id: int) -> Answer:
     """Show what holds and ask what shall change."""
     found, now = to_change(application_id)
@@ -74,18 +72,11 @@ def change(application_id: int) -> Answer:
     )
 
 
-@pages.route(f"{ONE}/avsta", methods=["GET", "POST"])
-@requires(DECLINE_GRANT)
-def decline(application_id: int) -> Answer:
+@view(f"{ONE}/avsta", policies.DECLINE_GRANT, BOTH)
+def decline(found: models.Application, _: domain.Access) -> Answer:
     """Ask, and then note that the applicant says no to what was granted."""
-    found, _ = opened(application_id, DECLINE_GRANT)
     form = DeclineForm()
-    if form.validate_on_submit() and form.does(
-        form.explaining(notifications.letter_place(found), services.decline),
-        actor=acting(),
-        application_id=found.id,
-        reason=form.reason.data or "",
-    ):
+    if form.saves(services.decline, found):
         return see_page("applications.workspace", found.id, "Avståendet är registrerat.")
     table = declined(deciding.granted_by_year(db.session(), [found.id]))
     return form.rendered("applications/decline.html", application=found, comparison=table)

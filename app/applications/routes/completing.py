@@ -6,10 +6,9 @@ from flask import flash, render_template, request
 from sqlalchemy.orm import Session
 
 from app.applications import notifications, policies, queries, routes
-from app.applications.domain import SETTLED, Access, CompletionState
+from app.applications.domain import SETTLED, Access, CompletionState, tailoring
 from app.applications.domain.completing import every_title, lead_in, suggested_due, titles
 from app.applications.domain.differences import changed, marked
-from app.applications.domain.tailoring import Start, ready
 from app.applications.forms.handling import (
     CompletionForm,
     DismissForm,
@@ -18,43 +17,31 @@ from app.applications.forms.handling import (
     WordsForm,
 )
 from app.applications.models import Application, CompletionRequest, Submission
-from app.applications.notifications import letter_place
-from app.applications.queries import applicant, open_request
-from app.applications.queries.whole import completion_request, completion_requests
-from app.applications.services import completing, handling
-from app.applications.services.submitting import lacks_of
+from app.applications.queries import applicant
+from app.applications.services import completing, handling, submitting
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer
+from app.kernel.web import BOTH, Answer
 from app.kernel.words import day_words
 
 _ONE = f"{routes.ONE}/komplettering/<int:number>"
 
 
-@routes.pages.route(f"{routes.ONE}/komplettering/ny", methods=["GET", "POST"])
-@requires(policies.HANDLE_APPLICATION)
-def completion_new(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/komplettering/ny", policies.HANDLE_APPLICATION, BOTH)
+def completion_new(found: Application, _: Access) -> Answer:
     """Write what is missing, part by part, and send it."""
     session = db.session()
-    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
-    if waiting := open_request(session, application_id):
+    if waiting := queries.open_request(session, found.id):
         flash("En begäran om komplettering väntar redan på svar.", "info")
-        return routes.see_page("applications.completion", application_id, number=waiting.number)
+        return routes.see_page("applications.completion", found.id, number=waiting.number)
     known = titles(found.form)
     form = CompletionForm.for_parts(
         known, due_on=suggested_due(clock.today()), suggested=_suggested(session, found)
     )
-    if form.validate_on_submit() and (
-        made := form.makes(
-            form.explaining(letter_place(found), completing.request),
-            actor=acting(),
-            application_id=application_id,
-            **form.to_values(),
-        )
-    ):
+    if made := form.saves(completing.request, found):
         told = routes.if_sent(found, "Begäran är skickad och registrerad i ärendet.")
-        return routes.see_page("applications.completion", application_id, told, number=made.number)
+        return routes.see_page("applications.completion", found.id, told, number=made.number)
     return form.rendered(
         "applications/completion_new.html",
         application=found,
@@ -63,28 +50,24 @@ def completion_new(application_id: int) -> Answer:
     )
 
 
-@routes.pages.route(f"{routes.ONE}/hela-ansokan", methods=["GET", "POST"])
-@requires(policies.HANDLE_APPLICATION)
-def ask_for_whole(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/hela-ansokan", policies.HANDLE_APPLICATION, BOTH)
+def ask_for_whole(found: Application, _: Access) -> Answer:
     """Let an idea become an application."""
     session = db.session()
-    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
     calls = {str(row.call.id): row.call for row in applicant.calls(session, clock.today())}
     form = WholeForm.choosing(calls.values(), suggested_due(clock.today()))
     if form.validate_on_submit():
         asks = form.asks.data
         if made := form.makes(
-            form.explaining(letter_place(found), completing.ask_for_whole),
+            form.explaining(notifications.letter_place(found), completing.ask_for_whole),
             actor=acting(),
-            application_id=application_id,
-            form=calls[asks].form if asks in calls else ready(Start(asks)),
+            application_id=found.id,
+            form=calls[asks].form if asks in calls else tailoring.ready(tailoring.Start(asks)),
             due_on=form.due_on.data or clock.today(),
             message=form.message.data or "",
         ):
             told = routes.if_sent(found, "Begäran är skickad. Idéns svar följer med till ansökan.")
-            return routes.see_page(
-                "applications.completion", application_id, told, number=made.number
-            )
+            return routes.see_page("applications.completion", found.id, told, number=made.number)
     return form.rendered(
         "applications/ask_for_whole.html",
         application=found,
@@ -94,20 +77,17 @@ def ask_for_whole(application_id: int) -> Answer:
 
 def _suggested(session: Session, application: Application) -> dict[str, str]:
     """Return what the check misses, as a text to begin with for each part."""
-    content = queries.answers(session, application.id)
     texts: dict[str, list[str]] = {}
-    for lack in lacks_of(session, application, content):
+    for lack in submitting.check(session, application).lacks:
         if lack.level == "error":
             texts.setdefault(lack.section, []).append(lack.text)
     return {key: "\n".join(found) for key, found in texts.items()}
 
 
-@routes.pages.get(_ONE)
-@requires(policies.READ_APPLICATION)
-def completion(application_id: int, number: int) -> Answer:
+@routes.view(_ONE, policies.READ_APPLICATION)
+def completion(found: Application, access: Access, number: int) -> Answer:
     """Show what is asked for: the applicant changes it, the office waits for it."""
-    found, access = routes.opened(application_id, policies.READ_APPLICATION)
-    asked = completion_request(db.session(), application_id, number)
+    asked = queries.completion_request(db.session(), found.id, number)
     return _completion_page(found, access, asked, WordsForm())
 
 
@@ -141,45 +121,37 @@ def _completion_page(
     )
 
 
-@routes.pages.get(f"{_ONE}/begaran.docx")
-@requires(policies.READ_APPLICATION)
-def completion_document(application_id: int, number: int) -> Answer:
+@routes.view(f"{_ONE}/begaran.docx", policies.READ_APPLICATION)
+def completion_document(found: Application, _: Access, number: int) -> Answer:
     """Answer with the request as it was sent, in Word."""
-    routes.opened(application_id, policies.READ_APPLICATION)
-    return routes.stored(completion_request(db.session(), application_id, number).file_version)
+    return routes.stored(queries.completion_request(db.session(), found.id, number).file_version)
 
 
-@routes.pages.route(f"{_ONE}/ta-tillbaka", methods=["GET", "POST"])
-@requires(policies.HANDLE_APPLICATION)
-def completion_withdraw(application_id: int, number: int) -> Answer:
+@routes.view(f"{_ONE}/ta-tillbaka", policies.HANDLE_APPLICATION, BOTH)
+def completion_withdraw(found: Application, _: Access, number: int) -> Answer:
     """Ask, then take the request back."""
-    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
-    asked = completion_request(db.session(), application_id, number)
+    asked = queries.completion_request(db.session(), found.id, number)
     if asked.state is not CompletionState.OPEN:
         flash("Begäran väntar inte på svar längre.", "info")
-        return routes.see_page("applications.completion", application_id, number=number)
+        return routes.see_page("applications.completion", found.id, number=number)
     if request.method == "GET":
         page = "applications/completion_withdraw.html"
         return render_template(page, application=found, asked=asked)
     with db.transaction() as session:
-        completing.withdraw_request(
-            session, actor=acting(), application_id=application_id, number=number
-        )
+        completing.withdraw_request(session, actor=acting(), application_id=found.id, number=number)
     told = "Begäran är tillbakatagen. Den sökande har fått ett brev om det."
-    return routes.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", found.id, told)
 
 
-@routes.pages.post(f"{_ONE}/svara")
-@requires(policies.SUBMIT_APPLICATION)
-def completion_answer(application_id: int, number: int) -> Answer:
+@routes.view(f"{_ONE}/svara", policies.SUBMIT_APPLICATION, routes.POST)
+def completion_answer(found: Application, access: Access, number: int) -> Answer:
     """Send the completed application; ask first when a part that was asked about is as before."""
     session = db.session()
-    found, access = routes.opened(application_id, policies.SUBMIT_APPLICATION)
-    asked = completion_request(session, application_id, number)
+    asked = queries.completion_request(session, found.id, number)
     form = WordsForm()
-    words = form.text.data or ""
+    words = form.text.data
     # What an idea had answered is no part that somebody forgot.
-    same = queries.submission(session, application_id, asked.before_number).form == found.form
+    same = queries.submission(session, found.id, asked.before_number).form == found.form
     if access.completion_open and same and not words and "anyway" not in request.form:
         known = titles(found.form)
         changed_ones = completing.changed_keys(session, found, asked)
@@ -187,36 +159,27 @@ def completion_answer(application_id: int, number: int) -> Answer:
         if changed_ones and untouched and not completing.still_missing(session, found, asked):
             page = "applications/completion_send.html"
             return render_template(page, application=found, asked=asked, untouched=untouched)
-    if not form.validate_on_submit() or not form.does(
-        form.explaining(letter_place(found), completing.answer),
-        actor=acting(),
-        application_id=application_id,
-        text=words,
-    ):
+    if not form.saves(completing.answer, found):
         return _completion_page(found, access, asked, form)
     told = "Kompletteringen är skickad. Ett kvitto kommer med e-post."
-    return routes.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", found.id, told)
 
 
-@routes.pages.post(f"{_ONE}/granskad")
-@requires(policies.HANDLE_APPLICATION)
-def completion_read(application_id: int, number: int) -> Answer:
+@routes.view(f"{_ONE}/granskad", policies.HANDLE_APPLICATION, routes.POST)
+def completion_read(found: Application, _: Access, number: int) -> Answer:
     """Note that the office has looked at the answer."""
-    routes.opened(application_id, policies.HANDLE_APPLICATION)
     with db.transaction() as session:
-        completing.mark_read(session, actor=acting(), application_id=application_id, number=number)
-    return routes.see_page("applications.workspace", application_id, "Kompletteringen är granskad.")
+        completing.mark_read(session, actor=acting(), application_id=found.id, number=number)
+    return routes.see_page("applications.workspace", found.id, "Kompletteringen är granskad.")
 
 
-@routes.pages.get(f"{routes.ONE}/skillnad/<int:number>")
-@requires(policies.READ_APPLICATION)
-def difference(application_id: int, number: int) -> str:
+@routes.view(f"{routes.ONE}/skillnad/<int:number>", policies.READ_APPLICATION)
+def difference(found: Application, access: Access, number: int) -> str:
     """Show what one submission changed in the one before it, side by side."""
     session = db.session()
-    found, access = routes.opened(application_id, policies.READ_APPLICATION)
-    after = queries.submission(session, application_id, number)
-    before = queries.submission(session, application_id, number - 1)
-    requests = completion_requests(session, application_id)
+    after = queries.submission(session, found.id, number)
+    before = queries.submission(session, found.id, number - 1)
+    requests = queries.completion_requests(session, found.id)
     asked = next((one for one in requests if one.answer_number == number), None)
     unread = asked is not None and asked.read_at is None
     return render_template(
@@ -253,47 +216,36 @@ def _files(before: Submission, after: Submission) -> list[tuple[str, str]]:
     return removed + [(title, "Ny") for key, title in later.items() if key not in earlier]
 
 
-@routes.pages.post(f"{routes.ONE}/registrera")
-@requires(policies.HANDLE_APPLICATION)
-def register(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/registrera", policies.HANDLE_APPLICATION, routes.POST)
+def register(found: Application, _: Access) -> Answer:
     """Take the application up for preparation."""
-    routes.opened(application_id, policies.HANDLE_APPLICATION)
-    registered = routes.done(handling.register, actor=acting(), application_id=application_id)
+    registered = routes.done(handling.register, actor=acting(), application_id=found.id)
     told = "Ansökan är registrerad." if registered else ""
-    return routes.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", found.id, told)
 
 
-@routes.pages.route(f"{routes.ONE}/avskriv", methods=["GET", "POST"])
-@requires(policies.HANDLE_APPLICATION)
-def dismiss(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/avskriv", policies.HANDLE_APPLICATION, BOTH)
+def dismiss(found: Application, _: Access) -> Answer:
     """Ask why, then write the application off."""
-    found, _ = routes.opened(application_id, policies.HANDLE_APPLICATION)
     form = DismissForm()
-    if form.validate_on_submit() and form.does(
-        form.explaining(letter_place(found), handling.dismiss),
-        actor=acting(),
-        application_id=application_id,
-        reason=form.reason.data or "",
-    ):
-        return routes.see_page("applications.workspace", application_id, "Ansökan är avskriven.")
+    if form.saves(handling.dismiss, found):
+        return routes.see_page("applications.workspace", found.id, "Ansökan är avskriven.")
     return form.rendered("applications/dismiss.html", application=found)
 
 
-@routes.pages.post(f"{routes.ONE}/reservera")
-@requires(policies.HANDLE_APPLICATION)
-def reserve(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/reservera", policies.HANDLE_APPLICATION, routes.POST)
+def reserve(found: Application, _: Access) -> Answer:
     """Count the amount as reserved in the frame, or no longer (rule FRAME)."""
-    routes.opened(application_id, policies.HANDLE_APPLICATION)
     reserved = request.form.get("reserverad") == "ja"
     told = "Beloppet räknas " + ("" if reserved else "inte längre ") + "som reserverat i ramen."
     if not routes.done(
-        handling.set_reserved, actor=acting(), application_id=application_id, reserved=reserved
+        handling.set_reserved, actor=acting(), application_id=found.id, reserved=reserved
     ):
         told = ""
-    return routes.see_page("applications.workspace", application_id, told)
+    return routes.see_page("applications.workspace", found.id, told)
 
 
-@routes.pages.route(f"{routes.ONE}/parter", methods=["GET", "POST"])
+@routes.pages.route(f"{routes.ONE}/parter", methods=BOTH)
 @requires(policies.OVERRULE_APPLICATION)
 def override_parties(application_id: int) -> Answer:
     """Ask why, then let one slag of parties through (rule F5); drafts too, by their name only."""
@@ -301,12 +253,7 @@ def override_parties(application_id: int) -> Answer:
     if found.state in SETTLED:
         raise NotFound
     form = PartiesForm(reason=found.parties_override)
-    if form.validate_on_submit() and form.does(
-        handling.override_parties,
-        actor=acting(),
-        application_id=application_id,
-        reason=form.reason.data or "",
-    ):
+    if form.submits(handling.override_parties, application_id=application_id):
         told = "Ansökan kan nu skickas in med ett slags part."
         return routes.back_from("applications.override_parties", found, told)
     return form.rendered("applications/parties.html", application=found)

@@ -9,15 +9,13 @@ from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
 from app.applications import queries, routes
-from app.applications.domain import Access, answering, differences
+from app.applications.domain import Access, answering, differences, refusals, tailoring
 from app.applications.domain.budget import disagreement
 from app.applications.domain.changing import AMOUNTS, Change, amount_name, by_year
-from app.applications.domain.checking import Progress, SectionState, progress, section_states
+from app.applications.domain.checking import Progress, SectionState, progress
 from app.applications.domain.completing import titles
 from app.applications.domain.form import BUDGET, Answers, Section, Sort
-from app.applications.domain.refusals import Lack
-from app.applications.domain.tailoring import FILES, AnyForm, as_answered, attachments
-from app.applications.domain.tailoring import section as page_of
+from app.applications.domain.tailoring import FILES, Form, as_answered, attachments
 from app.applications.forms.applying import AttachmentForm
 from app.applications.forms.budget import BudgetForm, budget_form, moved_form
 from app.applications.forms.section import SectionForm, form_of, packed
@@ -26,13 +24,12 @@ from app.applications.policies import COMMENT_APPLICATION, READ_APPLICATION, WRI
 from app.applications.queries import applicant, changing
 from app.applications.routes import applying
 from app.applications.services import drafting
-from app.applications.services.drafting import names_place
-from app.applications.services.submitting import lacks_of
+from app.applications.services.submitting import check
 from app.documents import services as documents
 from app.kernel import clock, db
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, saved, unsaved, wants_json
+from app.kernel.web import BOTH, Answer, saved, unsaved, wants_json
 
 Rows = Mapping[str, ApplicationSection]
 
@@ -51,8 +48,8 @@ class Parts:
     application: Application
     titles: Mapping[str, str]
     states: Mapping[str, SectionState]
-    lacks: Sequence[Lack]
-    writable: frozenset[str]
+    lacks: Sequence[refusals.Lack]
+    writable: bool
     asked: Mapping[str, str]
     waiting: Mapping[str, int]
     files: int
@@ -62,7 +59,7 @@ class Parts:
         """Return how many parts are done."""
         return progress(self.states)
 
-    def of(self, key: str) -> list[Lack]:
+    def of(self, key: str) -> list[refusals.Lack]:
         """Return what one part lacks."""
         return [lack for lack in self.lacks if lack.section == key]
 
@@ -106,15 +103,15 @@ class Parts:
 def _parts(application: Application, access: Access, rows: Rows) -> Parts:
     """Return the parts of an application as they stand."""
     session = db.session()
-    content = {key: row.content for key, row in rows.items()}
-    lacks = lacks_of(session, application, content)
+    checked = check(session, application, {key: row.content for key, row in rows.items()})
+    asked = queries.open_request(session, application.id) if access.completion_open else None
     return Parts(
         application=application,
         titles=titles(application.form),
-        states=section_states(application.form, content, lacks),
-        lacks=lacks,
-        writable=applicant.writable_sections(session, application, access),
-        asked=applicant.asked_for(session, application.id) if access.completion_open else {},
+        states=checked.states,
+        lacks=checked.lacks,
+        writable=access.can_be_written,
+        asked={point.key: point.text for point in asked.points} if asked else {},
         waiting=applicant.unsettled_comments(session, application.id),
         files=len(queries.attached_files(session, application.id)),
     )
@@ -123,15 +120,13 @@ def _parts(application: Application, access: Access, rows: Rows) -> Parts:
 _PAGE = f"{routes.ONE}/del/<key>"
 
 
-@routes.pages.get(_PAGE)
-@requires(COMMENT_APPLICATION)
-def section(application_id: int, key: str) -> Answer:
+@routes.view(_PAGE, COMMENT_APPLICATION)
+def section(found: Application, access: Access, key: str) -> Answer:
     """Show one part: for writing to those who may, for reading to the others."""
-    found, access = routes.opened(application_id, COMMENT_APPLICATION)
-    rows = applicant.section_rows(db.session(), found.id)
-    page = _page_of(found, key, rows)
+    rows = queries.section_rows(db.session(), found.id)
+    page = db.required(tailoring.section(_asked(found, rows), key))
     parts = _parts(found, access, rows)
-    if key in parts.writable and acting().may(WRITE_APPLICATION, access):
+    if access.opens(key) and acting().may(WRITE_APPLICATION, access):
         return _shown(page, parts, _form(found, page, rows))
     return render_template(
         "applications/section_read.html",
@@ -147,8 +142,8 @@ def save_section(application_id: int, key: str) -> Answer:
     """Save one part, for a person or for autosave; rows are added and moved here without script."""
     found, access = routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
-    rows = applicant.section_rows(db.session(), found.id)
-    page = _page_of(found, key, rows)
+    rows = queries.section_rows(db.session(), found.id)
+    page = db.required(tailoring.section(_asked(found, rows), key))
     form = _form(found, page, rows)
     act = request.form.get("do", "")
     if moved := moved_form(form, MultiDict(request.form), act):
@@ -175,15 +170,8 @@ def save_section(application_id: int, key: str) -> Answer:
     return _shown(page, _parts(found, access, rows), form)
 
 
-def _asked(application: Application, rows: Rows) -> AnyForm:
+def _asked(application: Application, rows: Rows) -> Form:
     return as_answered(application.form, {key: row.content for key, row in rows.items()})
-
-
-def _page_of(application: Application, key: str, rows: Rows) -> Section:
-    page = page_of(_asked(application, rows), key)
-    if page is None:
-        raise NotFound
-    return page
 
 
 def _answers(rows: Rows, key: str) -> Answers:
@@ -216,13 +204,13 @@ def _kept(page: Section, form: SectionForm, row: ApplicationSection) -> Answer:
 def _onwards(application: Application, access: Access, key: str) -> Answer:
     """Lead to the next part that may be written, and from the last asked for to the request."""
     session, keys = db.session(), list(titles(application.form))
-    writable = applicant.writable_sections(session, application, access)
+
     for following in keys[keys.index(key) + 1 :]:
         if following == FILES and application.topic and not access.handed_in:  # none is asked for
             return routes.see_page("applications.check", application.id)
-        if following in writable:
+        if access.opens(following):
             return routes.see_part(application.id, following)
-    number = applicant.open_request_number(session, application.id)
+    number = db.required(queries.open_request(session, application.id)).number
     return routes.see_page("applications.completion", application.id, number=number)
 
 
@@ -270,11 +258,9 @@ _FILES = f"{routes.ONE}/bilagor"
 _FILE = f"{_FILES}/<int:file_id>"
 
 
-@routes.pages.get(_FILES)
-@requires(COMMENT_APPLICATION)
-def files(application_id: int) -> Answer:
+@routes.view(_FILES, COMMENT_APPLICATION)
+def files(found: Application, access: Access) -> Answer:
     """Show the attachments and take new ones."""
-    found, access = routes.opened(application_id, COMMENT_APPLICATION)
     return _files_page(found, access, AttachmentForm.wanting(attachments(found.form)))
 
 
@@ -288,7 +274,7 @@ def add_files(application_id: int) -> Answer:
     if (
         form.validate_on_submit()
         and _can_be_kept(form)
-        and form.does(form.explaining(names_place(found.id), _add_files), form, found.id)
+        and form.does(form.explaining(drafting.names_place(found.id), _add_files), form, found.id)
     ):
         told = "Bilagan är tillagd." if len(form.file.data) == 1 else "Bilagorna är tillagda."
         return routes.see_page("applications.files", found.id, told)
@@ -316,23 +302,21 @@ def _can_be_kept(form: AttachmentForm) -> bool:
     return not form.summary_errors
 
 
-@routes.pages.get(_FILE)
-@requires(READ_APPLICATION)
-def file(application_id: int, file_id: int) -> Answer:
+@routes.view(_FILE, READ_APPLICATION)
+def file(found: Application, _: Access, file_id: int) -> Answer:
     """Give one attachment."""
-    routes.opened(application_id, READ_APPLICATION)
-    return routes.stored(applicant.attachment(db.session(), application_id, file_id).file_version)
+    return routes.stored(queries.attachment(db.session(), found.id, file_id).file_version)
 
 
-@routes.pages.route(f"{_FILE}/ta-bort", methods=["GET", "POST"])
+@routes.pages.route(f"{_FILE}/ta-bort", methods=BOTH)
 @requires(WRITE_APPLICATION)
 def remove_file(application_id: int, file_id: int) -> Answer:
     """Ask, then take an attachment off."""
     found, access = routes.opened(application_id, COMMENT_APPLICATION)
     authorize(WRITE_APPLICATION, access)
-    if FILES not in applicant.writable_sections(db.session(), found, access):
+    if not access.opens(FILES):
         raise NotFound
-    attached = applicant.attachment(db.session(), application_id, file_id)
+    attached = queries.attachment(db.session(), application_id, file_id)
     if request.method == "POST":
         with db.transaction() as session:
             drafting.remove_file(
@@ -345,12 +329,11 @@ def remove_file(application_id: int, file_id: int) -> Answer:
 
 def _files_page(application: Application, access: Access, form: AttachmentForm) -> Answer:
     session = db.session()
-    parts = _parts(application, access, applicant.section_rows(session, application.id))
+    parts = _parts(application, access, queries.section_rows(session, application.id))
     return form.rendered(
         "applications/files.html",
         files=queries.attached_files(session, application.id),
         wanted=attachments(application.form),
-        lacks=parts.of(FILES),
-        may_write=FILES in parts.writable and acting().may(WRITE_APPLICATION, access),
+        may_write=access.opens(FILES) and acting().may(WRITE_APPLICATION, access),
         **parts.around(FILES),
     )

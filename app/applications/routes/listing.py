@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from functools import lru_cache
 from typing import Any
@@ -13,7 +13,7 @@ from markupsafe import Markup
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
-from app.applications import policies
+from app.applications import policies, routes
 from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, OFFICE_WORDS, listing
 from app.applications.domain.listing import Bar, Listed, Span, Wanted
 from app.applications.domain.open_data import CSV_HEAD, Funder, as_360giving, csv_row
@@ -21,13 +21,13 @@ from app.applications.forms.handling import Choices, ListForm, ViewForm
 from app.applications.queries import applications
 from app.applications.queries import deciding as queries
 from app.applications.queries import granted as granted_queries
-from app.applications.routes import pages
 from app.applications.services import drafting
 from app.applications.services.agreeing import shown_at
 from app.association import queries as association
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, auditor, office, preparatory
 from app.kernel.authz import acting, requires, way
+from app.kernel.money import summed
 from app.kernel.spreadsheets import CSV, XLSX, as_csv, as_xlsx
 from app.kernel.web import download, see_done
 from app.registry.domain import DecisionCited
@@ -39,7 +39,7 @@ _LAST_PAGE = 10_000
 _CARDS = 8  # of one column; the rest are in the table
 
 
-@pages.get("")
+@routes.pages.get("")
 @requires(policies.SEE_APPLICATIONS)
 def index() -> str:
     """Show the applications that one may see; an applicant has a page of her own kind."""
@@ -103,7 +103,7 @@ def _columns(found: list[Listed], actor: Actor) -> list[tuple[str, list[Listed],
     ]
 
 
-@pages.get("/export.<any(xlsx, csv):suffix>")
+@routes.pages.get("/export.<any(xlsx, csv):suffix>")
 @requires(policies.EXPORT_APPLICATIONS)
 def export(suffix: str) -> Response:
     """Send the list as it is narrowed, as a workbook or as CSV for Excel."""
@@ -118,21 +118,19 @@ def export(suffix: str) -> Response:
     return download(content, filename=name, media_type=XLSX)
 
 
-@pages.post("/urval")
+@routes.pages.post("/urval")
 @requires(policies.SEE_APPLICATIONS)
 def save_view() -> Response | str | tuple[str, int]:
     """Keep the present choice of filters under a name."""
     form, wanted = ViewForm(), _wanted(request.form, _choices(db.session()))
-    if form.validate_on_submit() and form.does(
-        drafting.save_view, actor=acting(), name=form.name.data or "", wanted=wanted
-    ):
+    if form.submits(drafting.save_view, wanted=wanted):
         return see_done(
             f"Urvalet ”{form.name.data}” är sparat.", "applications.index", **wanted.address
         )
     return _index_page(request.form, form), 422
 
 
-@pages.post("/urval/<int:view_id>/ta-bort")
+@routes.pages.post("/urval/<int:view_id>/ta-bort")
 @requires(policies.SEE_APPLICATIONS)
 def remove_view(view_id: int) -> Response:
     """Forget one of one's own views."""
@@ -141,7 +139,7 @@ def remove_view(view_id: int) -> Response:
     return see_done("Urvalet är borttaget.", "applications.index")
 
 
-@pages.get("/statistik")
+@routes.pages.get("/statistik")
 @requires(policies.SEE_MONEY)
 def statistics() -> str:
     """Show sums per year, kind, direction and kommun, of the latest years or of all."""
@@ -152,6 +150,7 @@ def statistics() -> str:
         applications.applied_by_year(session, first), applications.granted_by_year(session, first)
     )
     sums = applications.by_kind(session, first)
+    directions = [(one.direction, one.applied, one.granted) for one in sums if one.direction]
     return render_template(
         "applications/statistics.html",
         earlier=queries.any_moved_in(session),
@@ -161,43 +160,25 @@ def statistics() -> str:
         ],
         first=None if span is Span.ALL else first,
         years=listing.bars(sorted(years)),
-        kinds=_followed(
-            _bars((KIND_WORDS[one.kind], one.applied, one.granted) for one in sums),
-            "kind",
-            {word: kind for kind, word in KIND_WORDS.items()},
-        ),
-        directions=_followed(
-            _bars(
-                (DIRECTION_WORDS[one.direction], one.applied, one.granted)
-                for one in sums
-                if one.direction
-            ),
-            "direction",
-            {word: direction for direction, word in DIRECTION_WORDS.items()},
-        ),
-        places=_followed(_bars(applications.by_municipality(session, first)), "municipality"),
+        kinds=_bars([(one.kind, one.applied, one.granted) for one in sums], "kind", KIND_WORDS),
+        directions=_bars(directions, "direction", DIRECTION_WORDS),
+        places=_bars(applications.by_municipality(session, first), "municipality", {}),
     )
 
 
-def _followed(
-    found: tuple[Bar, ...], choice: str, values: Mapping[str, str] | None = None
+def _bars(
+    rows: Sequence[tuple[str, int, int]], choice: str, words: Mapping[Any, str]
 ) -> tuple[Bar, ...]:
-    """Let each sum lead to the list of what is added up in it."""
-
-    def place(label: str) -> str:
-        wanted: dict[str, Any] = {choice: (values or {}).get(label, label)}
-        return url_for(".index", **wanted)
-
-    return tuple(replace(one, href=place(one.label)) for one in found)
-
-
-def _bars(rows: Iterable[tuple[str, int, int]]) -> tuple[Bar, ...]:
-    """Return bars by label; what has the same label is added up."""
-    found: dict[str, tuple[int, int]] = {}
-    for label, applied, granted in rows:
-        before = found.get(label, (0, 0))
-        found[label] = (before[0] + applied, before[1] + granted)
-    return listing.bars(found.items())
+    """Return (value of a filter, applied, granted) added up as bars, each leading to its list."""
+    applied = summed((value, ore) for value, ore, _ in rows)
+    granted = summed((value, ore) for value, _, ore in rows)
+    found = []
+    for bar in listing.bars(listing.merged(applied, granted)):
+        wanted: dict[str, Any] = {choice: bar.label}
+        found.append(
+            replace(bar, label=words.get(bar.label, bar.label), href=url_for(".index", **wanted))
+        )
+    return tuple(found)
 
 
 grants = Blueprint("grants", __name__)

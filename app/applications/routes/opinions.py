@@ -1,19 +1,15 @@
 """What the preparing people meet: what they are asked about, and their organisation's opinion."""
 
 from dataclasses import dataclass
+from functools import partial
 
 from flask import render_template, request
-from sqlalchemy.orm import Session
 
-from app.applications import domain, queries
-from app.applications.domain import Access, ApplicationState, OpinionState
+from app.applications import domain, notifications, policies, queries
 from app.applications.domain.preparing import Ground
-from app.applications.forms.preparing import OpinionForm, SendForm
-from app.applications.models import Application, Opinion
-from app.applications.notifications import letter_place
-from app.applications.policies import GIVE_OPINION
+from app.applications.forms.preparing import OpinionForm
+from app.applications.models import Application, Opinion, Preparation
 from app.applications.queries import changing, preparing
-from app.applications.queries.preparing import OpinionRow, Standing
 from app.applications.routes import ONE, opened, pages, see_page
 from app.applications.services import preparing as services
 from app.applications.services.opinions import (
@@ -26,7 +22,8 @@ from app.applications.services.opinions import (
 from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, saved, unsaved, wants_json
+from app.kernel.forms import VersionForm
+from app.kernel.web import BOTH, Answer, saved, unsaved, wants_json
 
 _SENT = "Yttrandet är skickat och låst. Nu ser du vad de andra har svarat."
 _RECUSED = "Jävet är anmält. Vad de andra har svarat visas när ansökan är avgjord."
@@ -34,7 +31,7 @@ _ONE = f"{ONE}/beredning/yttrande"
 
 
 @pages.get("/yttranden")
-@requires(GIVE_OPINION)
+@requires(policies.GIVE_OPINION)
 def opinions() -> Answer:
     """List what the person is asked to give an opinion about, what waits first."""
     asked = preparing.asked_of(db.session(), acting().person_id, clock.today())
@@ -53,16 +50,16 @@ class _Desk:
     """Everything that lies before somebody who writes an opinion."""
 
     application: Application
-    access: Access
-    standing: Standing
-    own: list[OpinionRow]
-    chosen: OpinionRow
+    access: domain.Access
+    standing: Preparation
+    own: list[Opinion]
+    chosen: Opinion
 
     @property
     def writable(self) -> bool:
         """Say whether the opinion can still be written."""
-        goes_on = self.application.state is ApplicationState.IN_PREPARATION
-        return self.standing.open and goes_on and self.chosen.state is OpinionState.OPEN
+        goes_on = self.application.state is domain.ApplicationState.IN_PREPARATION
+        return self.standing.open and goes_on and self.chosen.state is domain.OpinionState.OPEN
 
     @property
     def late(self) -> bool:
@@ -77,32 +74,27 @@ def _desk(application_id: int) -> _Desk:
     The page is about the opinion asked for, or the first that waits.
     """
     session = db.session()
-    application, access = opened(application_id, GIVE_OPINION)
+    application, access = opened(application_id, policies.GIVE_OPINION)
     standing = preparing.standing(session, application_id)
     own = preparing.own_opinions(session, standing, acting().person_id) if standing else []
     if standing is None or not own:
         raise NotFound
     wanted = request.args.get("medlem", type=int)
-    waiting = [one for one in own if one.state is OpinionState.OPEN]
-    chosen = next((one for one in own if one.member_id == wanted), (waiting or own)[0])
+    waiting = [one for one in own if one.state is domain.OpinionState.OPEN]
+    chosen = next((one for one in own if one.member_organisation_id == wanted), (waiting or own)[0])
     return _Desk(application, access, standing, own, chosen)
 
 
-@pages.route(_ONE, methods=["GET", "POST"])
-@requires(GIVE_OPINION)
+@pages.route(_ONE, methods=BOTH)
+@requires(policies.GIVE_OPINION)
 def opinion(application_id: int) -> Answer:
     """Show the application in short and the person's organisation's opinion, and save it."""
     desk = _desk(application_id)
     form = OpinionForm.for_opinion(desk.chosen)
     if form.validate_on_submit():
         for _ in form.tries():
-            row = form.makes(
-                form.explaining(letter_place(desk.application), save_opinion),
-                actor=acting(),
-                opinion_id=desk.chosen.id,
-                version=form.version.data or 0,
-                **form.to_values(),
-            )
+            save = form.explaining(notifications.letter_place(desk.application), save_opinion)
+            row = form.makes(save, actor=acting(), opinion_id=desk.chosen.id, **form.given)
         if row and request.form.get("do") == "send":
             _check_before_reading(desk.application, row, form)
         if row and not form.summary_errors:
@@ -139,9 +131,7 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
         answers=queries.counting_answers(session, application.id),
         kind_word=application.kind_words,
         comparison=changing.comparison(session, application),
-        direction_word=domain.DIRECTION_WORDS[application.direction]
-        if application.direction
-        else "",
+        direction_word=application.direction_words,
         years=preparing.applied_years(session, application.id),
         files=queries.attached_files(session, application.id),
         visible=may_see(session, actor=actor, access=desk.access, round_=desk.standing),
@@ -154,32 +144,17 @@ def _opinion_page(desk: _Desk, form: OpinionForm) -> Answer:
     )
 
 
-@pages.route(f"{_ONE}/<int:opinion_id>/skicka", methods=["GET", "POST"])
-@requires(GIVE_OPINION)
+@pages.route(f"{_ONE}/<int:opinion_id>/skicka", methods=BOTH)
+@requires(policies.GIVE_OPINION)
 def opinion_send(application_id: int, opinion_id: int) -> Answer:
     """Show what is about to be sent and locked, and send it."""
     desk = _desk(application_id)
-    if opinion_id not in {one.id for one in desk.own}:
-        raise NotFound
-    row = preparing.opinion(db.session(), opinion_id)
-    form = SendForm(version=row.version_id)
-    if form.validate_on_submit() and form.does(_send, row, form.version.data or 0):
-        told = _SENT if row.state is OpinionState.SENT else _RECUSED
+    row = db.required({one.id: one for one in desk.own}.get(opinion_id))
+    form = VersionForm(version=row.version_id)
+    give = partial(recuse, ground=Ground(row.ground), text=row.text) if row.ground else send_opinion
+    if form.submits(give, opinion_id=row.id):
+        told = _SENT if row.state is domain.OpinionState.SENT else _RECUSED
         member = row.member_organisation_id
         return see_page("applications.opinion", application_id, told, medlem=member)
     page = "applications/opinion_send.html"
     return form.rendered(page, application=desk.application, opinion=row)
-
-
-def _send(session: Session, row: Opinion, version: int) -> None:
-    if row.ground:
-        recuse(
-            session,
-            actor=acting(),
-            opinion_id=row.id,
-            version=version,
-            ground=Ground(row.ground),
-            text=row.text,
-        )
-    else:
-        send_opinion(session, actor=acting(), opinion_id=row.id, version=version)

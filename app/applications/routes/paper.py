@@ -4,20 +4,17 @@ from flask import flash, render_template
 
 from app.applications.documents.blank import blank_context
 from app.applications.domain import ApplicationState
-from app.applications.domain.tailoring import Form
 from app.applications.forms.applying import FilledInForm
 from app.applications.models import Application, Call
 from app.applications.policies import MANAGE_CALLS, READ_PUBLIC, WRITE_APPLICATION
 from app.applications.queries import applicant as queries
-from app.applications.routes import ONE, opened, pages, part_address, see_page, stored
-from app.applications.routes.asking import counted
+from app.applications.routes import ONE, asking, opened, pages, part_address, see_page, stored, word
 from app.applications.routes.calls import funding
 from app.applications.services import paper as services
-from app.documents.domain import DOCX
 from app.kernel import db
 from app.kernel.authz import acting, current_actor, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download, see_other
+from app.kernel.web import BOTH, Answer, see_other
 
 
 def _readable(call_id: int) -> Call:
@@ -36,7 +33,7 @@ def public_questions(call_id: int) -> Answer:
         "applications/public_questions.html",
         call=found,
         d=blank_context(session, found.form, found),
-        counted=counted(found.form),
+        counted=asking.counted(found.form),
         has_pdf=services.blank_pdf(session, found) is not None,
     )
 
@@ -46,7 +43,7 @@ def public_questions(call_id: int) -> Answer:
 def public_blank(call_id: int) -> Answer:
     """Give the empty Word form of a call."""
     found = _readable(call_id)
-    return _word(found.form, found)
+    return word(services.blank(db.session(), found.form, found))
 
 
 @funding.get("/<int:call_id>/blankett.pdf")
@@ -57,11 +54,6 @@ def public_blank_pdf(call_id: int) -> Answer:
         return stored(made)
     flash("Blanketten finns inte som PDF just nu. Alla frågor står här.", "info")
     return see_other("funding.public_questions", call_id=call_id)
-
-
-def _word(form: Form, call: Call | None) -> Answer:
-    made = services.blank(db.session(), form, call)
-    return download(made.rendered.content, filename=made.filename, media_type=DOCX)
 
 
 def _draft(application_id: int) -> Application:
@@ -77,10 +69,10 @@ def _draft(application_id: int) -> Application:
 def blank(application_id: int) -> Answer:
     """Give the empty Word form with the questions that this draft was begun with."""
     found = _draft(application_id)
-    return _word(found.form, found.call)
+    return word(services.blank(db.session(), found.form, found.call))
 
 
-@pages.route(f"{ONE}/blankett", methods=["GET", "POST"])
+@pages.route(f"{ONE}/blankett", methods=BOTH)
 @requires(WRITE_APPLICATION)
 def bring_in(application_id: int) -> Answer:
     """Take a filled-in Word form, and say what in it was not taken in."""

@@ -19,11 +19,9 @@ from app.applications.forms.preparing import (
     ReasonForm,
     TimesForm,
 )
-from app.applications.models import Application, GroupMeeting
-from app.applications.notifications import letter_place
+from app.applications.models import Application, GroupMeeting, Preparation
 from app.applications.policies import HANDLE_APPLICATION, KEEP_GROUPS, READ_GROUPS, READ_PREPARATION
-from app.applications.queries import access, application, preparing
-from app.applications.queries.preparing import Standing
+from app.applications.queries import access, preparing
 from app.applications.services import opinions as meetings
 from app.applications.services import preparing as services
 from app.applications.services.lettering import brief, make_brief
@@ -34,8 +32,8 @@ from app.kernel import clock, db
 from app.kernel.actor import auditor, office
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.forms import Form, chosen_id
+from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.kernel.words import counted
 
 if TYPE_CHECKING:
@@ -81,7 +79,7 @@ def _groups() -> list[Body]:
     return [body for body in found if body.kind is BodyKind.PREPARATORY]
 
 
-@routes.pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/ny", methods=BOTH)
 @requires(HANDLE_APPLICATION)
 def prepare(application_id: int) -> Answer:
     """Choose which group prepares the application, and by when."""
@@ -116,25 +114,19 @@ def prepare(application_id: int) -> Answer:
     )
 
 
-@routes.pages.route(f"{_PAGE}/tid", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/tid", methods=BOTH)
 @requires(HANDLE_APPLICATION)
 def preparation_times(application_id: int) -> Answer:
     """Move the group's meeting or the last day for opinions."""
     application, standing = _open_round(application_id)
     form = TimesForm(obj=standing)
-    if form.validate_on_submit() and form.does(
-        services.reschedule,
-        actor=acting(),
-        application_id=application_id,
-        meets_on=form.meets_on.data,
-        due_on=form.due_on.data,
-    ):
+    if form.submits(services.reschedule, application_id=application_id):
         return routes.see_page("applications.preparation", application_id, "Tiden är ändrad.")
     page = "applications/preparation_times.html"
     return form.rendered(page, application=application, standing=standing)
 
 
-def _open_round(application_id: int) -> tuple[Application, Standing]:
+def _open_round(application_id: int) -> tuple[Application, Preparation]:
     """Return an application that is prepared with the round that goes on; raises NotFound."""
     application = _in_state(application_id, ApplicationState.IN_PREPARATION)
     standing = preparing.standing(db.session(), application_id)
@@ -143,65 +135,50 @@ def _open_round(application_id: int) -> tuple[Application, Standing]:
     return application, standing
 
 
-@routes.pages.route(f"{_PAGE}/stallningstagande", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/stallningstagande", methods=BOTH)
 @requires(HANDLE_APPLICATION)
 def position(application_id: int) -> Answer:
     """Write where the group stands, beside what its members have said."""
     application, standing = _open_round(application_id)
     form = PositionForm.for_round(standing)
-    if form.validate_on_submit() and form.does(
-        form.explaining(letter_place(application), services.set_position),
-        actor=acting(),
-        application_id=application_id,
-        version=form.version.data or 0,
-        **form.to_values(),
-    ):
+    if form.saves(services.set_position, application):
         told = "Gruppens ställningstagande är sparat."
         return routes.see_page("applications.preparation", application_id, told)
     return form.rendered("applications/position.html", application=application, standing=standing)
 
 
-@routes.pages.route(f"{_PAGE}/utan", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/utan", methods=BOTH)
 @requires(HANDLE_APPLICATION)
 def preparation_skip(application_id: int) -> Answer:
     """Ask why, then send the application on to the board without preparation."""
     application = _in_state(application_id, ApplicationState.REGISTERED)
     form = ReasonForm()
-    if form.validate_on_submit() and form.does(
-        form.explaining(letter_place(application), services.go_without),
-        actor=acting(),
-        application_id=application_id,
-        reason=form.reason.data or "",
-    ):
+    if form.saves(services.go_without, application):
         told = "Ansökan är klar för styrelsen, utan beredning."
         return routes.see_page("applications.workspace", application_id, told)
     return form.rendered("applications/preparation_skip.html", application=application)
 
 
-@routes.pages.post(f"{_PAGE}/klar")
-@requires(HANDLE_APPLICATION)
-def preparation_close(application_id: int) -> Answer:
+@routes.view(f"{_PAGE}/klar", HANDLE_APPLICATION, routes.POST)
+def preparation_close(application: Application, access: Access) -> Answer:
     """End the preparation: the application is ready for the board."""
-    application, access = routes.opened(application_id, HANDLE_APPLICATION)
     form = Form()
-    if form.does(services.close, actor=acting(), application_id=application_id):
+    if form.does(services.close, actor=acting(), application_id=application.id):
         told = "Beredningen är klar. Ansökan väntar på att läggas på en dagordning."
-        return routes.see_page("applications.workspace", application_id, told)
+        return routes.see_page("applications.workspace", application.id, told)
     return _preparation_page(application, access, form)
 
 
-@routes.pages.post(f"{_PAGE}/ta-tillbaka")
-@requires(HANDLE_APPLICATION)
-def preparation_take_back(application_id: int) -> Answer:
+@routes.view(f"{_PAGE}/ta-tillbaka", HANDLE_APPLICATION, routes.POST)
+def preparation_take_back(application: Application, access: Access) -> Answer:
     """Take the application back to its group."""
-    application, access = routes.opened(application_id, HANDLE_APPLICATION)
     form = Form()
-    if form.does(services.take_back, actor=acting(), application_id=application_id):
-        return routes.see_page("applications.preparation", application_id, "Ansökan bereds igen.")
+    if form.does(services.take_back, actor=acting(), application_id=application.id):
+        return routes.see_page("applications.preparation", application.id, "Ansökan bereds igen.")
     return _preparation_page(application, access, form)
 
 
-@routes.pages.route(f"{_PAGE}/underlag", methods=["GET", "POST"])
+@routes.pages.route(f"{_PAGE}/underlag", methods=BOTH)
 @requires(READ_PREPARATION)
 def preparation_brief(application_id: int) -> Answer:
     """Show the brief to the board as things stand, and make it in Word for the office."""
@@ -209,11 +186,7 @@ def preparation_brief(application_id: int) -> Answer:
     application, access = _briefed(application_id)
     office = acting().may(HANDLE_APPLICATION, access)
     form = Form()
-    if (
-        office
-        and form.validate_on_submit()
-        and form.does(make_brief, actor=acting(), application_id=application_id)
-    ):
+    if office and form.submits(make_brief, application_id=application_id):
         told = "Underlaget är gjort och registrerat i ärendet."
         return routes.see_page("applications.preparation_brief", application_id, told)
     stored_brief = preparing.stored_brief(session, application.case_id or 0)
@@ -258,20 +231,15 @@ def _read(meeting_id: int) -> GroupMeeting:
     return found
 
 
-def _hidden(rounds: Iterable[Standing]) -> frozenset[int]:
+def _hidden(rounds: Iterable[Preparation]) -> frozenset[int]:
     """Return the rounds whose outcome waits for the person's own opinion (rule PREP)."""
     session, actor = db.session(), acting()
     if actor.may(KEEP_GROUPS):
         return frozenset()
     return frozenset(
-        one.preparation_id
+        one.id
         for one in rounds
-        if not may_see(
-            session,
-            actor=actor,
-            access=access(session, application(session, one.application_id)),
-            round_=one,
-        )
+        if not may_see(session, actor=actor, access=access(session, one.application), round_=one)
     )
 
 
@@ -299,7 +267,7 @@ def group_meetings() -> Answer:
     )
 
 
-@routes.pages.route(f"{_LIST}/ny", methods=["GET", "POST"])
+@routes.pages.route(f"{_LIST}/ny", methods=BOTH)
 @requires(KEEP_GROUPS)
 def group_meeting_new() -> Answer:
     """Note a meeting of a group."""
@@ -317,7 +285,7 @@ def group_meeting_new() -> Answer:
     return form.rendered("applications/group_meeting_new.html")
 
 
-@routes.pages.route(_ONE, methods=["GET", "POST"])
+@routes.pages.route(_ONE, methods=BOTH)
 @requires(READ_GROUPS)
 def group_meeting(meeting_id: int) -> Answer:
     """Show a group's meeting, and save the office's notes from it."""
@@ -327,13 +295,8 @@ def group_meeting(meeting_id: int) -> Answer:
         raise NotFound
     seats = association.seats_at(db.session(), body_id=meeting.body_id, day=meeting.held_on)
     form = GroupMeetingForm.for_meeting(meeting, seats)
-    if form.validate_on_submit() and form.does(
-        form.explaining(notes_place(meeting_id), meetings.save_meeting),
-        actor=acting(),
-        meeting_id=meeting_id,
-        version=form.version.data or 0,
-        **form.to_values(),
-    ):
+    save = form.explaining(notes_place(meeting_id), meetings.save_meeting)
+    if form.submits(save, meeting_id=meeting_id):
         told = "Anteckningarna är sparade."
         return see_done(told, "applications.group_meeting", meeting_id=meeting_id)
     return _meeting_page(meeting, form, keeper=keeper)
@@ -342,13 +305,13 @@ def group_meeting(meeting_id: int) -> Answer:
 def _meeting_page(meeting: GroupMeeting, form: GroupMeetingForm, *, keeper: bool) -> Answer:
     session = db.session()
     rounds = preparing.treated(session, meeting.id)
-    known = preparing.matters(session, [one.application_id for one in rounds])
+
     addable = preparing.addable(session, meeting) if keeper else []
     return form.rendered(
         "applications/group_meeting.html",
         meeting=meeting,
         keeper=keeper,
-        rounds=[(one, known[one.application_id]) for one in rounds],
+        rounds=rounds,
         hidden=_hidden(rounds),
         matter_form=MatterForm.for_matters(addable) if addable else None,
     )
@@ -362,27 +325,18 @@ def group_matter(meeting_id: int) -> Answer:
     chosen = number or request.form.get("preparation_id", "")
     act = meetings.remove_matter if do == "remove" else meetings.add_matter
     with db.transaction() as session:
-        act(
-            session,
-            actor=acting(),
-            meeting_id=meeting_id,
-            preparation_id=int(chosen) if chosen.isdigit() else 0,
-        )
+        act(session, actor=acting(), meeting_id=meeting_id, preparation_id=chosen_id(chosen))
     return see_other("applications.group_meeting", meeting_id=meeting_id, _anchor="arenden")
 
 
-@routes.pages.route(f"{_ONE}/rapport", methods=["GET", "POST"])
+@routes.pages.route(f"{_ONE}/rapport", methods=BOTH)
 @requires(READ_GROUPS)
 def group_report(meeting_id: int) -> Answer:
     """Show the group's report as things stand, and make it in Word for the office."""
     meeting = _reported(meeting_id)
     keeper = acting().may(KEEP_GROUPS)
     form = Form()
-    if (
-        keeper
-        and form.validate_on_submit()
-        and form.does(meetings.make_report, actor=acting(), meeting_id=meeting_id)
-    ):
+    if keeper and form.submits(meetings.make_report, meeting_id=meeting_id):
         told = "Rapporten är gjord och registrerad."
         return see_done(told, "applications.group_report", meeting_id=meeting_id)
     file = meeting.file_version

@@ -8,19 +8,16 @@ from flask import render_template
 
 from app.applications import domain, queries, routes
 from app.applications.documents.application import rebuilt_context
-from app.applications.domain import Access, ApplicationState, checking, completing
-from app.applications.domain.refusals import Lack
+from app.applications.domain import Access, ApplicationState, checking, completing, refusals
 from app.applications.forms.applying import PaperForm, SubmitForm, WithdrawForm
 from app.applications.models import Application
 from app.applications.policies import READ_APPLICATION, SUBMIT_APPLICATION, WRITE_APPLICATION
 from app.applications.queries import changing, deciding
-from app.applications.routes import applicant_page
 from app.applications.services import submitting as services
-from app.documents.domain import DOCX
-from app.kernel import db
+from app.kernel import clock, db
 from app.kernel.authz import acting, requires
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, download
+from app.kernel.web import BOTH, Answer
 
 
 def _writable(application_id: int) -> tuple[Application, Access]:
@@ -37,7 +34,7 @@ def check(application_id: int) -> Answer:
     """List what is missing and what is pointed out, page by page."""
     session = db.session()
     application, access = _writable(application_id)
-    found = applicant_page.draft_of(session, application)
+    found = services.check(session, application)
     may_write = acting().may(WRITE_APPLICATION, access)
     known = completing.titles(application.form)
     return render_template(
@@ -58,14 +55,14 @@ def check(application_id: int) -> Answer:
     )
 
 
-def _override_address(application_id: int, hinders: Sequence[Lack]) -> str:
+def _override_address(application_id: int, hinders: Sequence[refusals.Lack]) -> str:
     """Return where the office lets one slag of parties through, when that is asked for (F5)."""
     if not any(one.code == checking.PARTIES_CODE for one in hinders):
         return ""
     return routes.page_address("applications.override_parties", application_id=application_id)
 
 
-def _lack(application_id: int, one: Lack, *, linked: bool = True) -> dict[str, str]:
+def _lack(application_id: int, one: refusals.Lack, *, linked: bool = True) -> dict[str, str]:
     error = one.level == "error"
     return {
         "text": one.text if error else f"Anmärkning: {one.text}",
@@ -92,36 +89,33 @@ def preview(application_id: int) -> Answer:
 def preview_document(application_id: int) -> Answer:
     """Give the Word document as it would be sent; nothing is kept."""
     application, _ = _writable(application_id)
-    made = services.draft(db.session(), application)
-    return download(made.rendered.content, filename=made.filename, media_type=DOCX)
+    return routes.word(services.draft(db.session(), application))
 
 
-@routes.pages.route(f"{routes.ONE}/skicka-in", methods=["GET", "POST"])
-@requires(SUBMIT_APPLICATION)
-def submit(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/skicka-in", SUBMIT_APPLICATION, BOTH)
+def submit(application: Application, _: Access) -> Answer:
     """Ask, and then send the application in."""
     session = db.session()
-    application, _ = routes.opened(application_id, SUBMIT_APPLICATION)
     if application.state is not ApplicationState.DRAFT:
-        return routes.see_page("applications.receipt", application_id)
+        return routes.see_page("applications.receipt", application.id)
     kind = PaperForm if application.on_paper else SubmitForm
     form = kind.asking(about_nothing=deciding.changes_nothing(session, application))
     if form.validate_on_submit() and form.does(
         services.submit,
         actor=acting(),
-        application_id=application_id,
-        link=routes.application_page(application_id),
+        application_id=application.id,
+        link=routes.application_page(application.id),
         **_on_paper(form),
     ):
-        return routes.see_page("applications.receipt", application_id)
-    found = applicant_page.draft_of(session, application)
+        return routes.see_page("applications.receipt", application.id)
+    found = services.check(session, application)
     return form.rendered(
         "applications/submit.html",
         application=application,
-        hinders=[_lack(application_id, one) for one in found.hinders],
-        warnings=[_lack(application_id, one) for one in found.lacks if one.level == "warning"],
+        hinders=[_lack(application.id, one) for one in found.hinders],
+        warnings=[_lack(application.id, one) for one in found.lacks if one.level == "warning"],
         comparison=changing.comparison(session, application),
-        late=not application.on_paper and applicant_page.too_late(application),
+        late=not application.on_paper and services.is_late(application, clock.today()),
         way=domain.way_ahead(services.promised(session, application, if_sent_now=True)),
     )
 
@@ -137,13 +131,11 @@ def _on_paper(form: SubmitForm) -> dict[str, Any]:
     }
 
 
-@routes.pages.get(f"{routes.ONE}/kvitto")
-@requires(READ_APPLICATION)
-def receipt(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/kvitto", READ_APPLICATION)
+def receipt(application: Application, access: Access) -> Answer:
     """Show that the application has come in: numbers, fingerprint, the days that are known."""
     session = db.session()
-    application, access = routes.opened(application_id, READ_APPLICATION)
-    sent = queries.submissions(session, application_id)
+    sent = queries.submissions(session, application.id)
     if not sent or application.case is None:
         raise NotFound
     said = domain.receipt_sentences(
@@ -158,41 +150,30 @@ def receipt(application_id: int) -> Answer:
     )
 
 
-@routes.pages.get(f"{routes.ONE}/inskickad/<int:number>")
-@requires(READ_APPLICATION)
-def submission(application_id: int, number: int) -> Answer:
+@routes.view(f"{routes.ONE}/inskickad/<int:number>", READ_APPLICATION)
+def submission(application: Application, _: Access, number: int) -> Answer:
     """Show one sending as it was frozen."""
     session = db.session()
-    application, _ = routes.opened(application_id, READ_APPLICATION)
-    found = queries.submission(session, application_id, number)
+    found = queries.submission(session, application.id, number)
     return render_template(
         "applications/submission.html",
         application=application,
         submission=found,
         d=found.file_version.data or rebuilt_context(session, application, found),
-        newest=queries.submissions(session, application_id)[0].number,
+        newest=queries.submissions(session, application.id)[0].number,
     )
 
 
-@routes.pages.get(f"{routes.ONE}/inskickad/<int:number>.docx")
-@requires(READ_APPLICATION)
-def submission_document(application_id: int, number: int) -> Answer:
+@routes.view(f"{routes.ONE}/inskickad/<int:number>.docx", READ_APPLICATION)
+def submission_document(found: Application, _: Access, number: int) -> Answer:
     """Give the Word document of one sending, byte by byte as it was frozen."""
-    routes.opened(application_id, READ_APPLICATION)
-    return routes.stored(queries.submission(db.session(), application_id, number).file_version)
+    return routes.stored(queries.submission(db.session(), found.id, number).file_version)
 
 
-@routes.pages.route(f"{routes.ONE}/aterta", methods=["GET", "POST"])
-@requires(SUBMIT_APPLICATION)
-def withdraw(application_id: int) -> Answer:
+@routes.view(f"{routes.ONE}/aterta", SUBMIT_APPLICATION, BOTH)
+def withdraw(application: Application, _: Access) -> Answer:
     """Ask, and then take the application back."""
-    application, _ = routes.opened(application_id, SUBMIT_APPLICATION)
     form = WithdrawForm()
-    if form.validate_on_submit() and form.does(
-        services.withdraw,
-        actor=acting(),
-        application_id=application_id,
-        reason=form.reason.data or "",
-    ):
-        return routes.see_page("applications.workspace", application_id, "Ansökan är återtagen.")
+    if form.submits(services.withdraw, application_id=application.id):
+        return routes.see_page("applications.workspace", application.id, "Ansökan är återtagen.")
     return form.rendered("applications/withdraw.html", application=application)

@@ -5,15 +5,14 @@ from datetime import date
 from flask import url_for
 from sqlalchemy.orm import Session
 
-from app.applications.domain import ApplicationState, OpinionState
+from app.applications.domain import ApplicationState, OpinionState, changing
 from app.applications.domain.preparing import Unity
-from app.applications.models import Question
+from app.applications.models import Preparation, Question
 from app.applications.policies import HANDLE_APPLICATION, group_seat
 from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import cases_of, preparing
 from app.applications.queries import deciding as queries
 from app.applications.queries.applicant import drafts_of, offered_to, unanswered
-from app.applications.queries.preparing import AskedRow, Standing
 from app.applications.queries.whole import WaitingRow, waiting, waiting_of
 from app.kernel import clock
 from app.kernel.actor import Actor, applicant, office
@@ -128,23 +127,23 @@ def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         return []
     found = [
         Task(
-            text=f"Skriv klart ansökan {one.name or 'utan namn'}",
+            text=f"Skriv klart ansökan {changing.title_of(one.name, one.topic) or 'utan namn'}",
             href=url_for("applications.workspace", application_id=one.id),
             due=one.last_day,
             rule="sista ansökningsdag" if one.last_day else "",
             mine=True,
         )
-        for one in drafts_of(session, actor.person_id)
+        for one in drafts_of(session, actor)
         if one.last_day is None or one.last_day >= today
     ]
     found += [
         Task(
-            text=f"Låt underteckna överenskommelsen om {name}",
-            href=url_for("applications.agreement_told", application_id=application_id),
+            text=f"Låt underteckna överenskommelsen om {one.name}",
+            href=url_for("applications.agreement_told", application_id=one.id),
             rule="beslutet får genomföras först när den är undertecknad",
             mine=True,
         )
-        for application_id, name in offered_to(session, actor.person_id)
+        for one in offered_to(session, actor)
     ]
     return found
 
@@ -190,12 +189,11 @@ def preparation_tasks(session: Session, actor: Actor, today: date) -> list[Task]
         asked = preparing.asked_of(session, actor.person_id, today)
         found = [_opinion(row) for row in asked if row.waits]
     if office(actor, None):
-        rounds = preparing.waiting_rounds(session)
-        found += [_position(one, name) for one, name in rounds if _is_time(one, today)]
+        found += [_position(one) for one in preparing.open_rounds(session) if _is_time(one, today)]
     return found
 
 
-def _opinion(row: AskedRow) -> Task:
+def _opinion(row: preparing.AskedRow) -> Task:
     return Task(
         text=f"Yttra er om {row.name}",
         href=url_for("applications.opinion", application_id=row.application_id),
@@ -205,13 +203,14 @@ def _opinion(row: AskedRow) -> Task:
     )
 
 
-def _is_time(one: Standing, today: date) -> bool:
+def _is_time(one: Preparation, today: date) -> bool:
     """Say whether the office has something to do: all have answered, or the day has come."""
     waiting = any(opinion.state is OpinionState.OPEN for opinion in one.opinions)
     return not waiting or (one.by_when is not None and one.by_when <= today)
 
 
-def _position(one: Standing, name: str) -> Task:
+def _position(one: Preparation) -> Task:
+    name = one.application.name
     if one.position is not None:
         text, page = f"Avsluta beredningen av {name}", "applications.preparation"
     else:
@@ -232,7 +231,7 @@ def deadlines(session: Session) -> dict[int, Deadline]:
     }
     for one in afterwards_queries.to_tell(session):
         found[one.application_id] = Deadline("Ge besked", next_working_day(one.recorded_on))
-    for round_, _ in preparing.waiting_rounds(session):
+    for round_ in preparing.open_rounds(session):
         found[round_.application_id] = Deadline("Bereds", round_.by_when, ours=False)
     for row in waiting(session):
         if row.answered_at is not None:

@@ -9,15 +9,8 @@ from flask import make_response, redirect, render_template, url_for
 from markupsafe import Markup, escape
 from sqlalchemy.orm import Session
 
-from app.applications import domain, policies, queries
-from app.applications.domain import (
-    DECLINED_WORD,
-    GRANTED,
-    Access,
-    ApplicationState,
-    CompletionState,
-    DecisionKind,
-)
+from app.applications import domain, policies, queries, routes
+from app.applications.domain import GRANTED, Access, ApplicationState, CompletionState, DecisionKind
 from app.applications.domain.budget import budget_of
 from app.applications.domain.checking import PARTIES_CODE
 from app.applications.domain.completing import every_title, titles
@@ -26,13 +19,10 @@ from app.applications.domain.form import BUDGET, CONTACT_ROLES, Content
 from app.applications.domain.granting import Ruling, in_full
 from app.applications.domain.journey import Standing, Viewpoint, Way, next_steps, steps
 from app.applications.domain.tailoring import FILES, Start
-from app.applications.models import Application
-from app.applications.queries import deciding, preparing, whole
+from app.applications.models import Application, CompletionRequest
+from app.applications.queries import changing, deciding, preparing, whole
 from app.applications.queries import frame as frame_queries
-from app.applications.queries.changing import comparison
-from app.applications.queries.preparing import asked_of
-from app.applications.queries.whole import AskedRow, Handled
-from app.applications.routes import ONE, opened, pages
+from app.applications.queries.whole import Handled
 from app.applications.routes.applicant_page import (
     STATE_MARKS,
     applicant_page,
@@ -41,10 +31,7 @@ from app.applications.routes.applicant_page import (
     step_rows,
 )
 from app.applications.routes.board import in_short, worded
-from app.applications.services import proposing
-from app.applications.services.agreeing import leads_to
-from app.applications.services.opinions import may_see
-from app.applications.services.submitting import lacks_of
+from app.applications.services import agreeing, opinions, proposing, submitting
 from app.documents.domain import size_words
 from app.kernel import clock, db, ui
 from app.kernel.actor import Actor
@@ -82,7 +69,7 @@ def _next(
     application: Application,
     access: Access,
     progress: Handled,
-    asked: Sequence[AskedRow],
+    asked: Sequence[CompletionRequest],
 ) -> list[dict[str, object]]:
     """Return the next step and what can be done instead, those that this person may."""
     waiting, unread = _open(asked), _unread(asked)
@@ -96,7 +83,7 @@ def _next(
         opinion_waits=viewpoint is Viewpoint.GROUP
         and any(
             row.waits and row.application_id == application.id
-            for row in asked_of(session, acting().person_id, today)
+            for row in preparing.asked_of(session, acting().person_id, today)
         ),
         proposal_made=progress.proposal_made,
         board_ahead=progress.board_on is not None and progress.board_on > today,
@@ -126,20 +113,17 @@ def _viewpoint(actor: Actor, access: Access) -> Viewpoint:
     return Viewpoint.GROUP if actor.may(policies.GIVE_OPINION, access) else Viewpoint.READER
 
 
-def _unread(asked: Sequence[AskedRow]) -> AskedRow | None:
+def _unread(asked: Sequence[CompletionRequest]) -> CompletionRequest | None:
     """Return the latest answer that the office has not looked at."""
-    return next(
-        (one for one in asked if one.state is CompletionState.ANSWERED and one.read_at is None),
-        None,
-    )
+    return next((one for one in asked if one.answered_at and not one.read_at), None)
 
 
-def _open(asked: Sequence[AskedRow]) -> AskedRow | None:
+def _open(asked: Sequence[CompletionRequest]) -> CompletionRequest | None:
     return next((one for one in asked if one.state is CompletionState.OPEN), None)
 
 
 def _missing(
-    application: Application, access: Access, content: Content, asked: Sequence[AskedRow]
+    application: Application, access: Access, content: Content, asked: Sequence[CompletionRequest]
 ) -> Iterator[dict[str, str]]:
     """Return what is awaited or late, then what the check misses."""
     today = clock.today()
@@ -163,7 +147,7 @@ def _missing(
 def _lacks(application: Application, access: Access, content: Content) -> Iterator[dict[str, str]]:
     """Return what the check page lists, with the way to where it is read or written."""
     known = titles(application.form)
-    for lack in lacks_of(db.session(), application, content):
+    for lack in submitting.lacks_of(db.session(), application, content):
         if lack.code == PARTIES_CODE and application.parties_override:
             continue
         place = "#bilagor" if lack.section == FILES else f"#del-{lack.section}"
@@ -209,7 +193,7 @@ def preparation_panel(
         "applications/_preparation_panel.html",
         application=application,
         standing=standing,
-        visible=may_see(session, actor=actor, access=access, round_=standing),
+        visible=opinions.may_see(session, actor=actor, access=access, round_=standing),
         own=preparing.own_opinions(session, standing, actor.person_id) if speaks else (),
     )
 
@@ -287,21 +271,21 @@ def _for_the_office(session: Session, application: Application) -> list[PanelLin
 _MARKS = {**STATE_MARKS, ApplicationState.DISMISSED: "rejected"}
 
 
-@pages.get(ONE)
+@routes.pages.get(routes.ONE)
 @requires(policies.READ_APPLICATION)
 def workspace(application_id: int) -> Answer:
     """Show one application: to its writers their own page, to all others the whole of it."""
     session, actor = db.session(), acting()
     found = queries.application(session, application_id)
     if found.moved_in:  # its page is the initiative's
-        for link in filter(None, leads_to(session, application_id, actor)):
+        for link in filter(None, agreeing.leads_to(session, application_id, actor)):
             return make_response(redirect(link.href))
-    found, access = opened(application_id, policies.READ_APPLICATION)
+    found, access = routes.opened(application_id, policies.READ_APPLICATION)
     office = actor.may(policies.HANDLE_APPLICATION, access)
     if actor.person_id in {*access.parts, *access.former} and not office:
         return applicant_page(session, found, access, actor)
     content = queries.counting_answers(session, found.id)
-    asked = whole.asked(session, found.id)
+    asked = queries.completion_requests(session, found.id)
     progress = whole.handled(session, found)
     budget = budget_of(content.get(BUDGET))
     pending = found.state in domain.PENDING
@@ -318,16 +302,16 @@ def workspace(application_id: int) -> Answer:
         next=_next(session, found, access, progress, asked),
         missing=list(_missing(found, access, content, asked)) if office and pending else None,
         initiatives=[
-            link for link in leads_to(session, found.extends_id or found.id, actor) if link
+            link for link in agreeing.leads_to(session, found.extends_id or found.id, actor) if link
         ],
         short=_short(found, content, _decided_at(session, found, actor)),
-        comparison=comparison(session, found),
+        comparison=changing.comparison(session, found),
         reason=content.get("change", {}).get("reason"),
         years=sorted(budget.applied.items()),
         applied_ore=budget.total_applied,
         sections=shown(found.form, content),
         files=_files(session, found),
-        submissions=whole.sent(session, found.id),
+        submissions=queries.submissions(session, found.id),
         requests=_requests(found, asked),
         questions=question_rows(session, found.id) if office else (),
         contacts=_contacts(content),
@@ -342,10 +326,10 @@ def _files(session: Session, application: Application) -> list[dict[str, str]]:
         {
             "href": url_for("applications.file", application_id=application.id, file_id=file.id),
             "text": file.title,
-            "note": f"{file.filename}, {size_words(file.size)}",
+            "note": f"{file.file_version.filename}, {size_words(file.file_version.size)}",
             "when": ui.iso(file.added_at),
         }
-        for file in whole.files(session, application.id)
+        for file in queries.attached_files(session, application.id)
     ]
 
 
@@ -353,11 +337,10 @@ def _state(application: Application, access: Access) -> tuple[str, str]:
     """Return where the application is, as a mark and a word."""
     mark = _MARKS.get(application.state, "current")
     if application.declined_on:
-        return "skipped", DECLINED_WORD
+        return "skipped", domain.DECLINED_WORD
     if application.outcome is not None:
-        return mark if application.outcome in GRANTED else "rejected", domain.OUTCOME_WORDS[
-            application.outcome
-        ]
+        word = domain.OUTCOME_WORDS[application.outcome]
+        return mark if application.outcome in GRANTED else "rejected", word
     if access.completion_open and application.state in domain.PENDING:
         return "warning", "Väntar på komplettering"
     return mark, domain.OFFICE_WORDS[application.state]
@@ -375,12 +358,11 @@ def _short(application: Application, content: Content, place: str) -> list[tuple
     """Return who applies for what, in a few rows."""
     initiative, parties = content.get("initiative") or {}, content.get("parties") or {}
     rows = parties.get("parties") or ()
-    direction = application.direction
     return [
         ("Sökande", application.applicant),
         ("Organisationsnummer", "" if application.topic else application.organisation_number),
         ("Ansökan gäller", application.kind_words),
-        ("Inriktning", domain.DIRECTION_WORDS[direction] if direction else ""),
+        ("Inriktning", application.direction_words),
         ("Kommuner", ", ".join(initiative.get("municipalities") or ())),
         ("Huvudman", "" if application.topic else parties.get("owner") or ""),
         ("Samverkande parter", ", ".join(row.get("name") or "" for row in rows)),
@@ -413,14 +395,14 @@ _REQUEST_WORDS = {
 }
 
 
-def _requests(application: Application, asked: Sequence[AskedRow]) -> list[dict[str, str]]:
+def _requests(application: Application, asked: Sequence[CompletionRequest]) -> list[dict[str, str]]:
     known = every_title(application.form_version)
     one: dict[str, Any] = {"application_id": application.id}
     return [
         {
             "href": url_for("applications.completion", **one, number=row.number),
             "text": f"Begäran {row.number}, svar senast {row.due_on.isoformat()}",
-            "note": ", ".join(known[key] for key in row.keys),
+            "note": ", ".join(known[point.key] for point in row.points),
             "kind": _REQUEST_WORDS[row.state][0],
             "state": _REQUEST_WORDS[row.state][1],
         }

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain
-from app.applications.domain import ApplicationEvent, ApplicationFacts, CompletionEvent
-from app.applications.models import Application, CompletionRequest
-from app.applications.queries import open_request
+from app.applications import domain, queries
+from app.applications.domain import ApplicationEvent, ApplicationFacts, Part
+from app.applications.models import Application, ApplicationFile, Collaborator
+from app.applications.notifications import page_of
 from app.applications.queries.deciding import case_id_of
 from app.documents import services as documents
 from app.kernel import clock, finding, history
@@ -27,6 +27,8 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 note = history.Noting("application")
+_step = history.Stepping(domain.APPLICATION_MACHINE)
+advance_request = history.Stepping(domain.COMPLETION_MACHINE)
 
 
 def advance(
@@ -47,36 +49,28 @@ def advance(
         DomainError: what the machine says no to.
     """
     if "completion_open" not in known:
-        known["completion_open"] = open_request(session, application.id) is not None
-    history.advance(
-        session,
-        actor=actor,
-        subject=application,
-        machine=domain.APPLICATION_MACHINE,
-        event=event,
-        facts=ApplicationFacts(**known),
-        sentence=sentence,
-        note_text=reason,
-    )
+        known["completion_open"] = queries.open_request(session, application.id) is not None
+    _step(session, actor, application, event, sentence, ApplicationFacts(**known), note_text=reason)
 
 
-def advance_request(
-    session: Session,
-    actor: Actor | None,
-    found: CompletionRequest,
-    event: CompletionEvent,
-    sentence: str,
-) -> None:
-    """End a request for completion; raises DomainError when it has ended already."""
-    history.advance(
-        session,
-        actor=actor,
-        subject=found,
-        machine=domain.COMPLETION_MACHINE,
-        event=event,
-        facts=None,
-        sentence=sentence,
-    )
+def join(
+    session: Session, actor: Actor | None, application: Application, person_id: int, part: Part
+) -> Collaborator:
+    """Make somebody one of those who write an application."""
+    made = Collaborator(application_id=application.id, person_id=person_id, part=part)
+    made.added_at, made.added_by = clock.now(), actor.name if actor else history.SYSTEM
+    session.add(made)
+    return made
+
+
+def attach(
+    session: Session, actor: Actor, application: Application, title: str, file: FileVersion
+) -> ApplicationFile:
+    """Make a stored file an attachment of an application."""
+    made = ApplicationFile(application_id=application.id, title=title, file_version=file)
+    made.added_at, made.added_by = clock.now(), actor.name
+    session.add(made)
+    return made
 
 
 def put_in_case(
@@ -119,7 +113,7 @@ def news(
     session: Session, actor: Actor | None, application: Application, text: str, path: str = ""
 ) -> None:
     """Let the office hear by mail what has come; ``path`` goes on from the application's page."""
-    arriving.arrived(session, actor=actor, text=text, place=f"/ansokningar/{application.id}{path}")
+    arriving.arrived(session, actor=actor, text=text, place=page_of(application, path))
 
 
 def keep_scan(
@@ -143,25 +137,23 @@ def refuse_number_in_reason(reason: str) -> None:
         raise DomainError("release.holds_number", field="what_number")
 
 
-def refuse_personal_numbers(
-    session: Session,
-    text: str,
-    *,
-    place: str,
-    field: str,
-    code: str = "opinion.personal_number",
-    mailed: bool = False,
-) -> None:
-    """Stop a text with something like a personnummer (rule F4, rule F6).
+# What is said of a personnummer depends on where the text goes.
+IN_ANSWERS, IN_DECISION = "application.personal_number", "grant.personal_number"
+IN_LETTER, IN_OPINION = "completion.personal_number", "opinion.personal_number"
 
-    ``place`` is what the text is about (``notifications.letter_place``): what :func:`explain` has
-    been told there is let through. What is ``mailed`` is looked through as everything that leaves.
+
+def refuse_personal_numbers(session: Session, place: str, code: str, **texts: str) -> None:
+    """Stop texts, named as their fields, with something like a personnummer (rule F4, rule F6).
+
+    ``place`` is what they are about (``notifications.letter_place``): what :func:`explain` has
+    kept there is let through. What goes in a letter is looked through as everything that leaves.
 
     Raises:
-        DomainError: ``code`` on ``field``, with the ``number``.
+        DomainError: ``code`` on the field, with the ``number``.
     """
-    for number in _undecided(session, text, place, mailed=mailed):
-        raise DomainError(code, field=field, number=number)
+    for field, text in texts.items():
+        for number in _undecided(session, text, place, mailed=code == IN_LETTER):
+            raise DomainError(code, field=field, number=number)
 
 
 def _undecided(session: Session, text: str, place: str, *, mailed: bool) -> Iterator[str]:

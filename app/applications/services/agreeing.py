@@ -7,34 +7,24 @@ from typing import Any
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, notifications, queries
+from app.applications import domain, notifications, queries, services
+from app.applications.documents import Context
 from app.applications.documents import board as papers
-from app.applications.domain import (
-    AGREEMENT_MACHINE,
-    AgreementEvent,
-    AgreementState,
-    ApplicationEvent,
-    ApplicationState,
-    Part,
-    SignedBy,
-    agreeing,
-    budget,
-)
+from app.applications.domain import AgreementEvent, AgreementState, agreeing, budget
 from app.applications.domain.agreeing import Payment, Report, SignedAgreement, Terms, granted_lines
 from app.applications.domain.budget import Budget, Cost
 from app.applications.domain.changing import Change, Line, Topic, below_paid
 from app.applications.domain.changing import by_year as sums_by_year
 from app.applications.models import Agreement, AgreementPayment, AgreementReport, Application
+from app.applications.notifications import letter_place
 from app.applications.queries import changing, deciding
-from app.applications.services import advance, keep_scan, note, put_in_case, refuse_personal_numbers
 from app.association import queries as association
 from app.documents import kinds
 from app.documents import services as documents
 from app.documents.domain import JPEG, PDF, PNG
-from app.documents.engine import Rendered
-from app.kernel import clock, editing, history, money
+from app.kernel import clock, db, editing, history, money
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError, NotFound
+from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook, PanelLink
 from app.registry.domain import Direction
 
@@ -113,9 +103,7 @@ def _granted_budget(session: Session, application: Application, by_year: dict[in
         _, amounts = lines.setdefault(line.position, (line.text, {}))
         amounts[str(line.year)] = line.ore
     applied = budget.budget_of(queries.answers(session, application.id).get("budget"))
-    categories = {
-        cost.text or budget.category_words(cost.category): cost.category for cost in applied.costs
-    }
+    categories = {cost.words: cost.category for cost in applied.costs}
     return Budget(
         periods=tuple(str(year) for year in sorted(by_year)),
         costs=tuple(
@@ -172,7 +160,7 @@ def begin_agreement(session: Session, *, actor: Actor, application_id: int) -> A
     made = Agreement(application=application, number=number, restates=application.topic is not None)
     write_terms(made, usual_terms(session, application))
     session.add(made)
-    note(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
+    services.note(session, actor, application, "agreement_begun", "började skriva överenskommelsen")
     return made
 
 
@@ -195,11 +183,12 @@ def save_agreement(
         DomainError: ``agreement.not_draft``, ``agreement.report_twice``, and on ``terms`` (F4).
         EditConflict: when somebody else saved another text since ``version``.
     """
-    row = _opened(session, application_id)
+    row = db.required(deciding.agreement(session, application_id))
     if row.state is not AgreementState.DRAFT:
         raise DomainError("agreement.not_draft")
-    place, code = notifications.letter_place(row.application), "grant.personal_number"
-    refuse_personal_numbers(session, terms.terms, place=place, field="terms", code=code)
+    services.refuse_personal_numbers(
+        session, letter_place(row.application), services.IN_DECISION, terms=terms.terms
+    )
     days = [report.due_on for report in terms.reports]
     if len(set(days)) < len(days):
         raise DomainError("agreement.report_twice", field="reports")
@@ -210,14 +199,7 @@ def save_agreement(
     row.reports, row.payments = [], []
     session.flush()  # the old rows leave before the new ones take their places
     write_terms(row, terms)
-    note(session, actor, row.application, "agreement_saved", "skrev i överenskommelsen")
-    return row
-
-
-def _opened(session: Session, application_id: int) -> Agreement:
-    row = deciding.agreement(session, application_id)
-    if row is None:
-        raise NotFound
+    services.note(session, actor, row.application, "agreement_saved", "skrev i överenskommelsen")
     return row
 
 
@@ -270,7 +252,7 @@ def _moved_since(session: Session, application: Application) -> dict[Line, int]:
     return now.moved_since(change) if change and now else {}
 
 
-def agreement_context(session: Session, application: Application, row: Agreement) -> papers.Context:
+def agreement_context(session: Session, application: Application, row: Agreement) -> Context:
     """Return the agreement's data: as it was offered, or as it stands in the draft."""
     if row.state is not AgreementState.DRAFT and row.file_version and row.file_version.data:
         return row.file_version.data
@@ -283,11 +265,6 @@ def agreement_context(session: Session, application: Application, row: Agreement
     )
 
 
-def rendered_agreement(session: Session, context: papers.Context) -> Rendered:
-    """Return the agreement in Word."""
-    return documents.fill(session, kinds.OVERENSKOMMELSE, context)
-
-
 def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> Agreement:
     """Freeze the agreement, register it as outgoing and mail it to the owner's side.
 
@@ -295,9 +272,9 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         NotFound: when there is none.
         DomainError: the first thing that does not add up; what the agreement's machine says no to.
     """
-    row = _opened(session, application_id)
+    row = db.required(deciding.agreement(session, application_id))
     application = row.application
-    AGREEMENT_MACHINE.next(row.state, AgreementEvent.OFFER, None)
+    domain.AGREEMENT_MACHINE.next(row.state, AgreementEvent.OFFER, None)
     for fault in faults(session, application, row):
         raise fault
     context = agreement_context(session, application, row)
@@ -323,7 +300,7 @@ def offer_agreement(session: Session, *, actor: Actor, application_id: int) -> A
         attached="Överenskommelsen är bifogad som Word-dokument.",
     )
     content = "Överenskommelse för underskrift"
-    put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    services.put_in_case(session, actor, application, Direction.OUT, content, [file.id])
     sentence = "skickade överenskommelsen för underskrift"
     _step(session, actor, row, AgreementEvent.OFFER, "offered", sentence)
     return row
@@ -338,7 +315,7 @@ def recall_agreement(session: Session, *, actor: Actor, application_id: int) -> 
         NotFound: when there is none.
         DomainError: when it is not offered.
     """
-    row = _opened(session, application_id)
+    row = db.required(deciding.agreement(session, application_id))
     sentence = "tog tillbaka överenskommelsen för att ändra den"
     _step(session, actor, row, AgreementEvent.RECALL, "recalled", sentence)
     _mail(session, row.application, "Vi skickar en ny överenskommelse när den är ändrad.")
@@ -354,7 +331,7 @@ def give_up_agreement(session: Session, *, actor: Actor, application_id: int) ->
         NotFound: when there is none.
         DomainError: when it has been signed.
     """
-    row = _opened(session, application_id)
+    row = db.required(deciding.agreement(session, application_id))
     offered = row.state is AgreementState.OFFERED
     _step(session, actor, row, AgreementEvent.GIVE_UP, "given_up", "lät överenskommelsen falla")
     if offered:
@@ -379,7 +356,7 @@ def sign_agreement(
     actor: Actor,
     application_id: int,
     signed_on: date,
-    signed_by: SignedBy,
+    signed_by: domain.SignedBy,
     filename: str,
     content: bytes,
 ) -> Agreement:
@@ -390,23 +367,23 @@ def sign_agreement(
         DomainError: on ``signed_on`` or ``file``; when it is not offered; what those who
             subscribe to :data:`agreement_signed` say no to.
     """
-    row = _opened(session, application_id)
+    row = db.required(deciding.agreement(session, application_id))
     application = row.application
-    AGREEMENT_MACHINE.next(row.state, AgreementEvent.SIGN, None)
+    domain.AGREEMENT_MACHINE.next(row.state, AgreementEvent.SIGN, None)
     _check_signing(application, signed_on)
     media_type = _scan_type(filename, content)
     title = f"Undertecknad överenskommelse, {application.name}"
-    file = keep_scan(session, actor, title, filename, media_type, content)
+    file = services.keep_scan(session, actor, title, filename, media_type, content)
     with session.no_autoflush:  # state and day reach the database together
         row.signed_on, row.signed_by, row.signed_file = signed_on, signed_by, file
         sentence = f"registrerade att överenskommelsen undertecknades {signed_on.isoformat()}"
         _step(session, actor, row, AgreementEvent.SIGN, "signed", sentence)
     label = "Undertecknad överenskommelse"
-    put_in_case(session, actor, application, Direction.IN, label, [file.id])
+    services.put_in_case(session, actor, application, Direction.IN, label, [file.id])
     agreement_signed(session, actor, SignedAgreement(row.id, application.id, signed_on))
-    if application.state is ApplicationState.DECIDED:  # from now on it is an initiative
+    if application.state is domain.ApplicationState.DECIDED:  # from now on it is an initiative
         sentence = "avslutade ansökan: överenskommelsen är undertecknad"
-        advance(session, actor, application, ApplicationEvent.CLOSE, sentence)
+        services.advance(session, actor, application, domain.ApplicationEvent.CLOSE, sentence)
     if application.topic is Topic.OWNER:
         _release_old_owner(session, application)
     return row
@@ -422,7 +399,7 @@ def _release_old_owner(session: Session, application: Application) -> None:
         "från och med i dag.",
     )
     for one in queries.collaborators(session, application.id):
-        one.part = Part.FORMER
+        one.part = domain.Part.FORMER
     session.flush()
 
 
@@ -448,13 +425,5 @@ def _step(
     session: Session, actor: Actor, row: Agreement, event: AgreementEvent, done: str, sentence: str
 ) -> None:
     """Take a step of the agreement's machine, and tell it in the application's log too."""
-    history.advance(
-        session,
-        actor=actor,
-        subject=row,
-        machine=AGREEMENT_MACHINE,
-        event=event,
-        facts=None,
-        sentence=sentence,
-    )
-    note(session, actor, row.application, f"agreement_{done}", sentence)
+    history.Stepping(domain.AGREEMENT_MACHINE)(session, actor, row, event, sentence)
+    services.note(session, actor, row.application, f"agreement_{done}", sentence)

@@ -4,11 +4,9 @@ from collections.abc import Mapping
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import answering, asking, differences
+from app.applications.domain import answering, asking, differences, refusals, tailoring
 from app.applications.domain.asking import START_WORDS
 from app.applications.domain.form import Answers, Section
-from app.applications.domain.refusals import AnswersRefused
-from app.applications.domain.tailoring import Form, Start, ready, stored
 from app.applications.models import Call
 from app.applications.queries.applicant import call as call_by_id
 from app.applications.services import note
@@ -16,11 +14,11 @@ from app.kernel import editing
 from app.kernel.actor import Actor
 
 
-def begin_from(session: Session, *, actor: Actor, call_id: int, start: Start) -> Call:
+def begin_from(session: Session, *, actor: Actor, call_id: int, start: tailoring.Start) -> Call:
     """Let a call ask what a ready form asks; the log keeps what it asked before."""
     found = call_by_id(session, call_id)
     sentence = f"bytte frågorna i utlysningen {found.title} till {START_WORDS[start].lower()}"
-    _keep(session, actor, found, ready(start), sentence)
+    _keep(session, actor, found, tailoring.ready(start), sentence)
     return found
 
 
@@ -49,7 +47,7 @@ def change_form(
     theirs = asking.answers_about_part(form, part) if part else asking.answers_about_parts(form)
     kept, faults = answering.read_answers(page, content)
     if faults:
-        raise AnswersRefused(faults)
+        raise refusals.AnswersRefused(faults)
     if found.version_id != version:
         merged = differences.merge(page, kept, answering.read_answers(page, theirs)[0], seen)
         if merged.disputed:
@@ -62,7 +60,7 @@ def change_form(
     return found
 
 
-def _keep(session: Session, actor: Actor, call: Call, form: Form, sentence: str) -> None:
+def _keep(session: Session, actor: Actor, call: Call, form: tailoring.Form, sentence: str) -> None:
     if form != call.form:
-        before, call.own_form = call.own_form, stored(form)
+        before, call.own_form = call.own_form, tailoring.stored(form)
         note(session, actor, call, "change_form", sentence, before=before)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import date
 
 from sqlalchemy import delete
@@ -14,16 +14,13 @@ from app.accounts import domain
 from app.accounts import queries as accounts
 from app.applications import notifications
 from app.applications.domain import calls
-from app.applications.domain.calls import CallState
 from app.applications.domain.tailoring import Start, ready, stored
 from app.applications.models import Application, Call, FundFrame, SignUp
 from app.applications.queries import frame as frame_queries
 from app.applications.queries.applicant import call as call_by_id
-from app.applications.queries.applicant import days_of, public_call, sign_up, sign_ups_since
-from app.applications.services import note
-from app.applications.services.collaborating import Colleague, let_in, mail_invited
-from app.applications.services.drafting import create_draft
-from app.kernel import clock, editing, history, money
+from app.applications.queries.applicant import public_call, sign_up, sign_ups_since
+from app.applications.services import collaborating, drafting, note
+from app.kernel import clock, db, editing, history, money
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict
 
@@ -91,8 +88,7 @@ def _check(facts: CallFacts) -> None:
 
 
 def _values(facts: CallFacts) -> dict[str, object]:
-    values = {name: getattr(facts, name) for name in CallFacts.__slots__}
-    return values | {name: values[name].strip() for name in _LABELS}
+    return asdict(facts) | {name: getattr(facts, name).strip() for name in _LABELS}
 
 
 def publish_call(session: Session, *, actor: Actor, call_id: int) -> Call:
@@ -121,7 +117,7 @@ def invite_to_call(
     *,
     actor: Actor,
     call_id: int,
-    colleague: Colleague,
+    colleague: collaborating.Colleague,
     link_of: Callable[[str], str],
     page_of: Callable[[int], str],
 ) -> Application:
@@ -137,9 +133,9 @@ def invite_to_call(
     found = call_by_id(session, call_id)
     if found.closes_on is not None and clock.today() > found.closes_on:
         raise DomainError("application.call_closed")
-    person = let_in(session, actor=actor, colleague=colleague, link_of=link_of)
-    made = create_draft(session, actor=actor, call_id=found.id, collaborator_id=person.id)
-    mail_invited(session, made, person, colleague, page_of(made.id), actor=actor)
+    person = collaborating.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
+    made = drafting.create_draft(session, actor=actor, call_id=found.id, collaborator_id=person.id)
+    collaborating.mail_invited(session, made, person, colleague, page_of(made.id), actor=actor)
     return made
 
 
@@ -207,7 +203,7 @@ def ask_for_link(
 
 
 def _refuse_closed(call: Call) -> None:
-    if calls.call_state(days_of(call), clock.today()) is not CallState.OPEN:
+    if call.state_on(clock.today()) is not calls.CallState.OPEN:
         raise DomainError("application.call_closed")
 
 
@@ -253,12 +249,11 @@ def use_sign_up(
         links.append(link_of(new_token))
         return links[-1]
 
-    colleague = Colleague(found.given_name, found.family_name, found.email)
-    person = let_in(session, actor=None, colleague=colleague, link_of=remembered)
-    user = accounts.user_by_email(session, found.email)
-    assert user is not None  # noqa: S101 -- whoever has been let in has a login
+    colleague = collaborating.Colleague(found.given_name, found.family_name, found.email)
+    person = collaborating.let_in(session, actor=None, colleague=colleague, link_of=remembered)
+    user = db.required(accounts.user_by_email(session, found.email))
     applicant = Actor(user.id, person.id, person.name)
-    made = create_draft(session, actor=applicant, call_id=found.call_id)
+    made = drafting.create_draft(session, actor=applicant, call_id=found.call_id)
     return made, links[-1] if links else ""
 
 

@@ -110,8 +110,9 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
         raise DomainError("change.cannot_decline")
     if not may_decline(session, actor, application):
         raise DomainError("change.given_back")
-    place, code = notifications.letter_place(application), "grant.personal_number"
-    services.refuse_personal_numbers(session, reason, place=place, field="reason", code=code)
+    services.refuse_personal_numbers(
+        session, notifications.letter_place(application), services.IN_DECISION, reason=reason
+    )
     if deciding.agreement(session, application.id) is not None:
         agreeing.give_up_agreement(session, actor=actor, application_id=application.id)
     sentence = "anmälde att sökanden avstår från det som beviljades"

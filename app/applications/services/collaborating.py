@@ -16,12 +16,12 @@ from app.applications import notifications, queries
 from app.applications.domain import PART_WORDS, Part, completing
 from app.applications.models import Application, Collaborator, SectionComment
 from app.applications.queries import applicant
-from app.applications.services import note, refuse_personal_numbers
+from app.applications.services import IN_ANSWERS, join, note, refuse_personal_numbers
 from app.association import queries as association
 from app.association.services import SeatValues, add_seat
-from app.kernel import clock, history
+from app.kernel import clock, db
 from app.kernel.actor import Actor, Role
-from app.kernel.errors import DomainError, NotFound
+from app.kernel.errors import DomainError
 
 if TYPE_CHECKING:
     from app.accounts.models import Person
@@ -114,14 +114,7 @@ def add(
     """Put somebody among those who write an application."""
     former = {"application_id": application.id, "person_id": person.id, "part": Part.FORMER}
     session.execute(delete(Collaborator).filter_by(**former))  # she goes on with the new owner
-    made = Collaborator(
-        application_id=application.id,
-        person=person,
-        part=part,
-        added_at=clock.now(),
-        added_by=actor.name if actor else history.SYSTEM,
-    )
-    session.add(made)
+    made = join(session, actor, application, person.id, part)
     sentence = f"bjöd in {person.name}: {PART_WORDS[part].lower()}"
     details = {"person_id": person.id, "part": part}
     note(session, actor, application, "add_collaborator", sentence, **details)
@@ -152,10 +145,7 @@ def mail_invited(
 def colleague(session: Session, application_id: int, person_id: int) -> Collaborator:
     """Return one of those who write an application; raises NotFound."""
     everybody = queries.collaborators(session, application_id)
-    found = next((one for one in everybody if one.person_id == person_id), None)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(next((one for one in everybody if one.person_id == person_id), None))
 
 
 def change_part(
@@ -265,14 +255,10 @@ def add_comment(
         NotFound: when the application has no such part.
     """
     application = queries.application(session, application_id)
-    title = completing.titles(application.form).get(key)
-    if title is None:
-        raise NotFound
+    title = db.required(completing.titles(application.form).get(key))
     if not text.strip():
         raise DomainError("application.comment_missing", field="text")
-    code = "application.personal_number"
-    place = remarks_place(application.id)
-    refuse_personal_numbers(session, text, place=place, field="text", code=code)
+    refuse_personal_numbers(session, remarks_place(application.id), IN_ANSWERS, text=text)
     made = SectionComment(
         application_id=application_id,
         key=key,

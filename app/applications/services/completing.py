@@ -8,22 +8,19 @@ from sqlalchemy.orm import Session
 from app.applications import notifications, queries, services
 from app.applications.documents.application import completion_context
 from app.applications.domain import CompletionEvent, CompletionState, completing, tailoring
-from app.applications.domain.checking import hindering
-from app.applications.domain.completing import Letter
 from app.applications.domain.differences import changed
 from app.applications.domain.refusals import Lack
-from app.applications.domain.tailoring import Form, Start
 from app.applications.models import Application, CompletionPoint, CompletionRequest
-from app.applications.queries import applicant, whole
-from app.applications.services import refuse_personal_numbers
+from app.applications.notifications import letter_place, link_to
+from app.applications.queries import applicant
+from app.applications.services import advance_request, note, put_in_case, refuse_personal_numbers
 from app.applications.services.drafting import write_head
-from app.applications.services.submitting import freeze, lacks_of, register_sending
+from app.applications.services.submitting import check, freeze, register_sending
 from app.documents import services as documents
 from app.documents.kinds import KOMPLETTERING
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.settings import settings
 from app.kernel.words import counted
 from app.registry.domain import Direction
 
@@ -50,7 +47,7 @@ def restore(session: Session, *, actor: Actor, found: CompletionRequest) -> None
     files = _put_back_files(session, application, sent["files"])
     if texts or files:
         sentence = "lät ansökan vara som den var inskickad; det som inte skickats sparas här"
-        services.note(session, actor, application, "restored", sentence, replaced=texts)
+        note(session, actor, application, "restored", sentence, replaced=texts)
 
 
 def _put_back_files(
@@ -58,7 +55,7 @@ def _put_back_files(
 ) -> bool:
     """Take off what has been added since, put on what has been taken off; say whether any was."""
     wanted = {one["sha256"] for one in sent}
-    files = whole.every_file(session, application.id)
+    files = queries.every_file(session, application.id)
     attached = [file for file in files if file.removed_at is None]
     added = [file for file in attached if file.file_version.sha256 not in wanted]
     lost = wanted - {file.file_version.sha256 for file in attached}
@@ -98,10 +95,9 @@ def request(
         due_on=due_on,
         today=clock.today(),
     )
-    place, code = notifications.letter_place(application), "completion.personal_number"
     text = "\n\n".join([*(text for _, text in points), message])
-    refuse_personal_numbers(session, text, place=place, field="points", code=code, mailed=True)
-    earlier = whole.completion_requests(session, application.id)
+    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, points=text)
+    earlier = queries.completion_requests(session, application.id)
     if any(one.state is CompletionState.OPEN for one in earlier):
         raise DomainError("completion.already_open")
     made = CompletionRequest(
@@ -132,7 +128,7 @@ def ask_for_whole(
     *,
     actor: Actor,
     application_id: int,
-    form: Form,
+    form: tailoring.Form,
     due_on: date,
     message: str = "",
 ) -> CompletionRequest:
@@ -142,7 +138,7 @@ def ask_for_whole(
         DomainError: ``completion.no_idea``, and what :func:`request` says no to.
     """
     application = queries.application_for_update(session, application_id)
-    if application.form.start is not Start.IDEA:
+    if application.form.start is not tailoring.Start.IDEA:
         raise DomainError("completion.no_idea")
     application.form_version, application.own_form = form.version, tailoring.stored(form)
     points = [(page.key, page.lead) for page in tailoring.sections(form)]
@@ -173,7 +169,7 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
         title=f"Begäran om komplettering {made.number}, {application.name}",
     )
     content = f"Begäran om komplettering, svar senast {due_on}"
-    services.put_in_case(session, actor, application, Direction.OUT, content, [file.id])
+    put_in_case(session, actor, application, Direction.OUT, content, [file.id])
     notifications.mail(
         session,
         application,
@@ -185,15 +181,14 @@ def _send(session: Session, actor: Actor, made: CompletionRequest, *, after_idea
     )
 
 
-def letter_of(made: CompletionRequest) -> Letter:
+def letter_of(made: CompletionRequest) -> completing.Letter:
     """Return what the mails of a request say; its address is the installation's own."""
     known = completing.every_title(made.application.form_version)
-    base = settings().base_url.rstrip("/")
-    return Letter(
+    return completing.Letter(
         due_on=made.due_on,
         points=[(known[point.key], point.text) for point in made.points],
         message=made.message,
-        link=f"{base}/ansokningar/{made.application_id}/komplettering/{made.number}",
+        link=link_to(made.application, f"/komplettering/{made.number}"),
     )
 
 
@@ -207,9 +202,9 @@ def withdraw_request(
         DomainError: when it has been answered or withdrawn already.
     """
     application = queries.application_for_update(session, application_id)
-    found = whole.completion_request(session, application_id, number)
+    found = queries.completion_request(session, application_id, number)
     sentence = "tog tillbaka begäran om komplettering"
-    services.advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
+    advance_request(session, actor, found, CompletionEvent.WITHDRAW, sentence)
     restore(session, actor=actor, found=found)
     notifications.mail(
         session,
@@ -243,15 +238,14 @@ def answer(
         raise DomainError("completion.still_missing")
     if not changes and not text:
         raise DomainError("completion.nothing_changed")
-    place, code = notifications.letter_place(application), "application.personal_number"
-    refuse_personal_numbers(session, text, place=place, field="text", code=code)
+    refuse_personal_numbers(session, letter_place(application), services.IN_ANSWERS, text=text)
     made = freeze(session, actor=actor, application=application)
     for point in found.points:
         write_head(session, application, point.key, made.content["sections"].get(point.key) or {})
     found.answered_at, found.answer_number = made.submitted_at, made.number
     found.answer_text = text
     sentence = f"kompletterade ansökan, inskickning {made.number}"
-    services.advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
+    advance_request(session, actor, found, CompletionEvent.ANSWER, sentence)
     content = f"Komplettering av ansökan, inskickning {made.number}"
     words = (
         [services.keep_text(session, actor, "Svar på begäran om komplettering", text).id]
@@ -276,9 +270,7 @@ def still_missing(
 ) -> tuple[Lack, ...]:
     """Return what must be there and is not, in the pages that were asked about."""
     asked = {point.key for point in found.points}
-    lacks = lacks_of(session, application, queries.answers(session, application.id))
-    hinders = hindering(lacks, parties_override=bool(application.parties_override))
-    return tuple(lack for lack in hinders if lack.section in asked)
+    return tuple(lack for lack in check(session, application).hinders if lack.section in asked)
 
 
 def changed_keys(
@@ -304,7 +296,7 @@ def mark_read(
         NotFound: when there is no such request.
         DomainError: ``completion.not_answered``.
     """
-    found = whole.completion_request(session, application_id, number)
+    found = queries.completion_request(session, application_id, number)
     if found.state is not CompletionState.ANSWERED:
         raise DomainError("completion.not_answered")
     if found.read_at is None:

@@ -1,17 +1,14 @@
 """What the board decided: stated in the meeting, in effect when the § is attested (rule DEC)."""
 
-from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, queries
+from app.applications import domain, queries, services
 from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, Stage
-from app.applications.domain.granting import OUTCOMES, Cell, Ruling, same_words
+from app.applications.domain.granting import OUTCOMES, Ruling, same_words
 from app.applications.models import Application, ApplicationDecision, RecordedDecision
 from app.applications.queries import deciding
-from app.applications.services import advance, note
 from app.applications.services.proposing import checked, composed, write_ruling
 from app.kernel import clock, money
 from app.kernel.actor import Actor
@@ -30,18 +27,7 @@ class Stated:
 
 
 def state_decision(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    version: int,
-    kind: DecisionKind,
-    amounts: Mapping[Cell, int] | None = None,
-    conditions: Sequence[str] = (),
-    reasons: str = "",
-    refer_to: str = "",
-    table_to: date | None = None,
-    ends_on: date | None = None,
+    session: Session, *, actor: Actor, application_id: int, version: int, wanted: Ruling
 ) -> Stated:
     """Write what the board decided, and put its att-satser into the open minutes.
 
@@ -55,12 +41,12 @@ def state_decision(
     application = queries.application(session, application_id)
     if application.state is not ApplicationState.ON_AGENDA:
         raise DomainError("board.not_on_agenda")
-    wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to, ends_on)
+
     ruling = checked(session, application, wanted)
     row = write_ruling(session, actor, application, Stage.DECISION, ruling, version)
     texts = composed(session, application, ruling)
     sentence = "angav vad styrelsen beslutade"
-    note(session, actor, application, "decision_stated", sentence, clauses=list(texts))
+    services.note(session, actor, application, "decision_stated", sentence, clauses=list(texts))
     attested = deciding.waiting_paragraph(session, application)
     if attested is not None:
         _apply(session, actor, application, row, attested)
@@ -127,18 +113,13 @@ def _apply(
     row.record_id, row.meeting_on = paragraph.record_id, paragraph.meeting_on
     session.flush()
     total = deciding.ruling_of(row).total
-    event, what = {
-        DecisionKind.GRANT: (
-            ApplicationEvent.DECIDE,
-            f"bevilja {money.kronor(total) if total > 0 else 'ansökan'}",
-        ),
-        DecisionKind.GRANT_IN_PART: (
-            ApplicationEvent.DECIDE,
-            f"bevilja ansökan till en del, {money.kronor(total)}",
-        ),
-        DecisionKind.REJECT: (ApplicationEvent.DECIDE, "avslå ansökan"),
-        DecisionKind.REFER_BACK: (ApplicationEvent.REFER_BACK, "återremittera ärendet"),
-        DecisionKind.TABLE: (ApplicationEvent.TABLE, "bordlägga ärendet"),
+    event = ApplicationEvent.DECIDE if row.kind in OUTCOMES else ApplicationEvent(row.kind)
+    what = {
+        DecisionKind.GRANT: f"bevilja {money.kronor(total) if total > 0 else 'ansökan'}",
+        DecisionKind.GRANT_IN_PART: f"bevilja ansökan till en del, {money.kronor(total)}",
+        DecisionKind.REJECT: "avslå ansökan",
+        DecisionKind.REFER_BACK: "återremittera ärendet",
+        DecisionKind.TABLE: "bordlägga ärendet",
     }[row.kind]
     where = f"{paragraph.paragraph_label} den {paragraph.meeting_on.isoformat()}"
     sentence = f"förde in styrelsens beslut i {where}: {what}"
@@ -149,14 +130,14 @@ def _apply(
             application.ends_on = row.ends_on or application.ends_on
             application.decided_on = paragraph.meeting_on
             application.decision_record_id = paragraph.record_id
-        advance(session, actor, application, event, sentence, paragraph_attested=True)
+        services.advance(session, actor, application, event, sentence, paragraph_attested=True)
     if row.kind is DecisionKind.TABLE:
         _propose_again(session, application, row.round)
 
 
 def _propose_again(session: Session, application: Application, earlier: int) -> None:
     """Give the new round of a tabled case the proposal that the board had."""
-    before = deciding.ruling_row(session, application.id, earlier, Stage.PROPOSAL)
+    before = deciding.ruling_row(session, application.id, Stage.PROPOSAL, earlier)
     if before is None:
         return
     proposed = deciding.ruling_of(before)

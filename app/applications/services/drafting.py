@@ -1,6 +1,6 @@
 """Writing an application: begin a draft, save one page of it, its attachments, saved lists."""
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from copy import deepcopy
 from dataclasses import replace
 from datetime import date, timedelta
@@ -10,7 +10,7 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.applications import queries
+from app.applications import models, queries, services
 from app.applications.domain import GRANTED, INHERITING, ApplicationState, Direction, Kind, Part
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
@@ -23,28 +23,19 @@ from app.applications.domain.changing import (
     asked_for,
     first_amounts,
 )
-from app.applications.domain.differences import both_texts, merge
+from app.applications.domain.differences import Both, both_texts, merge
 from app.applications.domain.form import BUDGET, LATEST_FORM, Answers, Section
 from app.applications.domain.listing import Wanted
 from app.applications.domain.refusals import AnswersRefused
 from app.applications.domain.tailoring import FILES, Start, ready, section, stored
-from app.applications.models import (
-    Application,
-    ApplicationFile,
-    ApplicationPlace,
-    ApplicationSection,
-    AppliedYear,
-    Collaborator,
-    SavedView,
-)
+from app.applications.models import Application, ApplicationPlace, ApplicationSection, AppliedYear
 from app.applications.queries import applicant, applications, changing, deciding
-from app.applications.queries.applicant import call as call_by_id
-from app.applications.services import note, refuse_number_in_reason, refuse_personal_numbers
+from app.applications.services import join, note, refuse_number_in_reason, refuse_personal_numbers
 from app.documents import services as documents
 from app.documents.domain import annex_title
-from app.kernel import clock
+from app.kernel import clock, db
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError, EditConflict, NotFound
+from app.kernel.errors import DomainError, EditConflict
 from app.kernel.words import counted
 
 _SAME_SITTING = timedelta(minutes=15)
@@ -81,7 +72,7 @@ def create_draft(
     if (earlier is None and kind in INHERITING) or (earlier and earlier.outcome not in GRANTED):
         raise DomainError("application.cannot_extend")
     earlier = earlier and _latest(session, earlier)
-    asks_as = earlier or (call_by_id(session, call_id) if call_id is not None else None)
+    asks_as = earlier or (applicant.call(session, call_id) if call_id is not None else None)
     made = Application(
         call_id=call_id,
         extends_id=earlier.id if earlier else None,
@@ -97,15 +88,7 @@ def create_draft(
     session.flush()
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None:
-        session.add(
-            Collaborator(
-                application_id=made.id,
-                person_id=person_id,
-                part=Part.SUBMIT,
-                added_at=clock.now(),
-                added_by=actor.name,
-            )
-        )
+        join(session, actor, made, person_id, Part.SUBMIT)
     if earlier is not None:
         _inherit(session, actor, earlier, made)
     elif as_last_time and (last := applicant.last_sent_by(session, actor)):
@@ -190,7 +173,7 @@ def save_section(
     """Save the answers of one page; partial answers are kept, badly formed ones are refused whole.
 
     ``version`` is the page's version that the writer began from, 0 before the first save.
-    ``seen`` holds the fingerprints (``merging.fingerprints``) of the answers that the writer began
+    ``seen`` holds the ``differences.fingerprints`` of the answers that the writer began
     from: with them a field that only somebody else has changed keeps what that person wrote.
     ``no_personal_numbers`` only look like one, says the writer, who is not asked again;
     ``what_number`` tells the log what they are.
@@ -202,9 +185,7 @@ def save_section(
         NotFound: when the form has no such page.
     """
     application = queries.application_for_update(session, application_id)
-    page = section(application.form, key)
-    if page is None:
-        raise NotFound
+    page = db.required(section(application.form, key))
     refuse_unwritable(session, application, key)
     row = queries.section_row(session, application.id, key)
     vouched = numbers_in(row.content) if row else []
@@ -212,9 +193,12 @@ def save_section(
     if faults:
         raise AnswersRefused(faults)
     if new := set(numbers_in(kept)) - set(vouched):
-        _note_vouched(session, actor, application, page, len(new), what_number)
+        note(session, actor, application, "no_personal_number", _vouched(page, new, what_number))
     if row is not None and row.version_id != version:
-        kept = _agreed(page, row, kept, actor, content, seen)
+        merged = merge(page, kept, row.content, seen)
+        if merged.disputed:
+            raise _conflict(row, actor, both_texts(page, merged, content, row.content))
+        kept = merged.answers
     now, saves = clock.now(), row is None or kept != row.content
     sits = row is not None and row.saved_by == actor.name and now - row.saved_at <= _SAME_SITTING
     if saves and not sits:  # one log row per sitting
@@ -244,43 +228,17 @@ def refuse_unwritable(session: Session, application: Application, key: str) -> N
         raise DomainError("application.section_not_asked")
 
 
-def _agreed(
-    page: Section,
-    row: ApplicationSection,
-    mine: dict[str, Any],
-    actor: Actor,
-    given: Answers,
-    seen: Mapping[str, str] | None,
-) -> dict[str, Any]:
-    """Return my answers, put together with what somebody else has saved meanwhile.
-
-    They are ``given`` as they were typed; ``seen`` is what the writer began from.
-    """
-    merged = merge(page, mine, row.content, seen)
-    if merged.disputed:
-        raise EditConflict(
-            both_texts(page, merged, given, row.content),
-            version=row.version_id,
-            # The latest to save this part may be oneself, in another field.
-            other_person=row.saved_by if row.saved_by != actor.name else "",
-            other_time=row.saved_at,
-        )
-    return merged.answers
+def _conflict(row: ApplicationSection, actor: Actor, texts: Iterable[Both]) -> EditConflict:
+    # The latest to save this part may be oneself, in another field.
+    other = row.saved_by if row.saved_by != actor.name else ""
+    return EditConflict(texts, version=row.version_id, other_person=other, other_time=row.saved_at)
 
 
-def _note_vouched(
-    session: Session,
-    actor: Actor,
-    application: Application,
-    page: Section,
-    number: int,
-    reason: str,
-) -> None:
+def _vouched(page: Section, numbers: Collection[str], reason: str) -> str:
     refuse_number_in_reason(reason)
-    what = counted(number, "ett nummer", "nummer")
+    what = counted(len(numbers), "ett nummer", "nummer")
     told = f": {reason}" if reason else ""
-    sentence = f"angav att {what} i delen {page.title} inte är personnummer{told}"
-    note(session, actor, application, "no_personal_number", sentence)
+    return f"angav att {what} i delen {page.title} inte är personnummer{told}"
 
 
 def write_head(session: Session, application: Application, key: str, content: Answers) -> None:
@@ -336,7 +294,7 @@ MAX_FILES = 30
 
 def names_place(application_id: int) -> str:
     """Return where a number in the name of an attachment stands."""
-    return f"{ApplicationFile.__tablename__}:{application_id}"
+    return f"{models.ApplicationFile.__tablename__}:{application_id}"
 
 
 def add_file(
@@ -347,7 +305,7 @@ def add_file(
     filename: str,
     content: bytes,
     title: str = "",
-) -> ApplicationFile:
+) -> models.ApplicationFile:
     """Keep an uploaded file as an attachment; its title is the file's name unless given.
 
     Raises:
@@ -360,38 +318,27 @@ def add_file(
     media_type = documents.check_upload(filename, content)
     if len(queries.attached_files(session, application_id)) >= MAX_FILES:
         raise DomainError("application.too_many_files", field="file", limit=MAX_FILES)
-    refuse_personal_numbers(
-        session,
-        f"{title}\n\n\n{filename}",
-        place=names_place(application_id),
-        field="file",
-        code="application.file_personal_number",
-    )
+    code, names = "application.file_personal_number", f"{title}\n\n\n{filename}"
+    refuse_personal_numbers(session, names_place(application_id), code, file=names)
     stem = PurePath(filename).stem.replace("_", " ")
     named = annex_title(title) or annex_title(stem) or "Bilaga"
-    made = ApplicationFile(
-        application_id=application_id,
+    file = documents.store(
+        session,
+        actor=actor,
+        kind="bilaga",
         title=named,
-        file_version=documents.store(
-            session,
-            actor=actor,
-            kind="bilaga",
-            title=named,
-            filename=filename,
-            media_type=media_type,
-            content=content,
-        ),
-        added_at=clock.now(),
-        added_by=actor.name,
+        filename=filename,
+        media_type=media_type,
+        content=content,
     )
-    session.add(made)
+    made = services.attach(session, actor, application, named, file)
     note(session, actor, application, "file_added", f"lade till bilagan ”{named}”")
     return made
 
 
 def remove_file(
     session: Session, *, actor: Actor, application_id: int, file_id: int
-) -> ApplicationFile:
+) -> models.ApplicationFile:
     """Take an attachment off; the row and the bytes stay, for what has already been sent.
 
     Raises:
@@ -400,13 +347,13 @@ def remove_file(
     """
     application = queries.application_for_update(session, application_id)
     refuse_unwritable(session, application, FILES)
-    found = applicant.attachment(session, application_id, file_id)
+    found = queries.attachment(session, application_id, file_id)
     found.removed_at = clock.now()
     note(session, actor, application, "file_removed", f"tog bort bilagan ”{found.title}”")
     return found
 
 
-def save_view(session: Session, *, actor: Actor, name: str, wanted: Wanted) -> SavedView:
+def save_view(session: Session, *, actor: Actor, name: str, wanted: Wanted) -> models.SavedView:
     """Keep a choice of filters under a name; the same name again replaces the earlier choice.
 
     Raises:
@@ -419,7 +366,7 @@ def save_view(session: Session, *, actor: Actor, name: str, wanted: Wanted) -> S
             kept = applications.view(session, person_id=actor.person_id, view_id=earlier.id)
             kept.query = wanted.query
             return kept
-    made = SavedView(person_id=actor.person_id, name=name.strip(), query=wanted.query)
+    made = models.SavedView(person_id=actor.person_id, name=name.strip(), query=wanted.query)
     session.add(made)
     return made
 

@@ -2,17 +2,10 @@
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, notifications
-from app.applications.domain import ApplicationEvent, ApplicationState, CompletionEvent
+from app.applications import domain, notifications, queries, services
 from app.applications.models import Application
-from app.applications.queries import application_for_update, open_request
-from app.applications.services import (
-    advance,
-    advance_request,
-    note,
-    put_in_case,
-    refuse_personal_numbers,
-)
+from app.applications.notifications import letter_place
+from app.applications.services import advance, note, put_in_case, refuse_personal_numbers
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
@@ -28,8 +21,8 @@ def register(session: Session, *, actor: Actor, application_id: int) -> Applicat
     Raises:
         DomainError: while a request for completion is open, or when it is registered already.
     """
-    application = application_for_update(session, application_id)
-    advance(session, actor, application, ApplicationEvent.REGISTER, "registrerade ansökan")
+    application = queries.application_for_update(session, application_id)
+    advance(session, actor, application, domain.ApplicationEvent.REGISTER, "registrerade ansökan")
     case = application.case
     if case is not None and case.responsible_id is None:
         registry.edit_case(
@@ -54,14 +47,13 @@ def dismiss(session: Session, *, actor: Actor, application_id: int, reason: str)
             agenda on.
     """
     reason = _given(reason)
-    application = application_for_update(session, application_id)
-    place, code = notifications.letter_place(application), "completion.personal_number"
-    refuse_personal_numbers(session, reason, place=place, field="reason", code=code, mailed=True)
+    application = queries.application_for_update(session, application_id)
+    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, reason=reason)
     sentence = f"avskrev ansökan: {reason}"
-    advance(session, actor, application, ApplicationEvent.DISMISS, sentence, reason=reason)
-    if waiting := open_request(session, application.id):
+    advance(session, actor, application, domain.ApplicationEvent.DISMISS, sentence, reason=reason)
+    if waiting := queries.open_request(session, application.id):
         sentence = "tog tillbaka begäran om komplettering"
-        advance_request(session, actor, waiting, CompletionEvent.WITHDRAW, sentence)
+        services.advance_request(session, actor, waiting, domain.CompletionEvent.WITHDRAW, sentence)
     application.reserved = False
     told = f"Besked om att ansökan är avskriven: {reason}"
     put_in_case(session, actor, application, Direction.OUT, told)
@@ -91,8 +83,8 @@ def set_reserved(
     Raises:
         DomainError: ``application.not_pending`` for one that is decided or has ended.
     """
-    application = application_for_update(session, application_id)
-    if application.state in domain.SETTLED | {ApplicationState.DRAFT}:
+    application = queries.application_for_update(session, application_id)
+    if application.state in domain.SETTLED | {domain.ApplicationState.DRAFT}:
         raise DomainError("application.not_pending")
     if application.reserved is not reserved:
         application.reserved = reserved
@@ -112,7 +104,7 @@ def override_parties(
             decided or has ended.
     """
     reason = _given(reason)
-    application = application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     if application.state in domain.SETTLED:
         raise DomainError("application.not_pending")
     application.parties_override = reason

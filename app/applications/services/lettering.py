@@ -7,34 +7,30 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.applications import domain, notifications, queries
+from app.applications.documents import Context
 from app.applications.documents import board as papers
-from app.applications.documents.board import Context
 from app.applications.domain import ApplicationEvent, ApplicationState, DecisionKind, calls
 from app.applications.domain.granting import GRANTING, Ruling, clauses, in_full, inside
 from app.applications.models import Application, ApplicationDecision, DecisionLetter
 from app.applications.queries import deciding, preparing
 from app.applications.queries import frame as frame_queries
 from app.applications.services import advance, note, put_in_case
-from app.association import queries as association
 from app.documents import kinds
 from app.documents import services as documents
-from app.documents.engine import Rendered
-from app.kernel import clock, settings
+from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
+from app.kernel.words import counted
 from app.registry import services as registry
 from app.registry.domain import Direction
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
-_MAIL = """{opening} Beslutet fattades {where}.
-
-Ärende {number}: {link}"""
 _REFUSED = {DecisionKind.REJECT, DecisionKind.GRANT_IN_PART}
 
 
-def official_letter(session: Session, application: Application) -> tuple[papers.Context, Rendered]:
+def official_letter(session: Session, application: Application) -> Context:
     """Return the office's letter to the board as it stands now; nothing is kept.
 
     Raises:
@@ -45,13 +41,10 @@ def official_letter(session: Session, application: Application) -> tuple[papers.
         raise DomainError("application.no_proposal")
     ruling = deciding.ruling_of(row)
     years = frame_queries.room(session, application=application, ruling=ruling)
-    context = papers.official_letter_context(session, application, ruling, frame=years)
-    return context, documents.fill(session, kinds.TJANSTESKRIVELSE, context)
+    return papers.official_letter_context(session, application, ruling, frame=years)
 
 
-def letter(
-    session: Session, application: Application
-) -> tuple[ApplicationDecision, papers.Context]:
+def letter(session: Session, application: Application) -> tuple[ApplicationDecision, Context]:
     """Return the latest decision in effect and its letter: as sent, or as it would be now.
 
     Raises:
@@ -69,12 +62,7 @@ def letter(
     return row, context
 
 
-def rendered_letter(session: Session, context: papers.Context) -> Rendered:
-    """Return the letter in Word."""
-    return documents.fill(session, kinds.BESLUTSMEDDELANDE, context)
-
-
-def _gist(context: papers.Context, row: ApplicationDecision) -> str:
+def _gist(context: Context, row: ApplicationDecision) -> str:
     """Return what was decided and why, for those who do not open the document."""
     decided = "\n".join(f"att {clause}" for clause in context["beslut"])
     reasons = deciding.ruling_of(row).reasons
@@ -103,11 +91,9 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
         title=f"Beslutsmeddelande, {application.name}",
     )
     people = notifications.recipients(session, application)
-    text = _MAIL.format(
-        number=context["dnr"],
-        opening=context["inledning"],
-        where=context["beslutet"],
-        link=settings.full_address(f"/ansokningar/{application.id}"),
+    text = (
+        f"{context['inledning']} Beslutet fattades {context['beslutet']}.\n\n"
+        f"Ärende {context['dnr']}: {notifications.link_to(application)}"
     )
     appeal = context["overklagande"] if row.kind in _REFUSED else ""  # rule A5
     count = notifications.mail(
@@ -129,9 +115,8 @@ def send_letter(session: Session, *, actor: Actor, application_id: int) -> Decis
     session.add(made)
     content = f"Beslutsmeddelande, {context['beslutet']}"
     put_in_case(session, actor, application, Direction.OUT, content, [file.id])
-    persons = "en person" if count == 1 else f"{count} personer"
     sentence = (
-        f"skickade beslutsmeddelandet till {persons}"
+        f"skickade beslutsmeddelandet till {counted(count, 'en person', 'personer')}"
         if count
         else "registrerade beslutsmeddelandet, som skickas på papper"
     )
@@ -170,11 +155,9 @@ def brief(session: Session, application: Application) -> Context:
     return papers.brief_context(
         session,
         application,
-        today=clock.today(),
         frame=calls.with_and_without(known, takes=takes, counted=counted)
         if any(year.frame is not None for year in known)
         else (),
-        lead=association.charter(session).proposal_words.strip().rstrip(":"),
         clauses=clauses(proposed, matter, lines) if proposed else (),
     )
 

@@ -9,15 +9,14 @@ from sqlalchemy import delete, select
 from sqlalchemy.orm import Session
 
 from app.applications import domain, models, queries
-from app.applications.domain import form, granting
-from app.applications.domain.moving_in import EarlierGrant
+from app.applications.domain import form, granting, moving_in
 from app.applications.services.agreeing import write_terms
 from app.kernel import clock, history
 from app.kernel.actor import Actor
 
 
 def carry(
-    session: Session, *, actor: Actor | None, grant: EarlierGrant, case_id: int
+    session: Session, *, actor: Actor | None, grant: moving_in.EarlierGrant, case_id: int
 ) -> models.Agreement:
     """Keep a grant with its amounts and terms; the caller writes the log."""
     total, by = sum(grant.ore.values()), actor.name if actor else history.SYSTEM

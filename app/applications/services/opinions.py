@@ -7,24 +7,14 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain
+from app.applications import domain, notifications, policies
 from app.applications.documents import board
-from app.applications.domain import (
-    SETTLED,
-    STANCE_WORDS,
-    Access,
-    ApplicationState,
-    OpinionEvent,
-    OpinionState,
-    Stance,
-)
+from app.applications.domain import Access, ApplicationState, OpinionEvent, OpinionState, Stance
 from app.applications.domain.preparing import RECUSED_WORD, Ground, check_stance, sees_opinions
 from app.applications.models import Application, GroupMeeting, Opinion, Preparation
-from app.applications.notifications import letter_place
-from app.applications.policies import READ_AS_BOARD
 from app.applications.queries import preparing as queries
-from app.applications.queries.preparing import Standing
-from app.applications.services import news, note, refuse_personal_numbers
+from app.applications.queries.deciding import case_id_of
+from app.applications.services import IN_OPINION, news, note, refuse_personal_numbers
 from app.association import queries as association
 from app.association.domain import BodyKind
 from app.documents import services as documents
@@ -55,6 +45,14 @@ def going_on(preparation: Preparation | None) -> Preparation:
     return preparation
 
 
+def group(session: Session, body_id: int) -> Body:
+    """Return a preparatory group; raises DomainError on ``body_id`` for any other body."""
+    body = association.body(session, body_id)
+    if body.kind is not BodyKind.PREPARATORY:
+        raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
+    return body
+
+
 def save_opinion(
     session: Session,
     *,
@@ -80,18 +78,18 @@ def save_opinion(
     text, amount = text.strip(), None
     if stance is Stance.GRANT_IN_PART and ore is not None:  # refused if it could never be sent
         amount = check_stance(stance, ore, "-", application.applied_ore)
-    refuse_personal_numbers(session, text, place=letter_place(application), field="text")
+    refuse_personal_numbers(session, notifications.letter_place(application), IN_OPINION, text=text)
     kept = Ground(ground) if ground else ""
     if (found.stance, found.ore, found.text, found.ground) == (stance, amount, text, kept):
         return found
     fields = [
         ("stance", "Ställning", _word(stance, kept), _word(found.stance, found.ground)),
-        ("ore", "Belopp", _kronor(amount), _kronor(found.ore)),
+        ("ore", "Belopp", shown(amount), shown(found.ore)),
         ("text", "Skäl", text, found.text),
     ]
     editing.ensure_current(session, found, version=version, fields=fields)
     found.stance, found.ore, found.text, found.ground = stance, amount, text, kept
-    sentence = f"skrev på yttrandet från {found.member_organisation.name}"
+    sentence = f"skrev på yttrandet från {found.organisation}"
     history.note(session, actor=actor, action="opinion.save", subject=found, sentence=sentence)
     return found
 
@@ -140,14 +138,14 @@ def recuse(
     _ensure_as_read(session, found, version)
     if ground is None:
         raise DomainError("opinion.ground_missing", field="ground")
-    refuse_personal_numbers(session, text, place=letter_place(application), field="text")
+    refuse_personal_numbers(session, notifications.letter_place(application), IN_OPINION, text=text)
     found.stance, found.ore = None, None
     found.ground, found.text = Ground(ground), text.strip()
     _give(session, actor, found, application, OpinionEvent.RECUSE)
     return found
 
 
-def may_see(session: Session, *, actor: Actor, access: Access, round_: Standing) -> bool:
+def may_see(session: Session, *, actor: Actor, access: Access, round_: Preparation) -> bool:
     """Say whether a person may see what the organisations said in a round (rule PREP).
 
     Whoever speaks for an organisation in the group is bound until it has answered, whatever else
@@ -156,10 +154,10 @@ def may_see(session: Session, *, actor: Actor, access: Access, round_: Standing)
     mine = _members(session, actor, round_.body_id)
     return sees_opinions(
         unbound=office(actor, None) or auditor(actor, None),
-        own=[one.state for one in round_.opinions if one.member_id in mine],
+        own=[one.state for one in round_.opinions if one.member_organisation_id in mine],
         others_open=any(one.state is OpinionState.OPEN for one in round_.opinions)
-        and not actor.may(READ_AS_BOARD, access),
-        decided=access.state in SETTLED,
+        and not actor.may(policies.READ_AS_BOARD, access),
+        decided=access.state in domain.SETTLED,
     )
 
 
@@ -179,13 +177,14 @@ def _writable(session: Session, actor: Actor, opinion_id: int) -> tuple[Opinion,
 
 
 def _word(stance: Stance | None, ground: str) -> str:
-    if ground:
-        return RECUSED_WORD
-    return STANCE_WORDS[stance] if stance else ""
+    return RECUSED_WORD if ground else shown(stance)
 
 
-def _kronor(ore: int | None) -> str:
-    return "" if ore is None else kronor(ore, unit=False)
+def shown(value: Stance | int | str | None) -> str:
+    """Return a stance, an amount or a text as it stands beside somebody else's."""
+    if isinstance(value, Stance):
+        return domain.STANCE_WORDS[value]
+    return kronor(value, unit=False) if isinstance(value, int) else value or ""
 
 
 def _ensure_as_read(session: Session, found: Opinion, version: int) -> None:
@@ -200,18 +199,10 @@ def _give(
     """Lock the opinion; the application's log says that it came, never what it says."""
     found.given_by_id, found.given_by = actor.person_id, actor.name
     found.sent_at = clock.now()
-    member = found.member_organisation.name
+    member = found.organisation
     sent = event is OpinionEvent.SEND
     sentence = f"lämnade yttrandet från {member}" if sent else f"anmälde jäv för {member}"
-    history.advance(
-        session,
-        actor=actor,
-        subject=found,
-        machine=domain.OPINION_MACHINE,
-        event=event,
-        facts=None,
-        sentence=sentence,
-    )
+    history.Stepping(domain.OPINION_MACHINE)(session, actor, found, event, sentence)
     note(session, actor, application, f"opinion_{event}", sentence, member=member)
     what = "Yttrande" if sent else "Anmälan om jäv"
     news(session, actor, application, f"{what} från {member}: {application.name}", "/beredning")
@@ -251,9 +242,7 @@ def create_meeting(
     Raises:
         DomainError: on ``body_id`` or ``held_on``.
     """
-    body = association.body(session, body_id)
-    if body.kind is not BodyKind.PREPARATORY:
-        raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
+    body = group(session, body_id)
     _refuse_taken(session, body, held_on)
     made = GroupMeeting(body=body, held_on=held_on, place=place.strip())
     session.add(made)
@@ -287,9 +276,7 @@ def save_meeting(
         DomainError: on ``held_on`` or ``other_points``.
     """
     found = queries.group_meeting(session, meeting_id)
-    refuse_personal_numbers(
-        session, other_points, place=notes_place(meeting_id), field="other_points"
-    )
+    refuse_personal_numbers(session, notes_place(meeting_id), IN_OPINION, other_points=other_points)
     if held_on != found.held_on:
         _refuse_taken(session, found.body, held_on)
     texts = (place, present, absent, other_points)
@@ -314,7 +301,7 @@ def add_matter(
     found = going_on(queries.preparation(session, preparation_id))
     if found.body_id != meeting.body_id:
         raise DomainError("group.matter_elsewhere")
-    found.meeting_id = meeting.id
+    found.meeting = meeting
     _note(session, actor, meeting, "add", f"tog upp ärendet {found.application.name}")
     return found
 
@@ -331,7 +318,7 @@ def remove_matter(
     found = going_on(queries.preparation(session, preparation_id))
     if found.meeting_id != meeting.id:
         raise DomainError("group.matter_elsewhere")
-    found.meeting_id = None
+    found.meeting = None
     _note(session, actor, meeting, "remove", f"tog bort ärendet {found.application.name}")
     return found
 
@@ -384,9 +371,7 @@ def make_report(session: Session, *, actor: Actor, meeting_id: int) -> FileVersi
 def _cases(
     session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion
 ) -> list[int]:
-    treated = [one.application_id for one in queries.treated(session, meeting.id)]
-    matters = queries.matters(session, treated).values()
-    found = {one.case_id for one in matters if one.case_id is not None}
+    found = {case_id_of(one.application) for one in queries.treated(session, meeting.id)}
     found.update(queries.cases_holding(session, version.document_id))
     if not found:
         heading = f"Möte i {meeting.body.name} {meeting.held_on.isoformat()}"

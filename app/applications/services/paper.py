@@ -7,13 +7,10 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications import queries
+from app.applications import models, queries, services
 from app.applications.documents.blank import blank_context
-from app.applications.domain import paper
-from app.applications.domain.tailoring import Form
-from app.applications.models import Call
+from app.applications.domain import paper, tailoring
 from app.applications.queries import applicant
-from app.applications.services import note
 from app.applications.services.drafting import save_section
 from app.documents import domain, kinds
 from app.documents import services as documents
@@ -29,7 +26,7 @@ if TYPE_CHECKING:
     from app.documents.models import FileVersion
 
 
-def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
+def blank(session: Session, form: tailoring.Form, call: models.Call | None) -> RenderedFile:
     """Return the empty Word form; nothing is kept."""
     context = blank_context(session, form, call)
     dated = datetime.combine(date.fromisoformat(context["datum"]), time(), clock.STOCKHOLM)
@@ -38,7 +35,7 @@ def blank(session: Session, form: Form, call: Call | None) -> RenderedFile:
     return RenderedFile(f"Blankett {domain.in_a_name(context['rubrik'])}.docx", rendered)
 
 
-def blank_pdf(session: Session, call: Call) -> FileVersion | None:
+def blank_pdf(session: Session, call: models.Call) -> FileVersion | None:
     """Return the PDF of what a call asks now, once the worker has made it."""
     export = export_of_bytes(session, blank(session, call.form, call).rendered.sha256)
     return export.file_version if export else None
@@ -79,7 +76,7 @@ def bring_in(
         raise DomainError("paper.not_word", field="file")
     filled = blocks(content)
     application = queries.application_for_update(session, application_id)
-    rows = applicant.section_rows(session, application_id)
+    rows = queries.section_rows(session, application_id)
     begun = {"initiative": {"kind": str(application.kind)}}
     brought = paper.bring_in(
         paper.printed(application.form, applicant.places(session, clock.today())),
@@ -96,5 +93,5 @@ def bring_in(
             version=rows[key].version_id if key in rows else 0,
             content=answers,
         )
-    note(session, actor, application, "form_brought_in", "läste in en ifylld blankett")
+    services.note(session, actor, application, "form_brought_in", "läste in en ifylld blankett")
     return brought

@@ -10,14 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.applications import notifications, queries
-from app.applications.domain import (
-    STANCE_WORDS,
-    Access,
-    ApplicationEvent,
-    ApplicationState,
-    Kind,
-    Stance,
-)
+from app.applications.domain import Access, ApplicationEvent, ApplicationState, Kind, Stance
 from app.applications.domain.granting import asked
 from app.applications.domain.preparing import (
     TO_GROUP,
@@ -33,14 +26,12 @@ from app.applications.models import Application, Opinion, Preparation
 from app.applications.notifications import Recipient, letter_place
 from app.applications.queries import preparing as rows
 from app.applications.queries.deciding import matter_of
-from app.applications.services import advance, note, refuse_personal_numbers
-from app.applications.services.opinions import going_on, leave_meeting, meeting_of_day
+from app.applications.services import IN_OPINION, advance, note, refuse_personal_numbers
+from app.applications.services.opinions import going_on, group, leave_meeting, meeting_of_day, shown
 from app.association import queries as association
-from app.association.domain import BodyKind
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.money import kronor
 from app.kernel.words import day_words
 from app.registry.domain import RecusalHint
 
@@ -112,9 +103,7 @@ def assign(
             ``transition.blocked`` when the application cannot be prepared now.
     """
     application = queries.application(session, application_id)
-    body = association.body(session, body_id)
-    if body.kind is not BodyKind.PREPARATORY:
-        raise DomainError("preparation.not_preparatory", field="body_id", body=body.name)
+    body = group(session, body_id)
     members = rows.seated_members(session, body_id=body.id, day=clock.today())
     if not members:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
@@ -205,13 +194,12 @@ def set_position(
     found = going_on(rows.open_preparation(session, application_id))
     text, notes = text.strip(), notes.strip()
     place = letter_place(found.application)
-    refuse_personal_numbers(session, text, place=place, field="text")
-    refuse_personal_numbers(session, notes, place=place, field="notes")
+    refuse_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
     ore = check_stance(stance, ore, text, found.application.applied_ore) if stance else None
     mine = (stance, ore, text, notes)
     theirs = (found.position, found.position_ore, found.position_text, found.notes)
     fields = [
-        (name, label, _shown(ours), _shown(stored))
+        (name, label, shown(ours), shown(stored))
         for (name, label), ours, stored in zip(_LABELS.items(), mine, theirs, strict=True)
     ]
     editing.ensure_current(session, found, version=version, fields=fields)
@@ -223,12 +211,6 @@ def set_position(
         session, actor=actor, action="preparation.position", subject=found, sentence=sentence
     )
     return found
-
-
-def _shown(value: Stance | int | str | None) -> str:
-    if isinstance(value, Stance):
-        return STANCE_WORDS[value]
-    return kronor(value, unit=False) if isinstance(value, int) else value or ""
 
 
 def close(session: Session, *, actor: Actor, application_id: int) -> Application:
@@ -256,7 +238,7 @@ def go_without(session: Session, *, actor: Actor, application_id: int, reason: s
     if not reason:
         raise DomainError("preparation.reason_missing", field="reason")
     application = queries.application(session, application_id)
-    refuse_personal_numbers(session, reason, place=letter_place(application), field="reason")
+    refuse_personal_numbers(session, letter_place(application), IN_OPINION, reason=reason)
     if application.state is not ApplicationState.REGISTERED:
         raise DomainError("transition.not_allowed")
     sentence = f"lämnade ansökan till styrelsen utan beredning: {reason}"

@@ -1,49 +1,30 @@
 """The office's proposal to the board, and the way to and from an agenda."""
 
-from __future__ import annotations
-
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from datetime import date
-from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.applications import domain, notifications, queries, services
-from app.applications.domain import changing, granting
-from app.applications.domain.granting import Cell, Ruling
+from app.applications import domain, notifications, queries
+from app.applications.domain import ApplicationEvent, ApplicationState, Stage, changing, granting
+from app.applications.domain.granting import Ruling
 from app.applications.domain.tailoring import Start
 from app.applications.models import Application, ApplicationDecision, GrantLine
 from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import deciding, preparing
 from app.applications.queries.changing import comparison
-from app.applications.services import lettering
+from app.applications.services import IN_DECISION, advance, lettering, note, refuse_personal_numbers
 from app.kernel import clock, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.registry import services as registry
 from app.registry.domain import AgendaMatter, MatterPaper, MeetingAhead
 
-if TYPE_CHECKING:
-    from app.documents.models import FileVersion
-
-PROPOSABLE = (domain.PENDING - {domain.ApplicationState.SUBMITTED}) | {
-    domain.ApplicationState.ON_AGENDA
-}
+PROPOSABLE = (domain.PENDING - {ApplicationState.SUBMITTED}) | {ApplicationState.ON_AGENDA}
 
 
 def save_proposal(
-    session: Session,
-    *,
-    actor: Actor,
-    application_id: int,
-    version: int,
-    kind: domain.DecisionKind,
-    amounts: Mapping[Cell, int] | None = None,
-    conditions: Sequence[str] = (),
-    reasons: str = "",
-    refer_to: str = "",
-    table_to: date | None = None,
-    ends_on: date | None = None,
+    session: Session, *, actor: Actor, application_id: int, version: int, wanted: Ruling
 ) -> ApplicationDecision:
     """Write what the office proposes; amounts are öre by (year, line of what is applied for).
 
@@ -56,13 +37,11 @@ def save_proposal(
     application = queries.application(session, application_id)
     if application.state not in PROPOSABLE:
         raise DomainError("board.no_proposal_now")
-    wanted = Ruling(kind, amounts or {}, tuple(conditions), reasons, refer_to, table_to, ends_on)
+
     ruling = checked(session, application, wanted)
-    row = write_ruling(session, actor, application, domain.Stage.PROPOSAL, ruling, version)
+    row = write_ruling(session, actor, application, Stage.PROPOSAL, ruling, version)
     texts = list(composed(session, application, ruling))
-    services.note(
-        session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts
-    )
+    note(session, actor, application, "proposed", "skrev förslaget till beslut", clauses=texts)
     return row
 
 
@@ -81,14 +60,14 @@ def checked(session: Session, application: Application, wanted: Ruling) -> Rulin
     waiting = deciding.waiting_paragraph(session, application) if application.topic else None
     attested = waiting.clauses if waiting else ()
     ruling = granting.with_end(ruling, deciding.matter_of(application), attested=attested)
-    texts = {
-        "reasons": ruling.reasons,
-        "conditions": "\n".join(ruling.conditions),
-        "refer_to": ruling.refer_to,
-    }
-    place, code = notifications.letter_place(application), "grant.personal_number"
-    for field, text in texts.items():
-        services.refuse_personal_numbers(session, text, place=place, field=field, code=code)
+    refuse_personal_numbers(
+        session,
+        notifications.letter_place(application),
+        IN_DECISION,
+        reasons=ruling.reasons,
+        conditions="\n".join(ruling.conditions),
+        refer_to=ruling.refer_to,
+    )
     purpose = queries.answers(session, application.id).get("purpose", {})
     # A short change keeps the purpose, which for a grant from before the move was tried then.
     tried = application.topic and deciding.chain(session, application)[-1].moved_in
@@ -101,7 +80,7 @@ def write_ruling(
     session: Session,
     actor: Actor | None,
     application: Application,
-    stage: domain.Stage,
+    stage: Stage,
     ruling: Ruling,
     version: int,
 ) -> ApplicationDecision:
@@ -111,7 +90,7 @@ def write_ruling(
         EditConflict: when the stored one is another than ``version`` was.
     """
     number = deciding.current_round(session, application.id)
-    row = deciding.ruling_row(session, application.id, number, stage)
+    row = deciding.ruling_row(session, application.id, stage, number)
     if row is None:
         row = ApplicationDecision(application_id=application.id, round=number, stage=stage)
         session.add(row)
@@ -168,13 +147,11 @@ def put_on_agenda(
     """
     application = queries.application(session, application_id)
     row = deciding.proposal(session, application.id)
-    placed = application.state is domain.ApplicationState.ON_AGENDA
+    placed = application.state is ApplicationState.ON_AGENDA
     if not placed:
         waits = queries.access(session, application).completion_open
         facts = domain.ApplicationFacts(completion_open=waits, proposal_made=row is not None)
-        domain.APPLICATION_MACHINE.next(
-            application.state, domain.ApplicationEvent.PUT_ON_AGENDA, facts
-        )
+        domain.APPLICATION_MACHINE.next(application.state, ApplicationEvent.PUT_ON_AGENDA, facts)
     meeting = next((m for m in meetings_ahead(session) if m.meeting_id == meeting_id), None)
     if meeting is None:
         raise DomainError("board.no_such_meeting", field="meeting_id")
@@ -203,15 +180,8 @@ def _advance_on(
     A cancelled meeting that is held after all has it again whatever is waited for.
     """
     sentence = f"lade ärendet på dagordningen den {held_on.isoformat()}"
-    services.advance(
-        session,
-        actor,
-        application,
-        domain.ApplicationEvent.PUT_ON_AGENDA,
-        sentence,
-        proposal_made=True,
-        completion_open=False,
-    )
+    event = ApplicationEvent.PUT_ON_AGENDA
+    advance(session, actor, application, event, sentence, proposal_made=True, completion_open=False)
 
 
 def standing_on(session: Session, application: Application) -> tuple[MeetingAhead, ...]:
@@ -236,7 +206,7 @@ def take_off_agenda(session: Session, *, actor: Actor, application_id: int) -> A
         DomainError: ``board.not_on_agenda``, or ``board.meeting_begun``: then the § decides.
     """
     application = queries.application(session, application_id)
-    if application.state is not domain.ApplicationState.ON_AGENDA:
+    if application.state is not ApplicationState.ON_AGENDA:
         raise DomainError("board.not_on_agenda")
     if not any(registry.matter_taken_off(session, actor, deciding.case_id_of(application))):
         raise DomainError("board.meeting_begun")
@@ -249,7 +219,7 @@ def lost(session: Session, actor: Actor | None, case_id: int) -> None:
     Nothing happens to one that is not on an agenda, or whose § has come back already.
     """
     application = queries.application_of_case(session, case_id)
-    if application is None or application.state is not domain.ApplicationState.ON_AGENDA:
+    if application is None or application.state is not ApplicationState.ON_AGENDA:
         return
     if deciding.waiting_paragraph(session, application) is not None:
         return
@@ -257,7 +227,7 @@ def lost(session: Session, actor: Actor | None, case_id: int) -> None:
     if row is not None:
         row.meeting_on = None
     sentence = "tog ärendet från dagordningen; det är åter klart för styrelsen"
-    services.advance(session, actor, application, domain.ApplicationEvent.TAKE_OFF_AGENDA, sentence)
+    advance(session, actor, application, ApplicationEvent.TAKE_OFF_AGENDA, sentence)
 
 
 def moved(session: Session, case_id: int, held_on: date) -> None:
@@ -277,11 +247,17 @@ def regained(session: Session, actor: Actor | None, case_id: int, held_on: date)
     if application is None:
         return True
     row = deciding.proposal(session, application.id)
-    if application.state is not domain.ApplicationState.READY_FOR_BOARD or row is None:
+    if application.state is not ApplicationState.READY_FOR_BOARD or row is None:
         return False
     row.meeting_on = held_on
     _advance_on(session, actor, application, held_on)
     return True
+
+
+def brief_paper(session: Session, actor: Actor, application: Application) -> MatterPaper:
+    """Make the brief, and return it as a paper to the meeting."""
+    made = lettering.make_brief(session, actor=actor, application_id=application.id)
+    return MatterPaper("Beredningsunderlag", made.id)
 
 
 def application_paper(session: Session, application: Application) -> tuple[MatterPaper, ...]:
@@ -291,18 +267,13 @@ def application_paper(session: Session, application: Application) -> tuple[Matte
     """
     found = []
     for sent in queries.submissions(session, application.id)[:1]:
-        found.append(paper(f"Ansökan, {application.name}", sent.file_version))
+        found.append(MatterPaper(f"Ansökan, {application.name}", sent.file_version_id))
         if sent.form.start is Start.FILE:
             found += [
-                paper(f"{application.name}: {one.title}", one.file_version)
+                MatterPaper(f"{application.name}: {one.title}", one.file_version_id)
                 for one in deciding.files_sent(session, sent)
             ]
     return tuple(found)
-
-
-def paper(title: str, file: FileVersion) -> MatterPaper:
-    """Return a stored file as a paper."""
-    return MatterPaper(title, file.id)
 
 
 def background(session: Session, application: Application) -> str:
@@ -339,15 +310,14 @@ def call_up(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bo
         DomainError: what :func:`proposing.put_on_agenda` raises, above all ``board.no_proposal``.
     """
     application = queries.application_of_case(session, case_id)
-    if application is None or application.state is not domain.ApplicationState.READY_FOR_BOARD:
+    if application is None or application.state is not ApplicationState.READY_FOR_BOARD:
         return False
-    brief = lettering.make_brief(session, actor=actor, application_id=application.id)
     put_on_agenda(
         session,
         actor=actor,
         application_id=application.id,
         meeting_id=meeting_id,
         background=background(session, application),
-        papers=(paper("Beredningsunderlag", brief), *application_paper(session, application)),
+        papers=(brief_paper(session, actor, application), *application_paper(session, application)),
     )
     return True

@@ -6,14 +6,14 @@ from functools import partial
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
+from app.applications import notifications, queries, services
 from app.applications.domain import OpinionState, Part, completing
 from app.applications.models import Agreement, Application, CompletionRequest, Preparation
-from app.applications.queries import awaiting
-from app.applications.services import masked
+from app.applications.notifications import link_to, page_of
+from app.applications.queries import awaiting, preparing
 from app.applications.services.completing import letter_of
 from app.association import queries as association
-from app.kernel import clock, settings
+from app.kernel import clock
 from app.kernel.words import day_words
 from app.reminders.services import Awaited, ReminderLetter
 
@@ -32,14 +32,6 @@ def awaited(session: Session, today: date) -> list[Awaited]:
     ]
 
 
-def _page(application: Application, path: str = "") -> str:
-    return f"/ansokningar/{application.id}{path}"
-
-
-def _link(application: Application, path: str = "") -> str:
-    return settings.full_address(_page(application, path))
-
-
 def _name(application: Application) -> str:
     return application.name or "utan namn"
 
@@ -50,20 +42,18 @@ def _letter(
     text: str,
     *,
     heading: str,
-    people: Iterable[tuple[str, str]],
+    people: Iterable[tuple[str, str]] | None = None,
     why: str = "arbetar med",
 ) -> ReminderLetter:
     """Return a reminder about an application; nobody looks at it before it leaves."""
+    if people is None:
+        people = ((one.name, one.email) for one in notifications.recipients(session, application))
     return ReminderLetter(
         people=list(people),
         heading=f"Påminnelse: {heading}",
-        text=masked(session, text, place=notifications.letter_place(application)),
+        text=services.masked(session, text, place=notifications.letter_place(application)),
         why=f"du {why} ansökan {_name(application).rstrip('.')}",
     )
-
-
-def _applicants(session: Session, application: Application) -> list[tuple[str, str]]:
-    return [(one.name, one.email) for one in notifications.recipients(session, application)]
 
 
 def _writers(session: Session, application: Application, *parts: Part) -> list[tuple[str, str]]:
@@ -84,7 +74,7 @@ def _completions(session: Session) -> Iterator[Awaited]:
             who=found.application.organisation,
             since=clock.day_of(found.reminded_at or found.sent_at),
             due_on=found.due_on,
-            place=_page(found.application, f"/komplettering/{found.number}"),
+            place=page_of(found.application, f"/komplettering/{found.number}"),
             letter=partial(_completion_letter, session, found),
             noted=partial(setattr, found, "reminded_at"),
         )
@@ -92,21 +82,16 @@ def _completions(session: Session) -> Iterator[Awaited]:
 
 def _completion_letter(session: Session, found: CompletionRequest, today: date) -> ReminderLetter:
     application = found.application
-    return _letter(
-        session,
-        application,
-        completing.reminder_text(letter_of(found), late=today > found.due_on),
-        heading=f"komplettera ansökan {application.name}",
-        people=_applicants(session, application),
-    )
+    text = completing.reminder_text(letter_of(found), late=today > found.due_on)
+    return _letter(session, application, text, heading=f"komplettera ansökan {application.name}")
 
 
 def _opinions(session: Session) -> Iterator[Awaited]:
     """Yield each round with a last day in which somebody has not given an opinion (rule PREP)."""
-    for found in awaiting.open_rounds(session):
-        due_on = found.due_on or (found.meeting.held_on if found.meeting else None)
+    for found in preparing.open_rounds(session):
+        due_on = found.by_when
         silent = {
-            one.member_organisation_id: one.member_organisation.name
+            one.member_organisation_id: one.organisation
             for one in found.opinions
             if one.state is OpinionState.OPEN
         }
@@ -118,7 +103,7 @@ def _opinions(session: Session) -> Iterator[Awaited]:
                 who=", ".join(silent.values()),
                 since=clock.day_of(found.assigned_at),
                 due_on=due_on,
-                place=_page(found.application, "/beredning"),
+                place=page_of(found.application, "/beredning"),
                 letter=partial(_opinion_letter, session, found, due_on, frozenset(silent)),
             )
 
@@ -135,7 +120,7 @@ def _opinion_letter(
     text = (
         f"Yttrandet från er som medlem {verb} senast den {day_words(due_on)}. Ni som företräder "
         "samma medlem lämnar ett yttrande tillsammans.\n\n"
-        f"Läs ansökan och skriv yttrandet här: {_link(application, '/beredning/yttrande')}"
+        f"Läs ansökan och skriv yttrandet här: {link_to(application, '/beredning/yttrande')}"
     )
     seats = association.seats_at(session, body_id=found.body_id, day=clock.today())
     return _letter(
@@ -167,7 +152,7 @@ def _draft_letter(
 ) -> ReminderLetter:
     text = (
         f"Ansökan är inte inskickad. Sista dagen att skicka in den är den {day_words(last_day)}. "
-        f"Allt ni har skrivit är sparat.\n\nSkriv klart och skicka in här: {_link(found)}\n\n"
+        f"Allt ni har skrivit är sparat.\n\nSkriv klart och skicka in här: {link_to(found)}\n\n"
         "Ska ni inte söka behöver ni inte göra något."
     )
     return _letter(
@@ -192,7 +177,7 @@ def _agreements(session: Session) -> Iterator[Awaited]:
             since=offered_on,
             due_on=offered_on + _AGREEMENT_TIME,
             days=_AGREEMENT_DAYS,
-            place=_page(found.application, "/overenskommelse"),
+            place=page_of(found.application, "/overenskommelse"),
             letter=partial(_agreement_letter, session, found, offered_on),
         )
 
@@ -204,12 +189,7 @@ def _agreement_letter(
     text = (
         f"Vi skickade överenskommelsen om insatsen den {day_words(offered_on)} och väntar på er "
         "underskrift. Insatsen kan börja när båda parter har skrivit under.\n\n"
-        f"Läs och hämta den här: {_link(application, '/overenskommelse/las')}"
+        f"Läs och hämta den här: {link_to(application, '/overenskommelse/las')}"
     )
-    return _letter(
-        session,
-        application,
-        text,
-        heading=f"underteckna överenskommelsen om {application.name}",
-        people=_applicants(session, application),
-    )
+    heading = f"underteckna överenskommelsen om {application.name}"
+    return _letter(session, application, text, heading=heading)

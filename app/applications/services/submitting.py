@@ -1,21 +1,22 @@
 """Sending an application: checked, frozen, registered and acknowledged in one transaction."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass
 from datetime import date, datetime, time
+from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
 from app.applications import domain, notifications, queries, services
+from app.applications.documents import Context
 from app.applications.documents import application as papers
-from app.applications.domain import UNDECIDED, changing, checking, completing, receipt_sentences
-from app.applications.domain.form import Content
+from app.applications.domain import ApplicationState, Promise, changing, checking, completing, form
 from app.applications.domain.refusals import Lack, error
 from app.applications.domain.tailoring import Start, attachments
-from app.applications.models import Application, ApplicationFile, Submission
-from app.applications.queries import applicant, preparing, whole
+from app.applications.models import Application, Submission
+from app.applications.queries import applicant, deciding, preparing
 from app.applications.queries.changing import in_force, obstacle_to_sending
-from app.applications.services import opinions, talking
+from app.applications.services import advance, keep_scan, news, note, opinions, put_in_case, talking
 from app.applications.services.preparing import call_off
 from app.documents import kinds
 from app.documents import services as documents
@@ -26,6 +27,9 @@ from app.kernel.errors import DomainError
 from app.kernel.words import day_words, moment_words
 from app.registry import services as registry
 from app.registry.domain import Direction
+
+if TYPE_CHECKING:
+    from app.documents.models import FileVersion
 
 
 def freeze(session: Session, *, actor: Actor | None, application: Application) -> Submission:
@@ -83,14 +87,14 @@ def draft(session: Session, application: Application) -> RenderedFile:
     return RenderedFile(papers.application_filename(application, 0), rendered)
 
 
-def draft_context(session: Session, application: Application) -> papers.Context:
+def draft_context(session: Session, application: Application) -> Context:
     """Return what the document is filled with, as the answers stand now."""
     answers = queries.answers(session, application.id)
     files = _attachments(session, application)
     return papers.application_context(session, application, answers, files)
 
 
-def lacks_of(session: Session, application: Application, content: Content) -> tuple[Lack, ...]:
+def lacks_of(session: Session, application: Application, content: form.Content) -> tuple[Lack, ...]:
     """Return what ``content``, the answers of the application, lacks today; see ``missing``."""
     files = queries.attached_files(session, application.id) if attachments(application.form) else []
     found = checking.missing(
@@ -107,8 +111,31 @@ def lacks_of(session: Session, application: Application, content: Content) -> tu
     return tuple(sorted(found, key=lambda lack: order.index(lack.section)))
 
 
+@dataclass(frozen=True, slots=True)
+class Checked:
+    """What an application lacks, what of it stops the sending, and how far each page has come."""
+
+    lacks: tuple[Lack, ...]
+    hinders: tuple[Lack, ...]
+    states: Mapping[str, checking.SectionState]
+
+
+def check(session: Session, application: Application, read: form.Content | None = None) -> Checked:
+    """Check the answers as they stand; a page that has ``read`` them already gives them."""
+    answers = read if read is not None else queries.answers(session, application.id)
+    lacks = lacks_of(session, application, answers)
+    hinders = checking.hindering(lacks, parties_override=bool(application.parties_override))
+    return Checked(lacks, hinders, checking.section_states(application.form, answers, lacks))
+
+
+def is_late(application: Application, day: date) -> bool:
+    """Say whether a day is after the last one to send the application."""
+    closes_on = application.call.closes_on if application.call else None
+    return checking.is_late(day, closes_on=closes_on, reopened_until=application.reopened_until)
+
+
 def _lacks_of_change(
-    session: Session, application: Application, content: Content, first_page: str
+    session: Session, application: Application, content: form.Content, first_page: str
 ) -> Iterable[Lack]:
     now = in_force(session, application)
     if obstacle := obstacle_to_sending(session, application, now):
@@ -122,26 +149,25 @@ def _lacks_of_change(
         yield from changing.whole_form_lacks(now.grant, content, starts_as=starts_as)
 
 
-_PREPARED = frozenset({domain.ApplicationState.READY_FOR_BOARD, domain.ApplicationState.ON_AGENDA})
+_PREPARED = frozenset({ApplicationState.READY_FOR_BOARD, ApplicationState.ON_AGENDA})
 
 
-def promised(
-    session: Session, application: Application, *, if_sent_now: bool = False
-) -> domain.Promise:
+def promised(session: Session, application: Application, *, if_sent_now: bool = False) -> Promise:
     """Return who prepares it and when, and when the board is thought to take it up.
 
     ``if_sent_now`` asks what a draft could be promised today. Before it stands on an agenda the
     board's day is the first planned meeting that leaves time for preparation; what is not planned
     is left out, and so is everything once it is decided.
     """
-    draft = application.state is domain.ApplicationState.DRAFT
-    if application.state not in UNDECIDED and not (if_sent_now and draft):
-        return domain.Promise()
+    draft = application.state is ApplicationState.DRAFT
+    if application.state not in domain.UNDECIDED and not (if_sent_now and draft):
+        return Promise()
     if application.form.start is Start.IDEA:  # the office reads it; it comes to no decision
-        return domain.Promise()
-    body, day = whole.group_and_day(session, application.id) or ("", None)
-    return domain.Promise(
-        prepared_by=body,
+        return Promise()
+    latest = preparing.standing(session, application.id)
+    day = latest.meets_on if latest else None
+    return Promise(
+        prepared_by=latest.group if latest else "",
         prepared_on=day,
         board_on=_board(session, application, day),
         is_prepared=application.state in _PREPARED,
@@ -150,11 +176,11 @@ def promised(
 
 
 def _board(session: Session, application: Application, prepared_on: date | None) -> date | None:
-    if application.state is domain.ApplicationState.ON_AGENDA:
-        return whole.board_day(session, application.id)
+    if application.state is ApplicationState.ON_AGENDA:
+        return deciding.board_day(session, application.id)
     today = clock.today()
     came = application.submitted_at
-    first = checking.ready_from(clock.day_of(came)) if came else checking.ready_from(today)
+    first = checking.ready_from(clock.day_of(came) if came else today)
     waited_for = queries.open_request(session, application.id)
     earliest = max(today, prepared_on or first, waited_for.due_on if waited_for else today)
     answers = registry.meetings_ahead(session, earliest)
@@ -195,7 +221,10 @@ def submit(
         queries.application_for_update(session, application.extends_id)
     came_on = _came_on(application, received_on, late_reason, scan)
     reason = late_reason.strip()
-    facts = submission_facts(session, application, came_on, let_in=bool(reason))
+    late = is_late(application, came_on) and not reason
+    facts = domain.ApplicationFacts(
+        missing=len(check(session, application).hinders), after_last_day=late
+    )
     domain.APPLICATION_MACHINE.next(application.state, domain.ApplicationEvent.SUBMIT, facts)
     heading = f"{application.about}, {application.name}"
     case = application.case = registry.open_case(
@@ -212,30 +241,18 @@ def submit(
     )
     is_whole = application.form.start is Start.FILE  # whoever reads the application reads the file
     if scan and is_whole:
-        _attach_scan(session, actor, application, scan)
+        kept = _keep_scan(session, actor, application, scan)
+        services.attach(session, actor, application, "Ansökan så som den kom in", kept)
     made = freeze(session, actor=actor, application=application)
-    scanned = [_keep_scan(session, actor, application, scan)] if scan and not is_whole else []
+    scanned = [_keep_scan(session, actor, application, scan).id] if scan and not is_whole else []
     register_sending(session, actor, application, made, heading, also=scanned, dated=came_on)
     talking.register_earlier(session, application)
     sentence = "skickade in ansökan" + (", efter sista dagen" if reason else "")
-    services.advance(
-        session, actor, application, domain.ApplicationEvent.SUBMIT, sentence, reason=reason
-    )
+    advance(session, actor, application, domain.ApplicationEvent.SUBMIT, sentence, reason=reason)
     _mail_receipt(session, application, made, case.number, link)
     what = f"Ny ansökan: {application.name}, {application.organisation}"
-    services.news(session, actor, application, what)
+    news(session, actor, application, what)
     return made
-
-
-def submission_facts(
-    session: Session, application: Application, came_on: date, *, let_in: bool = False
-) -> domain.ApplicationFacts:
-    """Return what the machine asks before an application may be sent; see ``ApplicationFacts``."""
-    closes_on = application.call.closes_on if application.call else None
-    late = checking.is_late(came_on, closes_on=closes_on, reopened_until=application.reopened_until)
-    lacks = lacks_of(session, application, queries.answers(session, application.id))
-    hinders = checking.hindering(lacks, parties_override=bool(application.parties_override))
-    return domain.ApplicationFacts(missing=len(hinders), after_last_day=late and not let_in)
 
 
 def register_sending(
@@ -251,7 +268,7 @@ def register_sending(
     """Put a sending in the register with its attachments (rules O1, O2)."""
     attached = [one.file_version_id for one in queries.attached_files(session, application.id)]
     files, registrar = [made.file_version_id, *also, *attached], _registrar(actor, application)
-    services.put_in_case(session, registrar, application, Direction.IN, content, files, dated=dated)
+    put_in_case(session, registrar, application, Direction.IN, content, files, dated=dated)
 
 
 def _came_on(
@@ -277,33 +294,21 @@ def _registrar(actor: Actor, application: Application) -> Actor | None:
     return actor if application.on_paper else None
 
 
-def _keep_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> int:
+def _keep_scan(
+    session: Session, actor: Actor, application: Application, scan: Scan
+) -> "FileVersion":
     try:
         media_type = documents.check_upload(scan.filename, scan.content)
     except DomainError as error:
         raise DomainError(error.code, field="scan", **error.details) from None
     title = f"Ansökan {application.name}, så som den kom in"
-    return services.keep_scan(session, actor, title, scan.filename, media_type, scan.content).id
-
-
-def _attach_scan(session: Session, actor: Actor, application: Application, scan: Scan) -> None:
-    kept = _keep_scan(session, actor, application, scan)
-    session.add(
-        ApplicationFile(
-            application_id=application.id,
-            title="Ansökan så som den kom in",
-            file_version_id=kept,
-            added_at=clock.now(),
-            added_by=actor.name,
-        )
-    )
-    session.flush()
+    return keep_scan(session, actor, title, scan.filename, media_type, scan.content)
 
 
 def _mail_receipt(
     session: Session, application: Application, made: Submission, number: str, link: str
 ) -> None:
-    said = " ".join(receipt_sentences(number, promised(session, application)))
+    said = " ".join(domain.receipt_sentences(number, promised(session, application)))
     sent = moment_words(made.submitted_at)
     came = application.submitted_at if application.on_paper else None
     arrival = f"Kom in: {clock.day_of(came).isoformat()}\n" if came else ""
@@ -333,7 +338,7 @@ def reopen(
         DomainError: on ``until`` or ``reason``; ``application.only_drafts`` for one that is sent.
     """
     application = queries.application_for_update(session, application_id)
-    if application.state is not domain.ApplicationState.DRAFT:
+    if application.state is not ApplicationState.DRAFT:
         raise DomainError("application.only_drafts")
     if until < clock.today():
         raise DomainError("application.reopen_past", field="until", day=until)
@@ -342,7 +347,7 @@ def reopen(
         raise DomainError("application.reason_missing", field="reason")
     application.reopened_until = until
     day, sentence = until.isoformat(), f"öppnade ansökan till och med {until}: {reason}"
-    services.note(session, actor, application, "reopen", sentence, until=day, reason=reason)
+    note(session, actor, application, "reopen", sentence, until=day, reason=reason)
     where = f"\n\nSkicka in den här: {link}" if link else ""
     notifications.mail(
         session,
@@ -372,29 +377,27 @@ def withdraw(session: Session, *, actor: Actor, application_id: int, reason: str
         sentence = "avslutade begäran om komplettering, eftersom ansökan återtogs"
         services.advance_request(session, actor, asked, domain.CompletionEvent.WITHDRAW, sentence)
     event = domain.ApplicationEvent.WITHDRAW
-    services.advance(session, actor, application, event, "återtog ansökan", reason=reason)
+    advance(session, actor, application, event, "återtog ansökan", reason=reason)
     if application.case_id is None:
         return
     content = "Återtagande av ansökan" + (f": {reason}" if reason else "")
-    services.put_in_case(
-        session, _registrar(actor, application), application, Direction.IN, content
-    )
+    put_in_case(session, _registrar(actor, application), application, Direction.IN, content)
     notifications.mail(
         session,
         application,
         f"Ansökan är återtagen: {application.name}",
         f"{actor.name} har återtagit ansökan. Den behandlas inte längre.",
     )
-    services.news(session, actor, application, f"Ansökan {application.name} är återtagen")
+    news(session, actor, application, f"Ansökan {application.name} är återtagen")
     if preparation := preparing.open_preparation(session, application.id):
         call_off(session, application=application, preparation=preparation)
         opinions.leave_meeting(preparation)
 
 
 def _leave_agenda(session: Session, actor: Actor, application: Application) -> None:
-    if application.state is not domain.ApplicationState.ON_AGENDA or application.case_id is None:
+    if application.state is not ApplicationState.ON_AGENDA or application.case_id is None:
         return
-    day = whole.board_day(session, application.id)
+    day = deciding.board_day(session, application.id)
     if day is None:
         return
     if day <= clock.today():

@@ -4,17 +4,15 @@ from datetime import date
 
 from sqlalchemy.orm import Session
 
-from app.applications import notifications, queries
-from app.applications.domain import ApplicationState
+from app.applications import domain, notifications, queries, services
 from app.applications.domain.completing import check_given, check_wanted
 from app.applications.models import Application, Question
+from app.applications.notifications import letter_place, link_to
 from app.applications.queries import applicant as rows
-from app.applications.queries import application_for_update, open_request
 from app.applications.services import keep_text, news, note, put_in_case, refuse_personal_numbers
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.kernel.settings import settings
 from app.kernel.words import day_words
 from app.registry.domain import Direction
 
@@ -23,11 +21,9 @@ _ASKED, _ANSWERED = "Fråga från den sökande", "Svar på den sökandes fråga"
 
 def last_day(session: Session, application: Application) -> date | None:
     """Return the day that the applicant has to keep now: of a completion, or of the call."""
-    if asked := open_request(session, application.id):
+    if asked := queries.open_request(session, application.id):
         return asked.due_on
-    if application.state is not ApplicationState.DRAFT:
-        return None
-    return application.reopened_until or (application.call.closes_on if application.call else None)
+    return application.last_day if application.state is domain.ApplicationState.DRAFT else None
 
 
 def ask(
@@ -73,23 +69,15 @@ def ask(
 def _check(session: Session, application: Application, text: str) -> None:
     if not text.strip():
         raise DomainError("question.empty", field="text")
-    place, code = notifications.letter_place(application), "completion.personal_number"
-    refuse_personal_numbers(session, text, place=place, field="text", code=code, mailed=True)
+    refuse_personal_numbers(session, letter_place(application), services.IN_LETTER, text=text)
 
 
 def _register_question(session: Session, actor: Actor | None, found: Question) -> None:
     until = f"\n\nDen sökande ber om tid till och med {found.wanted_until}."
     text = f"{found.asked_by}:\n\n{found.text}{until if found.wanted_until else ''}"
     file = keep_text(session, actor, _ASKED, text)
-    put_in_case(
-        session,
-        None,
-        found.application,
-        Direction.IN,
-        _ASKED,
-        [file.id],
-        dated=clock.day_of(found.asked_at),
-    )
+    dated = clock.day_of(found.asked_at)
+    put_in_case(session, None, found.application, Direction.IN, _ASKED, [file.id], dated=dated)
 
 
 def _register_answer(session: Session, actor: Actor | None, found: Question) -> None:
@@ -125,7 +113,7 @@ def answer(
         DomainError: on ``text`` or ``given_until``; ``question.answered`` for an answered one.
         NotFound: when there is no such question.
     """
-    application = application_for_update(session, application_id)
+    application = queries.application_for_update(session, application_id)
     found = rows.question(session, application_id, question_id)
     if found.answered_at is not None:
         raise DomainError("question.answered")
@@ -143,7 +131,7 @@ def answer(
 
 def _give_time(session: Session, actor: Actor, application: Application, until: date) -> None:
     check_given(until, last_day(session, application), clock.today())
-    if asked := open_request(session, application.id):
+    if asked := queries.open_request(session, application.id):
         asked.due_on = until
     else:
         application.reopened_until = until
@@ -153,11 +141,11 @@ def _give_time(session: Session, actor: Actor, application: Application, until: 
 
 def _mail(session: Session, application: Application, found: Question) -> None:
     time = f"Ny sista dag är den {day_words(found.given_until)}.\n\n" if found.given_until else ""
-    base = settings().base_url.rstrip("/")
+
     notifications.mail(
         session,
         application,
         f"Svar från kansliet om ansökan {application.name or 'utan namn'}",
         f"{found.answer}\n\n{time}Ni frågade:\n{found.text}\n\n"
-        f"Här kan ni fråga mer: {base}/ansokningar/{application.id}/fragor",
+        f"Här kan ni fråga mer: {link_to(application, '/fragor')}",
     )

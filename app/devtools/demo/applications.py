@@ -6,7 +6,7 @@ from datetime import date, timedelta
 from typing import Any
 
 from app.applications.domain import DecisionKind, Outcome, Part, SignedBy, Stance
-from app.applications.domain.granting import Cell, in_full
+from app.applications.domain.granting import Cell, Ruling, in_full
 from app.applications.domain.preparing import Ground
 from app.applications.models import Application, Preparation
 from app.applications.queries import deciding as rulings
@@ -206,9 +206,11 @@ class Desk:
         deciding.state_decision(
             **self.cast.about(made),
             version=0,
-            kind=kind,
-            amounts=self.amounts(made, plan.share if plan else 100),
-            reasons=plan.reasons if plan else "",
+            wanted=Ruling(
+                kind,
+                amounts=self.amounts(made, plan.share if plan else 100),
+                reasons=plan.reasons if plan else "",
+            ),
         )
 
     def after(self, key: str, day: date) -> None:
@@ -350,9 +352,7 @@ class Desk:
             proposing.save_proposal(
                 **self.cast.about(made),
                 version=0,
-                kind=kind,
-                amounts=self.amounts(made, share),
-                reasons=reasons,
+                wanted=Ruling(kind, amounts=self.amounts(made, share), reasons=reasons),
             )
             self.session.flush()
 

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 from sqlalchemy.orm import Session
 
 from app.applications.domain import ApplicationState, Stance
-from app.applications.models import Application
+from app.applications.models import Application, Preparation
 from app.applications.queries import preparing as queries
-from app.applications.queries.preparing import OpinionRow, Standing
 from app.applications.services import opinions
 from app.applications.services import preparing as services
 from app.kernel.actor import Actor, Role
@@ -37,17 +37,19 @@ def in_preparation(session: Session, world: World, **values: Any) -> Application
     return made
 
 
-def standing(session: Session, application: Application) -> Standing:
+def standing(session: Session, application: Application) -> Preparation:
     """Return the latest round."""
     session.flush()
+    session.expire_all()  # a browser may have written
     found = queries.standing(session, application.id)
     assert found is not None
     return found
 
 
-def opinion_of(session: Session, application: Application, index: int) -> OpinionRow:
-    """Return the opinion of one of the member organisations."""
-    return standing(session, application).opinions[index]
+def opinion_of(session: Session, application: Application, index: int) -> SimpleNamespace:
+    """Return the opinion of one of the member organisations as it stands now, and stays."""
+    found = standing(session, application).opinions[index]
+    return SimpleNamespace(**vars(found), organisation=found.organisation)
 
 
 def answer(

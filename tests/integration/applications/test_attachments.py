@@ -7,6 +7,7 @@ import zipfile
 
 import pytest
 
+from app.applications import queries
 from app.applications.domain import ApplicationState
 from app.applications.models import ApplicationFile
 from app.applications.queries import applicant, attached_files
@@ -115,7 +116,7 @@ def test_a_file_of_another_application_does_not_exist(db_session, fatima, draft)
     db_session.flush()
 
     with pytest.raises(NotFound):
-        applicant.attachment(db_session, draft.id, made.id)
+        queries.attachment(db_session, draft.id, made.id)
 
 
 def test_attachments_are_closed_once_the_application_is_sent(db_session, fatima):

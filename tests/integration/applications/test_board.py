@@ -9,6 +9,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError, IntegrityError
 
 from app.applications.domain import ApplicationState, DecisionKind, Outcome
+from app.applications.domain.granting import Ruling
 from app.applications.models import Application, RecordedDecision
 from app.applications.queries import deciding as queries
 from app.applications.services import deciding, proposing
@@ -380,8 +381,7 @@ def test_two_who_write_the_proposal_see_both_texts(db_session, world, applicatio
             actor=cycle.office(world),
             application_id=application.id,
             version=0,
-            kind=DecisionKind.REJECT,
-            reasons="Medel saknas.",
+            wanted=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         )
     ((_, _, mine, theirs),) = conflict.value.fields
     assert "avslå" in mine

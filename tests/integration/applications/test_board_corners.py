@@ -9,6 +9,7 @@ import pytest
 
 from app.applications.domain import AgreementState, ApplicationState, DecisionKind, SignedBy
 from app.applications.domain.agreeing import Report
+from app.applications.domain.granting import Ruling
 from app.applications.models import GrantLine
 from app.applications.queries import deciding as queries
 from app.applications.queries import frame as frame_queries
@@ -18,6 +19,7 @@ from app.documents import services as documents
 from app.kernel.errors import DomainError, EditConflict, NotFound
 from app.meetings import queries as meeting_queries
 from app.registry import services as registry
+from app.registry.domain import MatterPaper
 from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
@@ -83,8 +85,7 @@ def test_the_same_proposal_again_needs_no_version(db_session, world, actor):
             actor=actor,
             application_id=application.id,
             version=0,
-            kind=DecisionKind.REJECT,
-            reasons="Medel saknas.",
+            wanted=Ruling(DecisionKind.REJECT, reasons="Medel saknas."),
         )
     assert len(queries.rulings(db_session, application.id)) == 1
 
@@ -133,7 +134,7 @@ def test_the_official_letters_rows_add_up_from_the_frame_to_what_is_left(
     else:
         board.propose(db_session, world, application)
 
-    context, _ = lettering.official_letter(db_session, application)
+    context = lettering.official_letter(db_session, application)
 
     first = {name: text.replace("\xa0", " ") for name, text in context["ram"][0].items()}
     assert first == {
@@ -245,7 +246,7 @@ def test_a_newer_version_of_a_paper_takes_the_place_of_the_older(db_session, wor
             actor=actor,
             application_id=application.id,
             meeting_id=meeting.id,
-            papers=[proposing.paper("Underlag", file)],
+            papers=[MatterPaper("Underlag", file.id)],
         )
     (annex,) = meeting_queries.annexes(db_session, meeting.id)
     assert annex.file_version_id == file.id

@@ -10,10 +10,10 @@ from sqlalchemy.exc import IntegrityError
 
 from app.applications import queries
 from app.applications.domain import ApplicationState, Kind, Outcome, Part
-from app.applications.domain.completing import FILES
+from app.applications.domain.completing import FILES, titles
 from app.applications.domain.differences import fingerprints
-from app.applications.domain.form import sections
 from app.applications.domain.refusals import AnswersRefused
+from app.applications.domain.tailoring import Form, sections
 from app.applications.models import (
     ApplicationPlace,
     ApplicationSection,
@@ -22,7 +22,6 @@ from app.applications.models import (
     CompletionPoint,
     CompletionRequest,
 )
-from app.applications.queries import applicant
 from app.applications.services import collaborating, drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock as now_clock
@@ -268,11 +267,11 @@ def ask(session, application, *keys):
 
 
 def writable(session, application):
-    return applicant.writable_sections(session, application, queries.access(session, application))
+    return set(filter(queries.access(session, application).opens, titles(application.form)))
 
 
 def test_every_part_of_a_draft_can_be_written(db_session, draft):
-    assert writable(db_session, draft) == {page.key for page in sections(1)} | {FILES}
+    assert writable(db_session, draft) == {page.key for page in sections(Form(1))} | {FILES}
 
 
 @pytest.mark.parametrize("state", [s for s in ApplicationState if s is not ApplicationState.DRAFT])
@@ -290,7 +289,8 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
     ask(db_session, application, "need", "risks")
 
     assert writable(db_session, application) == {"need", "risks"}
-    assert applicant.asked_for(db_session, application.id) == {
+    asked = queries.open_request(db_session, application.id)
+    assert {point.key: point.text for point in asked.points} == {
         "need": "Beskriv mer.",
         "risks": "Beskriv mer.",
     }
@@ -343,7 +343,7 @@ def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):
     save(db_session, fatima, draft, "need", {"need": "a"})
 
     assert len(db_session.scalars(select(ApplicationSection)).all()) == 1
-    assert set(applicant.section_rows(db_session, draft.id)) == {"need"}
+    assert set(queries.section_rows(db_session, draft.id)) == {"need"}
     assert len(db_session.scalars(select(Collaborator)).all()) == 1
 
 

@@ -69,7 +69,7 @@ def treated(db_session, world, meeting):
         db_session,
         actor=office(world),
         meeting_id=meeting.id,
-        preparation_id=standing(db_session, application).preparation_id,
+        preparation_id=standing(db_session, application).id,
     )
     db_session.flush()
     return application
@@ -117,10 +117,10 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
     found = standing(db_session, application)
     assert found.meets_on == DAY
     assert queries.addable(db_session, meeting) == []
-    values = {"actor": office(world), "preparation_id": found.preparation_id}
+    values = {"actor": office(world), "preparation_id": found.id}
     services.remove_matter(db_session, meeting_id=meeting.id, **values)
     db_session.flush()
-    assert queries.addable(db_session, meeting) == [(found.preparation_id, "Vägen vidare")]
+    assert queries.addable(db_session, meeting) == [found]
     with pytest.raises(DomainError, match=r"group\.matter_elsewhere"):
         services.remove_matter(db_session, meeting_id=meeting.id, **values)
 
@@ -135,7 +135,7 @@ def test_a_matter_is_taken_up_in_its_own_group_and_off_again(db_session, world, 
 def test_the_report_says_who_was_there_and_where_the_group_stands(db_session, world, meeting):
     application = treated(db_session, world, meeting)
     recused = opinion_of(db_session, application, 4)
-    preparing_services.recuse(
+    services.recuse(
         db_session,
         actor=member(world, 4),
         opinion_id=recused.id,
@@ -277,7 +277,7 @@ def test_a_matter_is_taken_up_and_off_on_the_page(client, sign_in, db_session, w
     client.post(address_of(meeting, "/arende"), data=values)
     page = client.get(address_of(meeting))
     assert "1. Vägen vidare" in page.words
-    number = standing(db_session, application).preparation_id
+    number = standing(db_session, application).id
     client.post(address_of(meeting, "/arende"), data={"do": f"remove:{number}"})
     assert "Inga ärenden ännu" in client.get(address_of(meeting)).words
     assert client.post(address_of(meeting, "/arende"), data={"do": "add"}).status_code == 404

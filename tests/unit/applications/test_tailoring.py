@@ -39,7 +39,7 @@ def test_an_answer_about_sus_keeps_its_question():
 
 @pytest.mark.parametrize(
     ("form", "direction", "asked"),
-    [(Form(), "individual", True), (Form(), "structural", False), (1, "structural", True)],
+    [(Form(), "individual", True), (Form(), "structural", False), (Form(1), "structural", True)],
 )
 def test_ages_and_genders_are_asked_where_there_are_participants(form, direction, asked):
     group = {"description": "Chefer", "age_to": 70}
