@@ -28,7 +28,7 @@ def correction_context(
 
     ``row`` is the § in the frozen data of the attested version.
     """
-    frozen, held_on, label = version.file_version.data or {}, version.meeting.held_on, row["nummer"]
+    frozen, held_on, label = version.data, version.meeting.held_on, row["nummer"]
     made_by = f"{name}, {role}"
     return {
         "forbund": frozen["forbund"],

@@ -17,8 +17,7 @@ UNCHANGED = (
     "tillsammans med den."
 )
 LONGEST = 500
-# What of a § in the frozen data is no text of it.
-_NO_TEXT = frozenset({"tal"})
+
 
 SENTENCES = {
     "correction.not_attested": "En rättelse kan bara göras i en paragraf som är justerad av alla. "
@@ -77,12 +76,7 @@ def check(wanted: Wanted, row: Mapping[str, Any]) -> None:
 
 def texts_of(row: Mapping[str, Any]) -> list[str]:
     """Return every text of a § in the frozen data, with white space as one space."""
-    return [
-        _plain(text)
-        for name, value in row.items()
-        if name not in _NO_TEXT
-        for text in _texts(value)
-    ]
+    return [_plain(text) for text in _texts(row)]
 
 
 def _texts(value: object) -> Iterator[str]:

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
@@ -12,25 +11,21 @@ from sqlalchemy.orm import Session
 from app.accounts import domain
 from app.accounts import queries as accounts
 from app.association import queries as association
-from app.association.domain import Charter
 from app.correction import queries, services
-from app.correction.documents import correction_filename
 from app.correction.domain import title
 from app.correction.forms import CorrectionForm, SignCorrectionForm, wanted
 from app.correction.models import Correction
-from app.documents import services as documents
 from app.kernel import db, ui
 from app.kernel.actor import Actor, Role, auditor, board, has_role, office, permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download, download_stored, see_done
+from app.kernel.web import Answer, download_stored, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel
 from app.meetings.policies import chairs_its_body, in_its_body
 from app.minutes import queries as minutes
-from app.minutes import services as minutes_services
-from app.minutes.domain.terms import ATTESTED, label
+from app.minutes.domain.terms import ATTESTED, anchor, label
 from app.registry.domain import CasePanel
 from app.sealing import queries as sealing
 
@@ -65,11 +60,8 @@ def _numbers(session: Session, meeting: Meeting) -> set[int]:
     if meeting.state in ATTESTED:
         rows = minutes.paragraphs_of(session, meeting.id)
         return {row.number for row in rows if row.number is not None}
-    return {
-        (one.file_version.data or {})["paragrafer"][0]["tal"]
-        for one in minutes.immediate_versions(session, meeting.id)
-        if minutes_services.all_have_signed(one)
-    }
+    alone = minutes.immediate_versions(session, meeting.id)
+    return {one.paragraph_number or 0 for one in alone if not one.waiting}
 
 
 @pages.get("/rattelser")
@@ -78,7 +70,8 @@ def index(day: date) -> Answer:
     """List the rättelser of a meeting's minutes, and the §§ that one can be made of."""
     meeting = _meeting(day)
     session = db.session()
-    pattern = association.charter(session).pattern_of(meeting.body_id, day.year)
+    charter = association.charter(session)
+    pattern = charter.pattern_of(meeting.body_id, day.year)
     known = _numbers(session, meeting)
     rows = [row for row in minutes.paragraphs_of(session, meeting.id) if row.number in known]
     return render_template(
@@ -87,7 +80,7 @@ def index(day: date) -> Answer:
         made=[
             {
                 "href": url_for("correction.correction", day=day, number=row.number),
-                "text": f"{title(row.number)} av {label(pattern, row.paragraph_number, day.year)}",
+                "text": f"{title(row.number)} av {services.paragraph_label(charter, row)}",
                 "note": f"”{row.was}” ska vara ”{row.should_be}”, {row.made_by}",
                 "when": ui.swedish_date(row.made_at),
             }
@@ -145,12 +138,8 @@ def sign(day: date, number: int) -> Answer:
             strong=form.strong,
         )
     ):
-        return see_done(
-            f"{title(kept.number)} är undertecknad och registrerad i diariet.",
-            "correction.correction",
-            day=day,
-            number=kept.number,
-        )
+        sentence = f"{title(kept.number)} är undertecknad och registrerad i diariet."
+        return see_done(sentence, "correction.correction", day=day, number=kept.number)
     made = services.prepare(
         db.session(), actor=acting(), meeting=meeting, number=number, wanted=wanted(form)
     )
@@ -174,7 +163,7 @@ def _form_page(meeting: Meeting, number: int, form: CorrectionForm) -> Answer:
         meeting=meeting,
         number=number,
         row=row,
-        decision_first=(version.file_version.data or {})["beslut_forst"],
+        decision_first=version.data["beslut_forst"],
     )
 
 
@@ -202,12 +191,11 @@ def _made(day: date, number: int) -> Correction:
 def correction(day: date, number: int) -> Answer:
     """Show a rättelse as it was signed, with its § and the hash of its bytes."""
     made = _made(day, number)
-    context: Mapping[str, Any] = made.file_version.data or {}
     return render_template(
         "correction/correction.html",
         made=made,
         meeting=made.meeting,
-        d=context,
+        d=made.file_version.data,
         strong=domain.assurance_words(made.assurance),
         sealed=sealing.export_of(db.session(), made.file_version_id, sealed=True),
         href=_paragraph_address(made),
@@ -219,22 +207,16 @@ def _paragraph_address(made: Correction) -> str:
     day, number = made.meeting.day, made.paragraph.number or 0
     if made.meeting.state not in ATTESTED:
         return url_for("minutes.immediate", day=day, number=number)
-    name = str((made.file_version.data or {})["paragraf"])
-    anchor = "p" + name.replace("§", "").strip().replace(" ", "-").replace("/", "-")
-    return url_for("minutes.read", day=day, _anchor=anchor)
+    return url_for(
+        "minutes.read", day=day, _anchor=anchor((made.file_version.data or {})["paragraf"])
+    )
 
 
 @pages.get(f"{_ONE}.docx")
 @requires(READ_CORRECTIONS)
 def word(day: date, number: int) -> Answer:
     """Give the Word document, byte by byte as it was signed."""
-    made = _made(day, number)
-    context = made.file_version.data or {}
-    return download(
-        documents.content(made.file_version),
-        filename=correction_filename(context, number),
-        media_type=made.file_version.media_type,
-    )
+    return download_stored(_made(day, number).file_version)
 
 
 @pages.get(f"{_ONE}.pdf")
@@ -243,10 +225,7 @@ def sealed_pdf(day: date, number: int) -> Answer:
     """Give the sealed PDF, once the worker has made it."""
     made = _made(day, number)
     export = sealing.export_of(db.session(), made.file_version_id, sealed=True)
-    if export is None or export.file_version is None:
-        raise NotFound
-    file = export.file_version
-    return download_stored(file)
+    return download_stored(db.required(db.required(export).file_version))
 
 
 def meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
@@ -261,11 +240,6 @@ def meeting_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
     return Panel(heading="Rättelser", links=(link,))
 
 
-def _label(charter: Charter, row: queries.CorrectionRow) -> str:
-    year = row.held_on.year
-    return label(charter.pattern_of(row.body_id, year), row.paragraph_number, year)
-
-
 def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     """Return the rättelser of the §§ about a case, as far as the person may read them."""
     rows = [
@@ -278,7 +252,7 @@ def case_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     charter = association.charter(session)
     links = tuple(
         PanelLink(
-            f"{title(row.number)} av {_label(charter, row)}",
+            f"{title(row.number)} av {services.paragraph_label(charter, row)}",
             url_for("correction.correction", day=row.held_on, number=row.number),
             note=f"”{row.was}” ska vara ”{row.should_be}”",
         )

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts.services.strong import confirm_strongly
 from app.association import queries as association
-from app.association.domain import ROLE_WORDS
+from app.association.domain import ROLE_WORDS, Charter
 from app.correction import queries
 from app.correction.documents import correction_context, correction_filename, correction_properties
 from app.correction.domain import Wanted, check, sentence, title
@@ -18,13 +18,12 @@ from app.correction.models import Correction
 from app.documents import services as documents
 from app.documents.domain import DOCX
 from app.documents.kinds import RATTELSE
-from app.kernel import clock, history
+from app.kernel import clock, db, history
 from app.kernel.actor import Actor, Role
 from app.kernel.audit import Finding, Verified
-from app.kernel.errors import DomainError, NotFound
+from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
-from app.minutes import services as minutes_services
 from app.minutes.domain.terms import ATTESTED, ParagraphNote, label
 from app.registry import services as registry
 from app.sealing import services as sealing
@@ -56,15 +55,13 @@ def attested_paragraph(
         DomainError: ``correction.not_attested``. NotFound: when there is no such §.
     """
     rows = minutes.paragraphs_of(session, meeting.id)
-    paragraph = next((row for row in rows if row.number == number), None)
-    if paragraph is None:
-        raise NotFound
+    paragraph = db.required(next((row for row in rows if row.number == number), None))
     version = minutes.current_version(session, meeting.id)
     if version is None or meeting.state not in ATTESTED:
         version = minutes.current_version(session, meeting.id, paragraph.id)
-    if version is None or not minutes_services.all_have_signed(version):
+    if version is None or version.waiting:
         raise DomainError("correction.not_attested")
-    frozen = (version.file_version.data or {})["paragrafer"]
+    frozen = version.data["paragrafer"]
     return paragraph, version, next(row for row in frozen if row["tal"] == number)
 
 
@@ -178,21 +175,22 @@ def paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[Para
             paragraph_id=row.paragraph_id,
             number=row.number,
             title=title(row.number),
-            text=_sentence(row, charter.pattern_of(row.body_id, row.held_on.year)),
+            text=_sentence(row, paragraph_label(charter, row)),
         )
         for rows in found.values()
         for row in rows
     ]
 
 
-def _sentence(row: queries.CorrectionRow, pattern: str) -> str:
-    return sentence(
-        label(pattern, row.paragraph_number, row.held_on.year),
-        row.held_on,
-        Wanted(row.was, row.should_be, row.reason),
-        made_by=row.made_by,
-        made_on=clock.day_of(row.made_at),
-    )
+def _sentence(row: queries.CorrectionRow, name: str) -> str:
+    wanted, made_on = Wanted(row.was, row.should_be, row.reason), clock.day_of(row.made_at)
+    return sentence(name, row.held_on, wanted, made_by=row.made_by, made_on=made_on)
+
+
+def paragraph_label(charter: Charter, row: queries.CorrectionRow) -> str:
+    """Return what the § of a rättelse is called."""
+    year = row.held_on.year
+    return label(charter.pattern_of(row.body_id, year), row.paragraph_number, year)
 
 
 def verify_corrections(session: Session) -> list[Verified]:

@@ -8,7 +8,7 @@ from collections.abc import Collection, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from sqlalchemy import and_, func, or_, select
+from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain
@@ -80,6 +80,15 @@ class AwardRow(NamedTuple):
         return not self.published and self.outcome in domain.GRANTED and bool(self.award.headline)
 
 
+def _published(*conditions: ColumnElement[bool]) -> Label[bool]:
+    """Hold, in a statement about meetings, for one whose minutes have been published."""
+    frozen = aliased(MinutesVersion)
+    found = select(PublishedVersion.id).join(
+        frozen, frozen.id == PublishedVersion.minutes_version_id
+    )
+    return found.where(frozen.meeting_id == Meeting.id, *conditions).exists().label("published")
+
+
 def awards(
     session: Session,
     *,
@@ -93,12 +102,6 @@ def awards(
 
     Nothing is told of a case with a confidentiality mark, nor of changes to it (rules O2, O3).
     """
-    frozen = aliased(MinutesVersion)
-    published = (
-        select(PublishedVersion.id)
-        .join(frozen, frozen.id == PublishedVersion.minutes_version_id)
-        .where(frozen.meeting_id == Meeting.id)
-    )
     sent_last = (
         select(func.max(Submission.number))
         .where(Submission.application_id == Application.id)
@@ -119,7 +122,7 @@ def awards(
             func.coalesce(Application.granted_ore, 0).label("granted_ore"),
             Application.applied_ore,
             Submission.content["sections"]["initiative"]["summary"].as_string().label("summary"),
-            published.exists().label("published"),
+            _published(),
             Application.id.label("application_id"),
             Application.kind,
             TOPIC.label("topic"),
@@ -169,12 +172,6 @@ class NoticedRow(NamedTuple):
 
 def noticed(session: Session, postings: Collection[int], today: date) -> list[NoticedRow]:
     """Return what notices are about."""
-    frozen = aliased(MinutesVersion)
-    published = (
-        select(PublishedVersion.id)
-        .join(frozen, frozen.id == PublishedVersion.minutes_version_id)
-        .where(frozen.meeting_id == Meeting.id, shown(today))
-    )
     statement = (
         select(
             Posting.id.label("posting_id"),
@@ -182,7 +179,7 @@ def noticed(session: Session, postings: Collection[int], today: date) -> list[No
             Meeting.day.label("meeting_on"),
             Posting.paragraphs,
             MinutesVersion.paragraph_id.is_not(None).label("alone"),
-            published.exists().label("published"),
+            _published(shown(today)),
         )
         .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -204,11 +201,8 @@ def subscription_of(session: Session, email: str) -> Subscription | None:
 
 def asked_since(session: Session, moment: datetime, *, place: str) -> int:
     """Return how many addresses have been given from one place since a moment."""
-    asked = select(func.count()).select_from(Subscription)
-    return (
-        session.scalar(asked.where(Subscription.place == place, Subscription.asked_at >= moment))
-        or 0
-    )
+    since = select(func.count()).where(Subscription.place == place, Subscription.asked_at >= moment)
+    return session.scalar(since) or 0
 
 
 def untold(session: Session) -> Sequence[Subscription]:

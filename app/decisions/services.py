@@ -13,8 +13,8 @@ from app.accounts.domain import fold_email
 from app.association import queries as association
 from app.decisions import domain, notifications, queries
 from app.decisions.models import Subscription
-from app.kernel import clock, outbox, settings
-from app.kernel.errors import DomainError, NotFound
+from app.kernel import clock, db, outbox, settings
+from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
 from app.publication import queries as publication
 from app.publication.domain import DecisionLine
@@ -61,22 +61,15 @@ def _link(subscription: Subscription) -> str:
 
 def confirm(session: Session, *, key: str) -> None:
     """Begin to send letters to an address, whose owner has said yes; raises NotFound."""
-    found = _subscription(session, key)
+    found = db.required(queries.subscription(session, key))
     if found.told_until is None:
         found.told_until, found.place = clock.now(), ""
 
 
 def leave(session: Session, *, key: str) -> None:
     """Forget an address, and the letters that went there; raises NotFound."""
-    session.delete(_subscription(session, key))
+    session.delete(db.required(queries.subscription(session, key)))
     _forget_letters(session)
-
-
-def _subscription(session: Session, key: str) -> Subscription:
-    found = queries.subscription(session, key)
-    if found is None:
-        raise NotFound
-    return found
 
 
 def _forget_letters(session: Session) -> None:

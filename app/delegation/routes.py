@@ -16,7 +16,7 @@ from app.kernel import clock, db, history, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, requires
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import Answer, download_stored, see_done
+from app.kernel.web import BOTH, Answer, download_stored, see_done
 from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import AGENDA_OPEN, Panel, PanelLack, WaitingReason
@@ -52,18 +52,15 @@ def index() -> Answer:
     )
 
 
-@pages.route("/nytt", methods=["GET", "POST"])
+@pages.route("/nytt", methods=BOTH)
 @requires(domain.REGISTER_DELEGATED)
 def new() -> Answer:
     """Register a decision; it is numbered, written in Word and queued for notification."""
     session = db.session()
     form = DecisionForm()
-    form.offer(accounts.people(session), meetings.cases_for_items(session))
-    rows = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
-    if (
-        not rows
-        and form.validate_on_submit()
-        and (made := form.makes(services.register_decision, actor=acting(), **form.to_values()))
+    form.offer(accounts.people(session), services.case_choices(session))
+    if form.sent_whole() and (
+        made := form.makes(services.register_decision, actor=acting(), **form.given)
     ):
         told = f"{made.label} är registrerat och väntar på att anmälas."
         return see_done(told, "delegation.decision", decision_id=made.id)
@@ -81,7 +78,6 @@ def decision(decision_id: int) -> Answer:
         decision=found,
         context=found.file_version.data,
         entries=history.events(session, found),
-        may_register=acting().may(domain.REGISTER_DELEGATED),
     )
 
 
@@ -89,8 +85,7 @@ def decision(decision_id: int) -> Answer:
 @requires(domain.READ_DELEGATED)
 def decision_file(decision_id: int) -> Answer:
     """Give the Word document, byte by byte as it was registered."""
-    file = queries.decision(db.session(), decision_id).file_version
-    return download_stored(file)
+    return download_stored(queries.decision(db.session(), decision_id).file_version)
 
 
 def notification_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

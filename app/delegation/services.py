@@ -14,13 +14,13 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.association import queries as association_queries
-from app.association.domain import BodyKind, whose
+from app.association.domain import BodyKind, in_text, letterhead, whose
 from app.association.domain.numbers import Numbered, NumberSeries
 from app.delegation import domain, queries
-from app.delegation.documents import decision_context
 from app.delegation.domain import DecisionFacts, DecisionKind, label
 from app.delegation.models import DelegatedDecision
 from app.documents import services as documents
+from app.documents.engine import prose
 from app.documents.kinds import DELEGATIONSBESLUT, DocumentKind
 from app.kernel import clock, counters, history, texts, ui
 from app.kernel.actor import Actor
@@ -36,7 +36,9 @@ from app.registry import queries as register
 from app.registry import services as registry
 
 if TYPE_CHECKING:
+    from app.association.models import Body
     from app.documents.models import FileVersion
+    from app.registry.models import Case
 
 _note = history.Noting("delegation")
 _COMMITTEE = "committee:"  # the version of its minutes that waits to be notified
@@ -107,7 +109,7 @@ def register_decision(
     )
     made.case_id = case.id
     made.number = counters.take(session, domain.series(kind, made.year))
-    context = decision_context(session, made, case_number=case.number, body_name=body.name)
+    context = {**head(session, body, case, made.heading, made.label, decided_on), **_context(made)}
     made.file_version_id = write(session, actor, DELEGATIONSBESLUT, context).id
     session.add(made)
     session.flush()
@@ -115,6 +117,14 @@ def register_decision(
     told = f"beslutat den {decided_on.isoformat()} av {made.decided_by}"
     register_and_notify(session, actor, made, decided_on, told=told, source=domain.SOURCE)
     return made
+
+
+def case_choices(session: Session) -> dict[str, str]:
+    """Return the cases that a decision can belong to, a new one first."""
+    known = {
+        str(one.id): f"{one.number}  {one.heading}" for one in meetings.cases_for_items(session)
+    }
+    return {"0": "Lägg upp ett nytt ärende"} | known
 
 
 def _decider(session: Session, made: DelegatedDecision) -> str:
@@ -131,6 +141,36 @@ def _decider(session: Session, made: DelegatedDecision) -> str:
             raise DomainError("delegation.not_on_board", field="decided_by_id", name=person.name)
     role = held[0].role_word if held else person.title
     return f"{person.name}, {role}" if role else person.name
+
+
+def head(
+    session: Session, body: Body, case: Case | None, heading: str, name: str, day: date
+) -> dict[str, Any]:
+    """Return what the document of every decision outside a meeting says."""
+    return {
+        "forbund": letterhead(association_queries.get_association(session)),
+        "organ": body.name,
+        "datum": day.isoformat(),
+        "dnr": case.number if case else "",
+        "rubrik": heading,
+        "beteckning": name,
+        "beslutsdag": ui.long_date(day),
+        "anmals": f"Beslutet anmäls vid nästa sammanträde i {in_text(body.name)}.",
+    }
+
+
+def _context(made: DelegatedDecision) -> dict[str, Any]:
+    """Return the rest of the document, in the vocabulary of DELEGATIONSBESLUT."""
+    urgent = made.kind is DecisionKind.URGENT
+    return {
+        "dokumenttyp": "Ordförandens brådskande beslut" if urgent else "Beslut på delegation",
+        "beslutsfattare": made.decided_by,
+        "stod": made.ground,
+        "bakgrund": prose(made.background, marked=True),
+        "bradska": prose(made.urgency, marked=True),
+        "beslut_inledning": "Ordföranden beslutar" if urgent else f"{made.decided_by} beslutar",
+        "att": list(made.clauses),
+    }
 
 
 def write(

@@ -2,18 +2,26 @@
 
 import datetime as dt
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any, Concatenate, ParamSpec, Self, TypeVar
 
 from flask import flash, render_template, request
 from flask_wtf import FlaskForm
 from sqlalchemy.orm import Session
-from wtforms import Field, FieldList, PasswordField, StringField, TextAreaField
+from wtforms import (
+    Field,
+    FieldList,
+    PasswordField,
+    RadioField,
+    SelectMultipleField,
+    StringField,
+    TextAreaField,
+)
 from wtforms.i18n import get_builtin_gnu_translations
 from wtforms.validators import DataRequired, Email, InputRequired, Length, Optional, StopValidation
 from wtforms.validators import ValidationError as ValidationError  # noqa: PLC0414 -- offered here
-from wtforms.widgets import HiddenInput, TextInput
+from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget, TextInput
 
 from app.kernel import db, money, reading, texts
 from app.kernel.authz import acting
@@ -75,10 +83,20 @@ class Form(FlaskForm):  # type: ignore[misc]  # Flask-WTF is not typed
         made: type[Self] = type(cls.__name__, (cls,), fields)
         return made(*args, **data)
 
+    @classmethod
+    def or_empty(cls, sent: "Form | None", prefix: str = "") -> Self:
+        """Return the form that was sent if it is this one among a page's, or else an empty one."""
+        return sent if isinstance(sent, cls) else cls(formdata=None, prefix=prefix)
+
     @property
     def given(self) -> dict[str, Any]:
         """Return what is filled in by name, for a service that calls it as the form does."""
-        return {one.short_name: _given(one) for one in self if one.short_name != "csrf_token"}
+        return self.given_but()
+
+    def given_but(self, *names: str) -> dict[str, Any]:
+        """Return what is filled in, without the fields that the service has in another way."""
+        left_out = {*names, "csrf_token"}
+        return {one.short_name: _given(one) for one in self if one.short_name not in left_out}
 
     def to(self, kind: type[T], **rest: Any) -> T:
         """Return those fields that a dataclass has, as one of it; ``rest`` fills it up."""
@@ -245,6 +263,24 @@ class ReleaseReason(LongText):
 
 class RunningText(LongText):
     """Text with lists, tables, links and emphasis, written or pasted."""
+
+
+class Ticks(SelectMultipleField):
+    """Several of some choices, as checkboxes."""
+
+    widget = ListWidget(prefix_label=False)
+    option_widget = CheckboxInput()
+
+
+class OneOf(RadioField):
+    """One value of an enum, of those that have ``words``."""
+
+    def __init__(
+        self, label: str, words: Mapping[Any, str], required: str | None = None, **kwargs: Any
+    ) -> None:
+        rules = [InputRequired(required)] if required else []
+        choices = {str(value): word for value, word in words.items()}
+        super().__init__(label, rules, choices=choices, coerce=type(next(iter(words))), **kwargs)
 
 
 class EmailAddress(Text):
@@ -427,6 +463,11 @@ class ClauseForm(Form):
     def clause_texts(self) -> list[str]:
         """Return the att-satser as they stand, empty rows too."""
         return [text or "" for text in self.clauses.data]
+
+    def sent_whole(self) -> bool:
+        """Say whether it was sent and is right, and not only had a row added or moved."""
+        rows = self.is_submitted() and self.act_on_rows(request.form.get("do", ""))
+        return not rows and self.validate_on_submit()
 
     def act_on_rows(self, act: str) -> bool:
         """Add, remove or move an att-sats ("add", "remove:3", "up:3"); False for other acts."""

@@ -10,7 +10,7 @@ from app.meetings.services import may_read_annex, previous_changed, put_back_oth
 from app.minutes import cli, queries, routes, services
 from app.minutes.domain import SENTENCES
 from app.minutes.policies import READ_DECISIONS
-from app.minutes.routes import attendance, leading, panel  # they bring the other pages along
+from app.minutes.routes import attendance, leading, panel, reading  # they bring the others along
 from app.minutes.routes.immediate import immediate_links
 from app.minutes.services import access, attestation, freezing, immediate, outcomes, writing
 from app.registry.services import case_panels, decision_worded, decisions_read

@@ -1,47 +1,52 @@
 """The data that the Word documents of minutes are filled with, and that their pages show."""
 
-from collections.abc import Iterable, Mapping, Sequence
-from datetime import date, time
+from collections.abc import Mapping, Sequence
+from datetime import date
 from typing import Any, cast
 
 from app.association.domain import Letterhead, in_text, letterhead, whose
 from app.documents.engine import Value, prose, prose_lines
-from app.kernel.words import capfirst, clock_words, day_words, listed
+from app.kernel.words import capfirst, day_words, listed
 from app.meetings.domain import Standing
-from app.minutes.domain import acts, freezing, outcomes, sentences
-from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.freezing import AttestationDates, SignerFacts
-from app.minutes.domain.roster import (
-    Entry,
-    Roster,
-    quorum_words,
-    recusal_sentences,
-    roster,
-    roster_at,
-)
-from app.minutes.domain.terms import SIGNER_WORDS, SignerRole, runs, runs_label, signatures_at
+from app.minutes.domain import acts, freezing, outcomes, roster, sentences
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
+from app.minutes.domain.freezing import AttestationDates
+from app.minutes.domain.roster import Entry, Roster
+from app.minutes.domain.terms import LISTS, runs, runs_label, signatures_at
 from app.minutes.models import MinutesVersion
 
 Context = dict[str, Value]
-_LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")
 
 
 def minutes_context(facts: MinutesFacts, association: Letterhead) -> Context:
     """Return the data of the minutes: what is frozen, and what the page of them shows."""
-    people = roster(facts)
+    people = roster.roster(facts)
     wanted = freezing.signers(facts)
-    head = _head(facts, association, "Protokoll", f"Protokoll från {_meeting_words(facts)}")
+    meeting = f"{whose(in_text(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
     return {
-        **head,
+        "forbund": letterhead(association),
+        "dokumenttyp": "Protokoll",
+        "organ": facts.body_name,
+        "datum": facts.held_on.isoformat(),
+        "sammantradesdatum": facts.hours.dates,
+        "dnr": facts.case_number,
+        "rubrik": f"Protokoll från {meeting}",
         **_rosters(people),
         "franvarande": _absent(people.absent),
-        "plats_och_tid": _place_and_time(facts),
-        "justerare": listed([p.name for p in facts.attesters]) if facts.attesters else "",
+        "plats_och_tid": f"{facts.place}, {outcomes.sittings(facts)}",
+        "justerare": listed(person.name for person in facts.attesters),
         "justeringens_plats_och_tid": _attestation_words(facts),
         "justeras_senast": dates_of(facts).last_day.isoformat(),
         "paragrafspann": facts.span,
         "beslut_forst": facts.charter.decision_first,
-        "underskrifter": [_signature(facts, signer) for signer in wanted],
+        "underskrifter": [
+            freezing.signature_row(
+                one,
+                wrote_too=freezing.also_wrote(facts, one),
+                spans=freezing.signed_spans(facts, one),
+            )
+            for one in wanted
+        ],
         "signatarer": [{"namn": signer.name, "initialer": ""} for signer in wanted],
         "anslag": {
             "organ": f"{facts.body_name} för {association.name}",
@@ -63,12 +68,11 @@ def dates_of(facts: MinutesFacts) -> AttestationDates:
     return freezing.attestation_dates(facts.hours.last_day, facts.charter)
 
 
-def signed_context(frozen: Mapping[str, Any], version: MinutesVersion) -> Context:
+def signed_context(version: MinutesVersion) -> Context:
     """Return the frozen data with the day of each signature, for the page; the bytes stay."""
-    days = {one.person_id: one.attested_on.isoformat() for one in version.attestations}
-    signed = [days.get(signer.person_id, "") for signer in version.signers]
-    rows = zip(frozen["underskrifter"], signed, strict=True)
-    return {**frozen, "underskrifter": [{**row, "justerat": day} for row, day in rows]}
+    rows = zip(version.data["underskrifter"], version.signatures, strict=True)
+    signed = [{**row, "justerat": one.attested_on.isoformat() if one else ""} for row, one in rows]
+    return {**version.data, "underskrifter": signed}
 
 
 def extract_context(
@@ -115,51 +119,20 @@ def extract_context(
     }
 
 
-def _head(facts: MinutesFacts, association: Letterhead, kind: str, heading: str) -> Context:
-    return {
-        "forbund": letterhead(association),
-        "dokumenttyp": kind,
-        "organ": facts.body_name,
-        "datum": facts.held_on.isoformat(),
-        "sammantradesdatum": facts.hours.dates,
-        "dnr": facts.case_number,
-        "rubrik": heading,
-    }
-
-
-def _meeting_words(facts: MinutesFacts) -> str:
-    """Return "styrelsens sammanträde den 18 november 2016"."""
-    return f"{whose(in_text(facts.body_name))} sammanträde den {facts.hours.dates_in_words}"
-
-
-def _place_and_time(facts: MinutesFacts) -> str:
-    return f"{facts.place}, {outcomes.sittings(facts)}"
-
-
 def _attestation_words(facts: MinutesFacts) -> str:
     """Return "Kansliet, måndagen den 28 november 2016 kl. 13.00", or the last day (rule K7)."""
-    place = facts.attestation_place
-    if facts.attestation_on is None:
-        last = f"senast den {day_words(dates_of(facts).last_day)}"
-        return capfirst(f"{place}, {last}" if place else last)
-    when = _weekday(facts.attestation_on) + _at(facts.attestation_time)
+    place, day, at = facts.attestation_place, facts.attestation_on, facts.attestation_time
+    when = f"senast den {day_words(dates_of(facts).last_day)}"
+    if day is not None:
+        when = f"{day_words(day, 'EEEE')}en den {day_words(day)}{sentences.at_words(at)}"
     return capfirst(f"{place}, {when}" if place else when)
-
-
-def _weekday(day: date) -> str:
-    name = day_words(day, "EEEE")
-    return f"{name}en den {day_words(day)}"
-
-
-def _at(clock: time | None) -> str:
-    return f" kl. {clock_words(clock)}" if clock else ""
 
 
 def _rosters(lists: Roster) -> Context:
     groups = (lists.deciding, lists.not_serving, lists.others)
     return {
         name: [_person(name, entry) for entry in group]
-        for name, group in zip(_LISTS, groups, strict=True)
+        for name, group in zip(LISTS, groups, strict=True)
     }
 
 
@@ -191,9 +164,9 @@ def _participation(facts: MinutesFacts) -> Context:
     people: list[Context] = []
     places = []
     for one in facts.paragraphs:
-        found = _rosters(roster_at(facts, one.place))
-        place: Context = {"beslutsforhet": quorum_words(facts.table, one.place)}
-        for name in _LISTS:
+        found = _rosters(roster.roster_at(facts, one.place))
+        place: Context = {"beslutsforhet": roster.quorum_words(facts.table, one.place)}
+        for name in LISTS:
             rows = cast("list[Context]", found[name])
             people += [row for row in rows if row not in people]
             place[name] = [people.index(row) for row in rows]
@@ -207,7 +180,7 @@ def _took_part(
     """Return the three lists for the chosen §§; whoever was not at all of them gets the §§."""
     people, places = frozen["deltagande"]["personer"], frozen["deltagande"]["paragrafer"]
     lists: dict[str, list[dict[str, Any]]] = {}
-    for name in _LISTS:
+    for name in LISTS:
         seen: list[tuple[dict[str, Any], list[int], list[str]]] = []  # with whole §§ and parts
         for i in chosen:
             for person in (people[at] for at in places[i][name]):
@@ -229,9 +202,9 @@ def _took_part(
             for row, whole, parts in seen
         ]
     # Whoever has served stands among those who decided alone, as on the minutes' front page.
-    served = {(row["namn"], row["organisation"]) for row in lists[_LISTS[0]]}
-    idle = [row for row in lists[_LISTS[1]] if (row["namn"], row["organisation"]) not in served]
-    return {**lists, _LISTS[1]: idle}
+    served = {(row["namn"], row["organisation"]) for row in lists[LISTS[0]]}
+    idle = [row for row in lists[LISTS[1]] if (row["namn"], row["organisation"]) not in served]
+    return {**lists, LISTS[1]: idle}
 
 
 def _alike(one: Mapping[str, Any], other: Mapping[str, Any]) -> bool:
@@ -247,20 +220,6 @@ def _spans(numbers: Sequence[int], pattern: str, year: int) -> list[str]:
     return [runs_label(pattern, runs(numbers), year)] if numbers else []
 
 
-def _signature(facts: MinutesFacts, signer: SignerFacts) -> Context:
-    role = SIGNER_WORDS[signer.role]
-    if freezing.also_wrote(facts, signer):
-        role = f"{role} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
-    return {
-        "namn": signer.name,
-        "roll": role,
-        "organisation": "",
-        "text": f"{signer.name}, {role}",
-        "paragrafer": freezing.signed_spans(facts, signer),
-        "justerat": "",
-    }
-
-
 def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
     charter = facts.charter
     proposal = _proposal(one)
@@ -271,7 +230,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
         "dnr": one.case_number,
         "omedelbart_justerad": outcomes.immediate_sentence(one),
         "narvaro": opening_sentences(facts, one.place),
-        "jav": list(recusal_sentences(facts, one.place)),
+        "jav": list(roster.recusal_sentences(facts, one.place)),
         "bakgrund": prose(one.background, marked=one.marked_up),
         "forslag_inledning": _lead(charter.proposal_words) if proposal else "",
         "forslag": proposal,
@@ -294,7 +253,7 @@ def _paragraph(facts: MinutesFacts, one: ParagraphFacts) -> Context:
             }
             for annex in one.annexes
         ],
-        "expedieras": _lines(one.dispatch_to),
+        "expedieras": lines_of(one.dispatch_to),
     }
 
 
@@ -307,6 +266,15 @@ def opening_sentences(facts: MinutesFacts, place: int) -> list[str]:
     ]
 
 
+def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
+    """Return all that the minutes say by themselves at a §, for those who write it."""
+    return [
+        *opening_sentences(facts, place),
+        *sentences.leaving_sentences(facts, place),
+        *roster.recusal_sentences(facts, place),
+    ]
+
+
 def _proposal(one: ParagraphFacts) -> list[Value]:
     """Return the proposal where the decision became another one; standing items have none."""
     same = one.proposal == tuple(text for text in one.clauses if text != outcomes.IMMEDIATE_CLAUSE)
@@ -316,11 +284,3 @@ def _proposal(one: ParagraphFacts) -> list[Value]:
 def _lead(words: str) -> str:
     """Return the words without the colon that the layout writes."""
     return words.strip().removesuffix(":")
-
-
-def _lines(text: str) -> list[Value]:
-    return [line for line in map(str.strip, _split(text)) if line]
-
-
-def _split(text: str) -> Iterable[str]:
-    return text.replace("\r\n", "\n").split("\n")

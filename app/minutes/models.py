@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime, time
+from typing import Any
 
 from sqlalchemy import (
     CheckConstraint,
@@ -23,21 +24,7 @@ from app.kernel.append_only import append_only, refuse_unless, stay_once_set
 from app.kernel.db import Base, in_enum
 from app.meetings.domain import ItemKind, Standing
 from app.meetings.models import AgendaItem, Meeting
-from app.minutes.domain.terms import (
-    AttestationMethod,
-    BallotKind,
-    Capacity,
-    ChangeKind,
-    Choice,
-    Majority,
-    Mode,
-    MotionKind,
-    Outcome,
-    RecusalGround,
-    Ruling,
-    SignerRole,
-    StatementKind,
-)
+from app.minutes.domain import terms
 from app.registry.models import Case
 
 
@@ -69,8 +56,8 @@ class Attendance(Base):
 
     __tablename__ = "attendance"
     __table_args__ = (
-        in_enum("capacity", Capacity),
-        in_enum("mode", Mode),
+        in_enum("capacity", terms.Capacity),
+        in_enum("mode", terms.Mode),
         UniqueConstraint("meeting_id", "person_id"),
         CheckConstraint("NOT (chairs AND attests)", name="chair_is_no_attester"),  # rule ATT
         CheckConstraint("replaces_id IS NULL OR capacity = 'substitute'", name="only_substitutes"),
@@ -80,13 +67,13 @@ class Attendance(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"))
     position: Mapped[int]
-    capacity: Mapped[Capacity]
+    capacity: Mapped[terms.Capacity]
     title: Mapped[str] = mapped_column(default="")  # printed after the name
     organisation: Mapped[str] = mapped_column(default="")  # printed after the title
     member_organisation_id: Mapped[int | None] = mapped_column(ForeignKey("member_organisation.id"))
     present: Mapped[bool]  # the default for the whole meeting
     replaces_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # serves whole
-    mode: Mapped[Mode] = mapped_column(default=Mode.IN_ROOM)
+    mode: Mapped[terms.Mode] = mapped_column(default=terms.Mode.IN_ROOM)
     mode_reason: Mapped[str] = mapped_column(default="")  # why by sound only (rule F16)
     chairs: Mapped[bool] = mapped_column(default=False)
     takes_minutes: Mapped[bool] = mapped_column(default=False)
@@ -110,9 +97,9 @@ class AttendanceChange(Base):
 
     __tablename__ = "attendance_change"
     __table_args__ = (
-        in_enum("kind", ChangeKind),
-        in_enum("ground_kind", RecusalGround),
-        in_enum("ruling", Ruling),
+        in_enum("kind", terms.ChangeKind),
+        in_enum("ground_kind", terms.RecusalGround),
+        in_enum("ruling", terms.Ruling),
         CheckConstraint("kind = 'recused' OR ruling IS NULL", name="only_recusals_are_ruled"),
         CheckConstraint("kind <> 'recused' OR ruling IS NOT NULL", name="recusals_have_ruling"),
         CheckConstraint(
@@ -124,16 +111,16 @@ class AttendanceChange(Base):
 
     id: Mapped[int] = mapped_column(primary_key=True)
     attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"), index=True)
-    kind: Mapped[ChangeKind]
+    kind: Mapped[terms.ChangeKind]
     from_paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"))
     to_paragraph_id: Mapped[int | None] = mapped_column(ForeignKey("paragraph.id"))  # None: the end
     partly: Mapped[bool] = mapped_column(default=False)  # "del av § 63"
     clock: Mapped[time | None]
     replaces_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # when serving
     ground: Mapped[str] = mapped_column(default="")  # of a recusal, in words
-    ground_kind: Mapped[RecusalGround | None]
+    ground_kind: Mapped[terms.RecusalGround | None]
     raised_by_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))  # None: oneself
-    ruling: Mapped[Ruling | None]
+    ruling: Mapped[terms.Ruling | None]
     question: Mapped[str] = mapped_column(default="")  # of its §, when it holds only there
 
 
@@ -170,7 +157,7 @@ class Paragraph(Base):
     __table_args__ = (
         in_enum("kind", ItemKind),
         in_enum("standing", Standing),
-        in_enum("outcome", Outcome),
+        in_enum("outcome", terms.Outcome),
         CheckConstraint("tabled_until IS NULL OR outcome = 'tabled'", name="only_tabled_waits"),
         UniqueConstraint("meeting_id", "agenda_item_id"),
         UniqueConstraint("series", "number"),
@@ -193,7 +180,7 @@ class Paragraph(Base):
     notes: Mapped[str] = mapped_column(default="")  # printed after the decision
     notes_marked_up: Mapped[bool] = mapped_column(default=False)  # signs in them mean something
     dispatch_to: Mapped[str] = mapped_column(default="")  # lines
-    outcome: Mapped[Outcome] = mapped_column(default=Outcome.NONE)
+    outcome: Mapped[terms.Outcome] = mapped_column(default=terms.Outcome.NONE)
     outcome_reason: Mapped[str] = mapped_column(default="")  # what a referral back is for
     tabled_until: Mapped[date | None]  # the meeting that a tabled matter waits for
     behind_closed_doors: Mapped[bool] = mapped_column(default=False)
@@ -208,6 +195,11 @@ class Paragraph(Base):
     )
 
     __mapper_args__ = {"version_id_col": version_id}  # noqa: RUF012 -- SQLAlchemy reads it
+
+    @property
+    def texts(self) -> tuple[str, ...]:
+        """Return the att-satser of the decision."""
+        return tuple(clause.text for clause in self.clauses)
 
 
 class DecisionClause(Base):
@@ -253,12 +245,12 @@ class Motion(Base):
     """What one or several persons moved at a §; a withdrawn one is kept and never printed (K3)."""
 
     __tablename__ = "motion"
-    __table_args__ = (in_enum("kind", MotionKind),)
+    __table_args__ = (in_enum("kind", terms.MotionKind),)
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     position: Mapped[int]
-    kind: Mapped[MotionKind]
+    kind: Mapped[terms.MotionKind]
     text: Mapped[str] = mapped_column(default="")  # what follows "yrkar att"; empty for the usual
     withdrawn: Mapped[bool] = mapped_column(default=False)
 
@@ -290,9 +282,9 @@ class Ballot(Base):
 
     __tablename__ = "ballot"
     __table_args__ = (
-        in_enum("kind", BallotKind),
-        in_enum("majority", Majority),
-        in_enum("casting", Choice),
+        in_enum("kind", terms.BallotKind),
+        in_enum("majority", terms.Majority),
+        in_enum("casting", terms.Choice),
         CheckConstraint("casting IS NULL OR casting <> 'abstains'", name="casting_decides"),
         CheckConstraint("casting IS NULL OR kind = 'question'", name="lots_in_elections"),
         CheckConstraint("lot_fell_on = '' OR kind = 'election'", name="no_lots_in_questions"),
@@ -311,15 +303,15 @@ class Ballot(Base):
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     position: Mapped[int]
     put_before: Mapped[int | None]  # propositions before it; None: all, as before this was kept
-    kind: Mapped[BallotKind]
+    kind: Mapped[terms.BallotKind]
     secret: Mapped[bool] = mapped_column(default=False)
     yes_means: Mapped[str] = mapped_column(default="")
     no_means: Mapped[str] = mapped_column(default="")
-    majority: Mapped[Majority] = mapped_column(default=Majority.SIMPLE)
+    majority: Mapped[terms.Majority] = mapped_column(default=terms.Majority.SIMPLE)
     yes_count: Mapped[int | None]  # of a secret ballot; an open one has its votes
     no_count: Mapped[int | None]
     abstain_count: Mapped[int | None]  # blank slips in a secret ballot
-    casting: Mapped[Choice | None]  # the chair's casting vote (rule F14)
+    casting: Mapped[terms.Choice | None]  # the chair's casting vote (rule F14)
     lot_fell_on: Mapped[str] = mapped_column(default="")  # the candidate that lots were drawn for
     question: Mapped[str] = mapped_column(default="")  # of the §, where others take part
 
@@ -335,13 +327,13 @@ class Vote(Base):
     """How one person voted in an open ballot; to abstain is a vote that counts for neither."""
 
     __tablename__ = "vote"
-    __table_args__ = (in_enum("choice", Choice),)
+    __table_args__ = (in_enum("choice", terms.Choice),)
 
     ballot_id: Mapped[int] = mapped_column(
         ForeignKey("ballot.id", ondelete="CASCADE"), primary_key=True
     )
     attendance_id: Mapped[int] = mapped_column(ForeignKey("attendance.id"), primary_key=True)
-    choice: Mapped[Choice]
+    choice: Mapped[terms.Choice]
 
 
 class Candidate(Base):
@@ -388,13 +380,16 @@ class Statement(Base):
     """A särskilt yttrande or a note for the minutes."""
 
     __tablename__ = "statement"
-    __table_args__ = (in_enum("kind", StatementKind), CheckConstraint("text <> ''", name="said"))
+    __table_args__ = (
+        in_enum("kind", terms.StatementKind),
+        CheckConstraint("text <> ''", name="said"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     paragraph_id: Mapped[int] = mapped_column(ForeignKey("paragraph.id"), index=True)
     attendance_id: Mapped[int | None] = mapped_column(ForeignKey("attendance.id"))
     position: Mapped[int]
-    kind: Mapped[StatementKind]
+    kind: Mapped[terms.StatementKind]
     text: Mapped[str]
 
 
@@ -443,20 +438,52 @@ class MinutesVersion(Base):
     signers: Mapped[list[Signer]] = relationship(order_by="Signer.id")
     attestations: Mapped[list[Attestation]] = relationship(order_by="Attestation.id", viewonly=True)
 
+    @property
+    def data(self) -> dict[str, Any]:
+        """Return what the document was filled with."""
+        return self.file_version.data or {}
+
+    @property
+    def paragraph_number(self) -> int | None:
+        """Return the number of a § that is frozen by itself, None for the whole minutes."""
+        return self.data["paragrafer"][0]["tal"] if self.paragraph_id else None
+
+    @property
+    def signatures(self) -> list[Attestation | None]:
+        """Return what each signer has signed, in their order."""
+        return [self.signature_of(signer.person_id) for signer in self.signers]
+
+    @property
+    def waiting(self) -> list[Signer]:
+        """Return those who have not signed yet."""
+        return [one for one in self.signers if self.signature_of(one.person_id) is None]
+
+    def signature_of(self, person_id: int) -> Attestation | None:
+        """Return somebody's signature, None before there is one."""
+        return next((one for one in self.attestations if one.person_id == person_id), None)
+
+    def is_signer(self, person_id: int) -> bool:
+        """Say whether somebody is to sign, or has (rule ATT)."""
+        return any(one.person_id == person_id for one in self.signers)
+
+    def waits_for(self, person_id: int) -> bool:
+        """Say whether somebody is to sign and has not."""
+        return any(one.person_id == person_id for one in self.waiting)
+
 
 class Signer(Base):
     """Somebody who must sign this frozen version; nobody stands twice (rule ATT)."""
 
     __tablename__ = "signer"
     __table_args__ = (
-        in_enum("role", SignerRole),
+        in_enum("role", terms.SignerRole),
         UniqueConstraint("minutes_version_id", "person_id"),
     )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     minutes_version_id: Mapped[int] = mapped_column(ForeignKey("minutes_version.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    role: Mapped[SignerRole]
+    role: Mapped[terms.SignerRole]
     name: Mapped[str]
 
     person: Mapped[Person] = relationship()
@@ -467,7 +494,7 @@ class Attestation(Base):
 
     __tablename__ = "attestation"
     __table_args__ = (
-        in_enum("method", AttestationMethod),
+        in_enum("method", terms.AttestationMethod),
         UniqueConstraint("minutes_version_id", "person_id"),
         ForeignKeyConstraint(
             ["minutes_version_id", "person_id"],
@@ -491,7 +518,7 @@ class Attestation(Base):
     minutes_version_id: Mapped[int]
     person_id: Mapped[int]
     sha256: Mapped[str]
-    method: Mapped[AttestationMethod]
+    method: Mapped[terms.AttestationMethod]
     attested_on: Mapped[date]
     registered_at: Mapped[datetime]
     registered_by: Mapped[str]

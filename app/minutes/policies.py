@@ -51,7 +51,7 @@ def signs(actor: Actor | None, obj: object | None) -> bool:
     """Hold for somebody who is to sign the frozen version (rule ATT)."""
     if actor is None or not isinstance(obj, MinutesVersion):
         return actor is not None
-    return any(signer.person_id == actor.person_id for signer in obj.signers)
+    return obj.is_signer(actor.person_id)
 
 
 def of_its_body(actor: Actor | None, obj: object | None) -> bool:
@@ -61,9 +61,7 @@ def of_its_body(actor: Actor | None, obj: object | None) -> bool:
 
 def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:
     """Hold for a version that everybody has signed, and so is a public record (rule O5)."""
-    if not isinstance(obj, MinutesVersion):
-        return obj is None
-    return len(obj.attestations) >= len(obj.signers)
+    return not obj.waiting if isinstance(obj, MinutesVersion) else obj is None
 
 
 # Write the minutes and mark attendance while they are a draft.

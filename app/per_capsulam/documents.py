@@ -1,16 +1,15 @@
 """A decision per capsulam as a document: its data."""
 
 from collections.abc import Mapping
-from datetime import date
 from typing import Any
 
 from sqlalchemy.orm import Session
 
 from app.accounts.domain import assurance_words
-from app.association import domain
 from app.association import queries as association_queries
 from app.documents.engine import prose
 from app.kernel import clock, ui
+from app.kernel.words import moment_words
 from app.per_capsulam import queries
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, votes_words
 from app.per_capsulam.models import PerCapsulamAnswer, PerCapsulamDecision
@@ -22,15 +21,9 @@ _FORM = (
 
 
 def decision_context(
-    session: Session,
-    found: PerCapsulamDecision,
-    *,
-    label: str,
-    decided_on: date,
-    won: bool,
-    roles: Mapping[int, str],
+    session: Session, found: PerCapsulamDecision, *, won: bool, roles: Mapping[int, str]
 ) -> dict[str, Any]:
-    """Return the data of the document, in the vocabulary of PER_CAPSULAM.
+    """Return what follows the head of the document, in the vocabulary of PER_CAPSULAM.
 
     ``roles`` are the regulars' on the day of the decision, by person: a chair may be new.
     """
@@ -41,14 +34,7 @@ def decision_context(
         who, all_of_them = f"{who}, eller en ersättare på ledig plats,", "tillfrågade"
     sent = found.sent_at or clock.now()
     return {
-        "forbund": domain.letterhead(association_queries.get_association(session)),
         "dokumenttyp": "Beslut per capsulam",
-        "organ": found.body.name,
-        "datum": decided_on.isoformat(),
-        "dnr": found.case.number if found.case else "",
-        "rubrik": found.heading,
-        "beteckning": label,
-        "beslutsdag": ui.long_date(decided_on),
         "skickad": ui.long_date(sent),
         "svarstid": ui.long_date(found.deadline),
         "formen": _FORM.format(who=who),
@@ -69,7 +55,6 @@ def decision_context(
         ),
         "beslut_inledning": charter.decision_words if won else "Förslaget har fallit.",
         "att": list(found.clauses) if won else [],
-        "anmals": f"Beslutet anmäls vid nästa sammanträde i {domain.in_text(found.body.name)}.",
         "fingeravtryck": found.frozen_sha256,
     }
 
@@ -90,11 +75,10 @@ def _changed(found: PerCapsulamDecision) -> str:
 
 
 def _answer(one: PerCapsulamAnswer, roles: Mapping[int, str]) -> dict[str, str]:
-    at = one.answered_at.astimezone(clock.STOCKHOLM)
     return {
         "namn": f"{one.voter.name}, {roles.get(one.voter.person_id, one.voter.role)}",
         "medlem": one.voter.member,
         "form": "Ja" if one.form is FormAnswer.YES else FORM_WORDS[one.form],
         "sak": MATTER_WORDS[one.matter] if one.matter else "–",
-        "tid": f"{at:%Y-%m-%d kl. %H.%M}, {assurance_words(one.assurance)}",
+        "tid": f"{moment_words(one.answered_at)}, {assurance_words(one.assurance)}",
     }

@@ -11,14 +11,13 @@ from wtforms.validators import InputRequired, Optional
 
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
 from app.kernel import forms
-from app.kernel.forms import ClauseForm, Day, Form, LongText, RunningText, StrongForm, Text
+from app.kernel.forms import ClauseForm, Day, Form, LongText, OneOf, RunningText, StrongForm, Text
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, FormAnswer, MatterAnswer
 from app.per_capsulam.services import QuestionFacts
 
 if TYPE_CHECKING:
     from app.association.queries import SeatRow
     from app.per_capsulam.models import PerCapsulamDecision
-    from app.registry.models import Case
 
 
 class QuestionForm(ClauseForm):
@@ -49,25 +48,9 @@ class QuestionForm(ClauseForm):
         values: dict[str, Any] = {name: getattr(found, name) for name in names}
         return cls(data={**values, "clauses": list(found.clauses) or [""], "considered": True})
 
-    def offer(self, cases: Iterable[Case]) -> None:
-        """Let these cases be chosen."""
-        self.case_id.choices = {"0": "Lägg upp ett nytt ärende"} | {
-            str(case.id): f"{case.number}  {case.heading}" for case in cases
-        }
-
     def to_facts(self) -> QuestionFacts:
         """Return what was typed, as the services want it."""
-        if self.deadline.data is None:
-            raise ValueError("the form has not been validated")
-        return QuestionFacts(
-            heading=self.heading.data or "",
-            reason=self.reason.data or "",
-            background=self.background.data or "",
-            clauses=self.clause_texts,
-            deadline=self.deadline.data,
-            considered=bool(self.considered.data),
-            case_id=self.case_id.data or None,
-        )
+        return QuestionFacts(**self.given_but("clauses"), clauses=self.clause_texts)
 
 
 class PapersForm(Form):
@@ -112,15 +95,10 @@ class WithdrawForm(Form):
 class AnswerForm(StrongForm):
     """A regular's answer, about the form and about the matter."""
 
-    form = RadioField(
+    form = OneOf(
         "Godtar du att beslutet fattas per capsulam?",
-        [InputRequired("Svara om du godtar formen.")],
-        choices={
-            str(FormAnswer.YES): FORM_WORDS[FormAnswer.YES],
-            str(FormAnswer.NO): FORM_WORDS[FormAnswer.NO],
-            str(FormAnswer.RECUSED): "Jag är jävig",
-        },
-        coerce=FormAnswer,
+        FORM_WORDS | {FormAnswer.RECUSED: "Jag är jävig"},
+        "Svara om du godtar formen.",
     )
     matter = RadioField(
         "Vad svarar du på förslaget?",
@@ -134,12 +112,8 @@ class AnswerForm(StrongForm):
         super().__init__(*args, **kwargs)
         self.matter.flags.optional = False  # it is asked of everybody who accepts the form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        known = {str(value) for value in MatterAnswer}
-        return {
-            "form": self.form.data,
-            "matter": MatterAnswer(self.matter.data) if self.matter.data in known else None,
-            "statement": self.statement.data or "",
-            **self.strong,
-        }
+        known = {str(value): value for value in MatterAnswer}
+        return {**self.given_but(), "matter": known.get(self.matter.data)}

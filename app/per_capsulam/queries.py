@@ -11,7 +11,6 @@ from app.association import queries as association_queries
 from app.association.queries import SeatRow
 from app.kernel import clock, db
 from app.kernel.actor import Role
-from app.kernel.errors import NotFound
 from app.per_capsulam import domain
 from app.per_capsulam.domain import Answer, AskingFacts, PcState
 from app.per_capsulam.models import (
@@ -106,10 +105,7 @@ def of_case(session: Session, case_id: int) -> Sequence[PerCapsulamDecision]:
 
 def paper(found: PerCapsulamDecision, paper_id: int) -> PerCapsulamPaper:
     """Return one paper of a question; raises NotFound."""
-    for one in found.papers:
-        if one.id == paper_id:
-            return one
-    raise NotFound
+    return db.required(next((one for one in found.papers if one.id == paper_id), None))
 
 
 def of_file(session: Session, file_version_id: int) -> PerCapsulamDecision | None:

@@ -5,20 +5,20 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import Blueprint, abort, render_template, request, url_for
+from flask import Blueprint, abort, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.accounts import domain
 from app.accounts import queries as accounts
 from app.association import queries as association_queries
+from app.delegation.services import case_choices
 from app.kernel import db, history, ui
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import DomainError, sentences
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import Answer, download_stored, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_stored, see_done, see_other
 from app.kernel.words import listed
-from app.meetings import queries as meetings
 from app.per_capsulam import forms, policies, queries, services
 from app.per_capsulam.domain import FORM_WORDS, MATTER_WORDS, STATE_WORDS, PcState, votes_words
 from app.per_capsulam.models import PerCapsulamDecision
@@ -31,7 +31,6 @@ if TYPE_CHECKING:
 
 pages = Blueprint("per_capsulam", __name__, url_prefix="/per-capsulam")
 
-_BOTH = ["GET", "POST"]
 ONE = "/<int:decision_id>"
 
 
@@ -41,8 +40,7 @@ def paper(decision_id: int, paper_id: int) -> Answer:
     """Give the bytes of one paper."""
     found = queries.decision(db.session(), decision_id)
     authorize(policies.READ_PER_CAPSULAM, found)
-    file = queries.paper(found, paper_id).file_version
-    return download_stored(file)
+    return download_stored(queries.paper(found, paper_id).file_version)
 
 
 @pages.get(ONE)
@@ -118,7 +116,7 @@ def decision_file(decision_id: int) -> Answer:
     return download_stored(file)
 
 
-@pages.route(f"{ONE}/svara", methods=_BOTH)
+@pages.route(f"{ONE}/svara", methods=BOTH)
 @requires(policies.FOLLOW_PER_CAPSULAM)
 def answer(decision_id: int) -> Answer:
     """Answer, about the form and about the matter, after strong login."""
@@ -129,16 +127,14 @@ def answer(decision_id: int) -> Answer:
         return see_other("per_capsulam.decision", decision_id=decision_id)
     authorize(policies.ANSWER_PER_CAPSULAM, found)
     form = forms.AnswerForm()
-    if form.validate_on_submit() and form.does(
-        services.answer, actor=actor, decision_id=decision_id, **form.to_values()
-    ):
+    if form.submits(services.answer, decision_id=decision_id):
         return see_done("Ditt svar är sparat.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered(
         "per_capsulam/answer.html", found=found, has=accounts.second_factors(session, actor.user_id)
     )
 
 
-@pages.route(f"{ONE}/platser/<int:voter_id>", methods=_BOTH)
+@pages.route(f"{ONE}/platser/<int:voter_id>", methods=BOTH)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def call_in(decision_id: int, voter_id: int) -> Answer:
     """Choose the substitute who answers for a regular whose seat has ended."""
@@ -150,13 +146,7 @@ def call_in(decision_id: int, voter_id: int) -> Answer:
         return see_other("per_capsulam.decision", decision_id=decision_id)
     form = forms.CallInForm()
     form.offer(places.substitutes, member=before.member)
-    if form.validate_on_submit() and form.does(
-        services.call_in,
-        actor=acting(),
-        decision_id=decision_id,
-        voter_id=voter_id,
-        person_id=form.person_id.data,
-    ):
+    if form.submits(services.call_in, decision_id=decision_id, voter_id=voter_id):
         told = "Ersättaren får frågan nu."
         return see_done(told, "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/call_in.html", found=found, before=before)
@@ -177,7 +167,7 @@ def index() -> Answer:
     )
 
 
-@pages.route("/ny", methods=_BOTH)
+@pages.route("/ny", methods=BOTH)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def new() -> Answer:
     """Say that the form is uncertain and what is safer, and begin a question all the same."""
@@ -193,9 +183,8 @@ def new() -> Answer:
 
 def _sent(form: forms.QuestionForm) -> bool:
     """Offer the cases; say whether the question was sent, and not only a row added or moved."""
-    form.offer(meetings.cases_for_items(db.session()))
-    rows = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
-    return not rows and form.validate_on_submit()
+    form.case_id.choices = case_choices(db.session())
+    return form.sent_whole()
 
 
 def _draft(decision_id: int) -> PerCapsulamDecision:
@@ -206,7 +195,7 @@ def _draft(decision_id: int) -> PerCapsulamDecision:
     return found
 
 
-@pages.route(f"{ONE}/andra", methods=_BOTH)
+@pages.route(f"{ONE}/andra", methods=BOTH)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def edit(decision_id: int) -> Answer:
     """Change a draft."""
@@ -219,7 +208,7 @@ def edit(decision_id: int) -> Answer:
     return form.rendered("per_capsulam/question.html", found=found)
 
 
-@pages.route(f"{ONE}/handlingar", methods=_BOTH)
+@pages.route(f"{ONE}/handlingar", methods=BOTH)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def papers(decision_id: int) -> Answer:
     """Add the papers of a draft."""
@@ -251,25 +240,20 @@ def remove_paper(decision_id: int, paper_id: int) -> Answer:
     return see_other("per_capsulam.papers", decision_id=decision_id)
 
 
-@pages.route(f"{ONE}/skicka", methods=_BOTH)
+@pages.route(f"{ONE}/skicka", methods=BOTH)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def send(decision_id: int) -> Answer:
     """Show who will be asked, and send the question."""
     found = _draft(decision_id)
     form = forms.SendForm()
     voters = queries.regulars(db.session(), found.body_id)
-    if form.validate_on_submit() and form.does(
-        services.send,
-        actor=acting(),
-        decision_id=decision_id,
-        nobody_recused=bool(form.nobody_recused.data),
-    ):
+    if form.submits(services.send, decision_id=decision_id):
         told = f"Frågan skickas nu till {len(voters)} ledamöter."
         return see_done(told, "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/send.html", found=found, voters=voters)
 
 
-@pages.route(f"{ONE}/aterta", methods=_BOTH)
+@pages.route(f"{ONE}/aterta", methods=BOTH)
 @requires(policies.PREPARE_PER_CAPSULAM)
 def withdraw(decision_id: int) -> Answer:
     """Ask why, and take the question back."""
@@ -277,9 +261,7 @@ def withdraw(decision_id: int) -> Answer:
     if found.state not in {PcState.DRAFT, PcState.ASKED}:
         return see_other("per_capsulam.decision", decision_id=decision_id)
     form = forms.WithdrawForm()
-    if form.validate_on_submit() and form.does(
-        services.withdraw, actor=acting(), decision_id=decision_id, reason=form.reason.data or ""
-    ):
+    if form.submits(services.withdraw, decision_id=decision_id):
         return see_done("Frågan är återtagen.", "per_capsulam.decision", decision_id=decision_id)
     return form.rendered("per_capsulam/withdraw.html", found=found)
 

@@ -38,6 +38,8 @@ from app.sealing import services as sealing
 
 _note = history.Noting("per_capsulam")
 
+_step = history.Stepping(domain.per_capsulam_machine)
+
 
 @dataclass(frozen=True, slots=True)
 class QuestionFacts:
@@ -172,12 +174,12 @@ def send(session: Session, *, actor: Actor, decision_id: int, nobody_recused: bo
         session.flush()
     seats = queries.regulars(session, found.body_id)
     led_by = queries.leader(seats)
-    session.add_all(voter_of(found, seat, led_by=led_by) for seat in seats)
+    session.add_all(_voter_of(found, seat, led_by=led_by) for seat in seats)
     session.flush()
     session.refresh(found, ["voters"])
     _freeze(session, found)
     sentence = f"skickade frågan till {len(seats)} ordinarie ledamöter"
-    advance(session, actor, found, PcEvent.SEND, sentence, facts)
+    _step(session, actor, found, PcEvent.SEND, sentence, facts)
     for voter in found.voters:
         notifications.ask(session, found, voter)
 
@@ -208,7 +210,7 @@ def withdraw(session: Session, *, actor: Actor, decision_id: int, reason: str) -
         raise DomainError("per_capsulam.no_withdrawal_reason", field="reason")
     found = queries.decision(session, decision_id, locked=True)
     stop = "" if reason.strip().endswith((".", "!", "?")) else "."  # a sentence follows it
-    end(session, actor, found, PcEvent.WITHDRAW, reason.strip() + stop)
+    _end(session, actor, found, PcEvent.WITHDRAW, reason.strip() + stop)
 
 
 _BECAUSE = {
@@ -259,18 +261,18 @@ def answer(
     session.flush()
     session.refresh(found, ["answers"])
     _note(session, actor, found, "answered", f"svarade: {domain.FORM_WORDS[form].lower()}")
-    event = outcome(session, found)
+    event = _outcome(session, found)
     if event is PcEvent.DECIDE:
-        decide(session, actor, found)
+        _decide(session, actor, found)
     elif event is PcEvent.STOP:
-        end(session, actor, found, event, _BECAUSE[form].format(name=voter.name))
+        _end(session, actor, found, event, _BECAUSE[form].format(name=voter.name))
 
 
 def _voter(session: Session, found: PerCapsulamDecision, actor: Actor) -> PerCapsulamVoter:
     """Return the actor among those who answer for a place today and have not done so yet."""
     if found.state is not PcState.ASKED:
         raise DomainError("per_capsulam.not_asked")
-    seated = follow(session, found).seated
+    seated = _follow(session, found).seated
     voter = next((one for one in seated if one.person_id == actor.person_id), None)
     if voter is None:
         raise DomainError("per_capsulam.not_a_voter")
@@ -292,20 +294,19 @@ def _watch(session: Session, decision_id: int) -> None:
     found = queries.decision(session, decision_id, locked=True)
     if found.state is not PcState.ASKED:
         return
-    if outcome(session, found) is PcEvent.DECIDE:  # who was missing sits in the board again
-        decide(session, None, found)
+    if _outcome(session, found) is PcEvent.DECIDE:  # who was missing sits in the board again
+        _decide(session, None, found)
     elif clock.today() > found.deadline:
         _lapse(session, found)
     else:
         asked_before = {voter.id for voter in found.voters}
-        seated = follow(session, found).seated
+        seated = _follow(session, found).seated
         if found.reminded_at is None and _is_time(found):
             _remind(session, found, [voter for voter in seated if voter.id in asked_before])
 
 
 def _is_time(found: PerCapsulamDecision) -> bool:
-    hour = clock.now().astimezone(clock.STOCKHOLM).hour
-    return clock.today() >= found.deadline - domain.REMIND_BEFORE and hour >= _MORNING
+    return clock.today() >= found.deadline - domain.REMIND_BEFORE and clock.local().hour >= _MORNING
 
 
 def _silent(
@@ -323,7 +324,7 @@ def _lapse(session: Session, found: PerCapsulamDecision) -> None:
     if places.vacant:
         names = ", ".join(voter.name for voter in places.vacant)
         missing.append(f"Ingen hade tagit över platsen efter {names}.")
-    end(session, None, found, PcEvent.LAPSE, " ".join(missing))
+    _end(session, None, found, PcEvent.LAPSE, " ".join(missing))
 
 
 def _remind(
@@ -357,34 +358,14 @@ _ENDS = {  # what the log says, and what people are told
 }
 
 
-def end(
+def _end(
     session: Session, actor: Actor | None, found: PerCapsulamDecision, event: PcEvent, because: str
 ) -> None:
     """End a question without a decision, and tell those who are asked today and the office."""
     sentence, told = _ENDS[event]
     found.ended_because = because
-    advance(session, actor, found, event, sentence)
+    _step(session, actor, found, event, sentence)
     _queue_outcome(session, found, told.format(because=because, name=actor.name if actor else ""))
-
-
-def advance(
-    session: Session,
-    actor: Actor | None,
-    found: PerCapsulamDecision,
-    event: PcEvent,
-    sentence: str,
-    facts: AskingFacts | None = None,
-) -> None:
-    """Take a question one step further; ``facts`` are looked at before it is sent."""
-    history.advance(
-        session,
-        actor=actor,
-        subject=found,
-        machine=domain.per_capsulam_machine,
-        event=event,
-        facts=facts,
-        sentence=sentence,
-    )
 
 
 def _queue_outcome(session: Session, found: PerCapsulamDecision, told: str) -> None:
@@ -398,7 +379,7 @@ def _queue_outcome(session: Session, found: PerCapsulamDecision, told: str) -> N
         notifications.queue_outcome(session, found, email=email, name=name, told=told)
 
 
-def decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) -> None:
+def _decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) -> None:
     """Number and write the decision that all have answered, and queue it for notification.
 
     The Word document is registered in the case, and a sealed PDF of it is asked for (rule PC).
@@ -407,19 +388,14 @@ def decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) ->
     number = counters.take(session, domain.series(today.year))
     name, seats = label(number, today.year), queries.regulars(session, found.body_id)
     answers = queries.answers_of(found, led_by=queries.leader(seats))
-    context = papers.decision_context(
-        session,
-        found,
-        label=name,
-        decided_on=today,
-        won=domain.carried(answers),
-        roles={seat.person_id: seat.role_word for seat in seats},
-    )
+    won, roles = domain.carried(answers), {seat.person_id: seat.role_word for seat in seats}
+    head = outside.head(session, found.body, found.case, found.heading, name, today)
+    context = head | papers.decision_context(session, found, won=won, roles=roles)
     stored = outside.write(session, actor, PER_CAPSULAM, context)
     found.year, found.number, found.decided_on = today.year, number, today
-    found.carried, found.file_version = domain.carried(answers), stored
+    found.carried, found.file_version = won, stored
     sentence = f"{'svarade sist; ' if actor else ''}{name} är beslutat"
-    advance(session, actor, found, PcEvent.DECIDE, sentence)
+    _step(session, actor, found, PcEvent.DECIDE, sentence)
     sealing.ask(session, source=stored, sealed=True)
     told = f"beslutat per capsulam den {today.isoformat()}"
     files = [paper.file_version_id for paper in found.papers]
@@ -436,7 +412,7 @@ def notified(session: Session, actor: Actor | None, attested: AttestedMinutes) -
     outside.mark_notified(session, actor, attested, _note, domain.SOURCE, queries.decision)
 
 
-def voter_of(
+def _voter_of(
     found: PerCapsulamDecision,
     seat: SeatRow,
     *,
@@ -455,7 +431,7 @@ def voter_of(
     )
 
 
-def follow(session: Session, found: PerCapsulamDecision) -> Places:
+def _follow(session: Session, found: PerCapsulamDecision) -> Places:
     """Ask those who have taken a place since the question was sent; return how the places stand.
 
     Who cannot log in or be written to yet is asked as soon as that is mended.
@@ -469,7 +445,7 @@ def follow(session: Session, found: PerCapsulamDecision) -> Places:
     return queries.places(session, found)
 
 
-def outcome(session: Session, found: PerCapsulamDecision) -> PcEvent | None:
+def _outcome(session: Session, found: PerCapsulamDecision) -> PcEvent | None:
     """Return what the answers make happen; nothing is decided while somebody is not asked."""
     event = domain.event_after(queries.answers_of(found), len(found.holders))
     if event is PcEvent.DECIDE and not queries.places(session, found).complete:
@@ -511,7 +487,7 @@ def _ask(
     before: PerCapsulamVoter | None,
 ) -> None:
     led_by = queries.leader(queries.regulars(session, found.body_id))
-    voter = voter_of(found, seat, led_by=led_by, replaces=before)
+    voter = _voter_of(found, seat, led_by=led_by, replaces=before)
     session.add(voter)
     session.flush()
     session.refresh(found, ["voters"])

@@ -61,27 +61,6 @@ class Difference:
 
 
 @dataclass(frozen=True, slots=True)
-class CommentRow:
-    """What somebody has written about a §, or about the front page (``paragraph_id`` None)."""
-
-    id: int
-    version_id: int
-    version_number: int
-    paragraph_id: int | None
-    text: str
-    written_by: str
-    written_at: datetime
-    resolved_by: str = ""
-    resolved_at: datetime | None = None
-    person_id: int = 0
-
-    @property
-    def open(self) -> bool:
-        """Say whether nobody has seen to it yet."""
-        return self.resolved_at is None
-
-
-@dataclass(frozen=True, slots=True)
 class ReadingRow:
     """The version that a signer has read last, with a mark of each § as it was shown."""
 
@@ -105,17 +84,6 @@ class WaitingSigner:
     email: str
     reminded_on: date | None
     frozen_at: datetime | None = None
-
-
-def answers_to(comment: CommentRow, rows: Sequence[CommentRow]) -> list[CommentRow]:
-    """Return what others have written after a comment, about the same § or the front page."""
-    return [
-        row
-        for row in rows
-        if row.id > comment.id
-        and row.paragraph_id == comment.paragraph_id
-        and row.person_id != comment.person_id
-    ]
 
 
 def parts_of(data: Data) -> dict[int, Data]:

@@ -11,7 +11,7 @@ from sqlalchemy import (
     Index,
     UniqueConstraint,
 )
-from sqlalchemy.orm import Mapped, mapped_column
+from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.accounts.models import Person
 from app.kernel.append_only import append_only
@@ -55,6 +55,13 @@ class ReviewComment(Base):
     text: Mapped[str]
     resolved_at: Mapped[datetime | None]
     resolved_by: Mapped[str] = mapped_column(default="")
+
+    version: Mapped[MinutesVersion] = relationship()
+
+    @property
+    def open(self) -> bool:
+        """Say whether nobody has seen to it yet."""
+        return self.resolved_at is None
 
 
 class ReviewMark(Base):

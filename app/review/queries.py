@@ -1,18 +1,19 @@
 """Every question about the round before the signatures, with a deterministic order."""
 
+from collections.abc import Sequence
 from datetime import date
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, select
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, exists, func, select
+from sqlalchemy.orm import Session, contains_eager
 
 from app.accounts.models import Person
 from app.kernel import db
 from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
-from app.minutes.models import Attestation, Minutes, MinutesVersion, Paragraph, Signer
-from app.minutes.queries import over_on
-from app.review.domain import CommentRow, ReadingRow, WaitingSigner
+from app.minutes.models import Attestation, MinutesVersion, Paragraph, Signer
+from app.minutes.queries.frozen import of_signers, versions_of
+from app.review.domain import ReadingRow, WaitingSigner
 from app.review.models import (
     ReviewComment,
     ReviewMark,
@@ -41,48 +42,27 @@ class Commented(NamedTuple):
 class Round(NamedTuple):
     """The version that was frozen last: whether it holds, and whether the asking person signs."""
 
+    version_id: int
     open: bool
     signs: bool
     unresolved: int  # comments on any version of the meeting
 
 
-def comments(session: Session, version: MinutesVersion) -> list[CommentRow]:
+def comments(session: Session, version: MinutesVersion) -> Sequence[ReviewComment]:
     """Return the comments on a version and on those before and after it, as they were written."""
-    return db.read(session, CommentRow, _written().where(_same_text(version)))
+    return _comments(session, versions_of(version.meeting_id, version.paragraph_id))
 
 
-def _same_text(version: MinutesVersion) -> ColumnElement[bool]:
-    """Hold for every version of the same minutes, or of the same § by itself."""
-    return and_(
-        MinutesVersion.meeting_id == version.meeting_id,
-        MinutesVersion.paragraph_id == version.paragraph_id,  # None: IS NULL
-    )
-
-
-def comments_at(session: Session, paragraph_id: int) -> list[CommentRow]:
+def comments_at(session: Session, paragraph_id: int) -> Sequence[ReviewComment]:
     """Return the comments on one §, in the order they were written."""
-    return db.read(
-        session, CommentRow, _written().where(ReviewComment.paragraph_id == paragraph_id)
-    )
+    return _comments(session, ReviewComment.paragraph_id == paragraph_id)
 
 
-def _written() -> Select[*tuple[Any, ...]]:
-    return (
-        select(
-            ReviewComment.id,
-            ReviewComment.minutes_version_id.label("version_id"),
-            MinutesVersion.number.label("version_number"),
-            ReviewComment.paragraph_id,
-            ReviewComment.text,
-            ReviewComment.written_by,
-            ReviewComment.written_at,
-            ReviewComment.resolved_by,
-            ReviewComment.resolved_at,
-            ReviewComment.person_id,
-        )
-        .join(MinutesVersion, MinutesVersion.id == ReviewComment.minutes_version_id)
-        .order_by(ReviewComment.id)
-    )
+def _comments(session: Session, which: ColumnElement[bool]) -> Sequence[ReviewComment]:
+    asked = select(ReviewComment).join(ReviewComment.version).where(which)
+    return session.scalars(
+        asked.options(contains_eager(ReviewComment.version)).order_by(ReviewComment.id)
+    ).all()
 
 
 def comment(session: Session, comment_id: int) -> ReviewComment:
@@ -114,9 +94,7 @@ def paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
 def mark(session: Session, *, version_id: int, person_id: int) -> ReviewMark | None:
     """Return somebody's ready mark on a version."""
     return session.scalar(
-        select(ReviewMark).where(
-            ReviewMark.minutes_version_id == version_id, ReviewMark.person_id == person_id
-        )
+        select(ReviewMark).filter_by(minutes_version_id=version_id, person_id=person_id)
     )
 
 
@@ -145,16 +123,17 @@ def readings(session: Session, version: MinutesVersion) -> list[ReadingRow]:
             ReviewReading.fingerprints,
         )
         .join(MinutesVersion, MinutesVersion.id == ReviewReading.minutes_version_id)
-        .where(_same_text(version), MinutesVersion.number <= version.number)
+        .where(
+            versions_of(version.meeting_id, version.paragraph_id),
+            MinutesVersion.number <= version.number,
+        )
         .order_by(MinutesVersion.number, ReviewReading.id),
     )
 
 
 def has_read(session: Session, *, version_id: int, person_id: int) -> bool:
     """Say whether somebody has opened a version."""
-    wanted = select(ReviewReading.id).where(
-        ReviewReading.minutes_version_id == version_id, ReviewReading.person_id == person_id
-    )
+    wanted = select(ReviewReading.id).filter_by(minutes_version_id=version_id, person_id=person_id)
     return session.scalar(wanted) is not None
 
 
@@ -168,28 +147,18 @@ def waiting(session: Session) -> list[WaitingSigner]:
         )
         .scalar_subquery()
     )
-    given = and_(
-        Attestation.minutes_version_id == Signer.minutes_version_id,
-        Attestation.person_id == Signer.person_id,
-    )
     statement = (
-        select(
+        of_signers(
             MinutesVersion.id.label("version_id"),
             Meeting.day.label("meeting_on"),
-            over_on().label("over_on"),
             MinutesVersion.paragraph_id,
-            Signer.person_id,
             Person.name.label("name"),
             Person.email,
             reminded.label("reminded_on"),
             MinutesVersion.frozen_at,
         )
-        .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
         .join(Person, Person.id == Signer.person_id)
-        .outerjoin(Attestation, given)
-        .where(MinutesVersion.voided_at.is_(None), Attestation.id.is_(None))
+        .where(Attestation.id.is_(None))
         .order_by(Meeting.held_on, MinutesVersion.id, Signer.id)
     )
     return db.read(session, WaitingSigner, statement)
@@ -234,8 +203,8 @@ def sent_back(session: Session) -> list[SentBack]:
     return db.read(session, SentBack, statement)
 
 
-def round_of(session: Session, meeting_id: int, person_id: int) -> Round | None:
-    """Return how it stands with the version that was frozen last, None before the first."""
+def round_of(session: Session, meeting_id: int, person_id: int = 0) -> Round | None:
+    """Return how it stands with the whole minutes as frozen last, None before the first time."""
     same_meeting = MinutesVersion.__table__.alias("same_meeting")
     left = (
         select(func.count(ReviewComment.id))
@@ -246,26 +215,11 @@ def round_of(session: Session, meeting_id: int, person_id: int) -> Round | None:
     own = exists().where(
         Signer.minutes_version_id == MinutesVersion.id, Signer.person_id == person_id
     )
-    statement = _newest(
-        meeting_id,
+    statement = select(
+        MinutesVersion.id.label("version_id"),
         MinutesVersion.voided_at.is_(None).label("open"),
         own.label("signs"),
         left.label("unresolved"),
     )
-    return db.read_one(session, Round, statement)
-
-
-def _newest(meeting_id: int, *columns: ColumnElement[Any]) -> Select[*tuple[Any, ...]]:
-    """Ask about the version of the whole minutes that was frozen last, voided or not."""
-    return (
-        select(*columns)
-        .where(MinutesVersion.meeting_id == meeting_id, MinutesVersion.paragraph_id.is_(None))
-        .order_by(MinutesVersion.number.desc())
-        .limit(1)
-    )
-
-
-def last_version(session: Session, meeting_id: int) -> int | None:
-    """Return the id of the version of the whole minutes that was frozen last, voided or not."""
-    found: int | None = session.scalar(_newest(meeting_id, MinutesVersion.id.expression))
-    return found
+    newest = statement.where(versions_of(meeting_id, None)).order_by(MinutesVersion.number.desc())
+    return db.read_one(session, Round, newest)

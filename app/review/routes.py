@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
@@ -23,14 +23,15 @@ from app.meetings import queries as meetings
 from app.meetings.domain import MeetingState, Panel, PanelLack
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
-from app.minutes import services as minutes_services
+from app.minutes.documents import signed_context
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import attestation_dates
 from app.minutes.domain.terms import SIGNER_WORDS, PanelAct, ParagraphPanel
 from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES, WRITE_MINUTES, signs
 from app.review import domain, queries, services
-from app.review.domain import CommentRow, Difference, ReadingRow
+from app.review.domain import Difference, ReadingRow
 from app.review.forms import CommentForm, RefusalForm
+from app.review.models import ReviewComment
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -50,11 +51,8 @@ JUDGE_MINUTES = permission("review.judge", (signed_in, signs))
 @requires(READ_REVIEW)
 def newest(day: date) -> Answer:
     """Show the version that was frozen last."""
-    session = db.session()
-    found = queries.last_version(session, meetings.meeting_on(session, day).id)
-    if found is None:
-        raise NotFound
-    return review(day, found)
+    meeting = meetings.meeting_on(db.session(), day)
+    return review(day, db.required(queries.round_of(db.session(), meeting.id)).version_id)
 
 
 @pages.get("/<int:version_id>")
@@ -63,7 +61,7 @@ def review(day: date, version_id: int) -> Answer:
     """Show one version with the comments on it, and to a signer what has changed."""
     version = _version(day, version_id, READ_REVIEW)
     actor = acting()
-    if services.is_open(version) and services.signs(version, actor.person_id):
+    if services.is_open(version) and version.is_signer(actor.person_id):
         services.remember_reading(db.session(), version=version, person_id=actor.person_id)
     return _page(version)
 
@@ -75,9 +73,9 @@ def comment(day: date, version_id: int) -> Answer:
     version = _version(day, version_id, COMMENT_MINUTES)
     form = CommentForm()
     place = form.place_number
-    if place is None or place not in domain.parts_of(version.file_version.data or {}):
+    if place is None or place not in domain.parts_of(version.data):
         raise NotFound
-    form.stand_at(place, domain.labels_of(version.file_version.data or {})[place])
+    form.stand_at(place, domain.labels_of(version.data)[place])
     if form.validate_on_submit() and form.does(
         services.comment,
         actor=acting(),
@@ -123,9 +121,7 @@ def refuse(day: date, version_id: int) -> Answer:
     """Send the minutes back to the secretary with a reason."""
     version = _version(day, version_id, JUDGE_MINUTES)
     form = RefusalForm()
-    if form.validate_on_submit() and form.does(
-        services.refuse, actor=acting(), version_id=version.id, reason=form.reason.data or ""
-    ):
+    if form.submits(services.refuse, version_id=version.id):
         return _back(version, "Protokollet är skickat tillbaka till sekreteraren.")
     return _page(_again(version), refused=form)
 
@@ -150,7 +146,7 @@ def _see_to(day: date, comment_id: int, act: Callable[..., Any], done: str) -> A
     if not acting().may(READ_MINUTES, meeting):
         raise NotFound
     authorize(WRITE_MINUTES, meeting)
-    version = minutes.version(session, queries.comment(session, comment_id).minutes_version_id)
+    version = queries.comment(session, comment_id).version
     if version.meeting_id != meeting.id:
         raise NotFound
     with db.transaction() as writing:
@@ -190,7 +186,7 @@ class Beside:
 
     place: int
     label: str
-    comments: tuple[CommentRow, ...]
+    comments: tuple[ReviewComment, ...]
     changes: tuple[Difference, ...]
     new: bool
     form: CommentForm | None
@@ -203,9 +199,9 @@ def _page(
     refused: RefusalForm | None = None,
 ) -> Answer:
     session, actor = db.session(), acting()
-    data = version.file_version.data or {}
+    data = version.data
     open_ = services.is_open(version)
-    signer = services.signs(version, actor.person_id)
+    signer = version.is_signer(actor.person_id)
     readings = queries.readings(session, version)
     earlier = _earlier(readings, version, actor.person_id) if signer else None
     beside = _beside(version, earlier, commented, open_=open_)
@@ -216,7 +212,7 @@ def _page(
         meeting=version.meeting,
         inside=actor.may(READ_MEETINGS, version.meeting),
         version=version,
-        d=_signed(version),
+        d=data if version.voided_at else signed_context(version),
         alone=domain.labels_of(data) if version.paragraph_id else None,
         paragraphs=[place for place in beside if place != domain.FRONT],
         beside_template="review/_beside.html",
@@ -227,7 +223,7 @@ def _page(
         open=open_,
         signs=signer,
         ready=actor.person_id in ready_now,
-        signed=any(one.person_id == actor.person_id for one in version.attestations),
+        signed=version.signature_of(actor.person_id) is not None,
         writes=actor.may(WRITE_MINUTES, version.meeting),
         attests=actor.may(ATTEST_MINUTES, version) and signer,
         rows=_signers(version, readings, ready_now),
@@ -245,16 +241,8 @@ def _newer(version: MinutesVersion) -> int | None:
     """Return the version that has taken the place of one that was unlocked, None before that."""
     if version.voided_at is None or version.paragraph_id is not None:
         return None
-    newest = queries.last_version(db.session(), version.meeting_id)
+    newest = db.required(queries.round_of(db.session(), version.meeting_id)).version_id
     return newest if newest != version.id else None
-
-
-def _signed(version: MinutesVersion) -> Mapping[str, Any]:
-    """Return the frozen data with the day of each signature that holds."""
-    data = version.file_version.data or {}
-    if version.voided_at is not None:
-        return data
-    return minutes_services.signed_context(data, version)
 
 
 def _earlier(
@@ -274,12 +262,12 @@ def _beside(
     *,
     open_: bool,
 ) -> dict[int, Beside]:
-    data = version.file_version.data or {}
+    data = version.data
     labels, ids = domain.labels_of(data), queries.paragraph_ids(db.session(), version.meeting_id)
-    by_paragraph: dict[int | None, list[CommentRow]] = {}
+    by_paragraph: dict[int | None, list[ReviewComment]] = {}
     for row in queries.comments(db.session(), version):
         by_paragraph.setdefault(row.paragraph_id, []).append(row)
-    old = domain.parts_of(earlier.file_version.data or {}) if earlier else {}
+    old = domain.parts_of(earlier.data) if earlier else {}
     return {
         place: Beside(
             place=place,
@@ -306,7 +294,6 @@ def _signers(
     version: MinutesVersion, readings: list[ReadingRow], ready_now: set[int]
 ) -> list[dict[str, Any]]:
     addresses = queries.addresses(db.session(), version.id)
-    given = {one.person_id: one for one in version.attestations}
     last = {row.person_id: row for row in readings}  # the newest of each comes last
     return [
         {
@@ -316,7 +303,7 @@ def _signers(
             "current": one.person_id in last and last[one.person_id].version_id == version.id,
             "since": _since(last.get(one.person_id), version),
             "ready": one.person_id in ready_now,
-            "signed": given.get(one.person_id),
+            "signed": version.signature_of(one.person_id),
             "email": addresses[one.person_id],
         }
         for one in version.signers
@@ -327,7 +314,7 @@ def _since(reading: ReadingRow | None, version: MinutesVersion) -> str:
     """Return what has changed since a signer read an earlier version."""
     if reading is None or reading.version_id == version.id:
         return ""
-    return domain.changed_words(reading.fingerprints, version.file_version.data or {})
+    return domain.changed_words(reading.fingerprints, version.data)
 
 
 _SHOWN = frozenset({MeetingState.FROZEN, MeetingState.MINUTES_DRAFTING})
@@ -345,7 +332,7 @@ def comment_panel(
         acts=tuple(
             PanelAct(
                 row.text,
-                f"{row.written_by}, {ui.moment(row.written_at)}, version {row.version_number}",
+                f"{row.written_by}, {ui.moment(row.written_at)}, version {row.version.number}",
                 "Markera som avslutad",
                 url_for("review.resolve", day=facts.held_on, comment_id=row.id),
             )
@@ -361,20 +348,21 @@ def own_comments(session: Session, version: MinutesVersion, actor: Actor) -> lis
     if not own:
         return []
     places = {one: at for at, one in queries.paragraph_ids(session, version.meeting_id).items()}
-    labels = {**domain.labels_of(version.file_version.data or {}), domain.FRONT: "första sidan"}
+    labels = {**domain.labels_of(version.data), domain.FRONT: "första sidan"}
     links = []
     for row in own:
         place = places.get(row.paragraph_id or 0, domain.FRONT)
-        answers = [f"{one.written_by}: ”{one.text}”" for one in domain.answers_to(row, rows)]
+        later = [one for one in rows if one.id > row.id and one.paragraph_id == row.paragraph_id]
+        answers = [f"{one.written_by}: ”{one.text}”" for one in later if one not in own]
+        at: dict[str, Any] = {
+            "day": version.meeting.day,
+            "version_id": version.id,
+            "_anchor": f"granska-{place}",
+        }
         links.append(
             PanelLink(
                 f"Din kommentar om {labels.get(place, '')}",
-                url_for(
-                    "review.review",
-                    day=version.meeting.day,
-                    version_id=version.id,
-                    _anchor=f"granska-{place}",
-                ),
+                url_for("review.review", **at),
                 note=" ".join([f"Du: ”{row.text}”", *answers]),
                 state="Inte avslutad" if row.open else "Avslutad",
                 kind="warning" if row.open else "done",
@@ -393,9 +381,10 @@ def review_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
         return Panel()
     href = url_for("review.newest", day=meeting.day)
     word, kind = ("Pågår", "current") if last.open else ("Tillbaka hos sekreteraren", "warning")
-    one = last.unresolved == 1
-    words = "kommentar är inte avslutad" if one else "kommentarer är inte avslutade"
-    lack = PanelLack(f"{last.unresolved} {words}", href, "warning")
+    words = counted(
+        last.unresolved, "1 kommentar är inte avslutad", "kommentarer är inte avslutade"
+    )
+    lack = PanelLack(words, href, "warning")
     return Panel(
         heading="Granskning",
         links=(PanelLink("Granska och kommentera", href, state=word, kind=kind),),

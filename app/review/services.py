@@ -45,20 +45,14 @@ _note = history.Noting("review")
 
 def is_open(version: MinutesVersion) -> bool:
     """Say whether a version waits for signatures still: only then is it commented."""
-    return version.voided_at is None and not minutes_services.all_have_signed(version)
+    return version.voided_at is None and bool(version.waiting)
 
 
-def signs(version: MinutesVersion, person_id: int) -> bool:
-    """Say whether somebody is to sign the version (rule ATT)."""
-    return any(signer.person_id == person_id for signer in version.signers)
-
-
-def queue_to_signers(session: Session, actor: Actor | None, version: MinutesVersion) -> None:
+def queue_to_signers(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
     """Write to everybody who is to sign a version that was just frozen, where they have mail."""
-    del actor
     session.flush()
     letter, addresses = _letter(session, version), queries.addresses(session, version.id)
-    spans = signed_for(version.file_version.data or {})
+    spans = signed_for(version.data)
     for signer, own in zip(version.signers, spans, strict=True):
         if email := addresses[signer.person_id]:
             notifications.queue_frozen(session, letter, (signer.name, email), own)
@@ -79,12 +73,11 @@ def queue_to_those_who_signed(
 
 def _letter(session: Session, version: MinutesVersion, path: str = PATH) -> Letter:
     held = meetings.meeting(session, version.meeting_id)
-    label = labels_of(version.file_version.data or {})
-    alone = [word for place, word in label.items() if place][:1] if version.paragraph_id else []
+    alone = version.data["paragrafer"][0]["nummer"] if version.paragraph_id else ""
     return Letter(
         version=version,
         association=association.get_association(session).name,
-        what=f"{alone[0]} i protokollet" if alone else "Protokollet",
+        what=f"{alone} i protokollet" if alone else "Protokollet",
         meeting=f"sammanträdet den {ui.long_date(held.day)} ({domain.spoken(held.body.name)})",
         link=settings.full_address(path.format(day=held.day.address, version=version.id)),
         dates=minutes.attestation(session, version.meeting_id),
@@ -101,7 +94,7 @@ def _locked(session: Session, version_id: int, signer: Actor | None = None) -> M
     version = minutes.version(session, version_id)
     if not is_open(version):
         raise DomainError("review.not_open")
-    if signer and not signs(version, signer.person_id):
+    if signer and not version.is_signer(signer.person_id):
         raise DomainError("review.not_signer")
     return version
 
@@ -121,7 +114,7 @@ def comment(
     if not text.strip():
         raise DomainError("review.no_text", field="text")
     label = _label(session, version, paragraph_id)
-    signer = signs(version, actor.person_id)
+    signer = version.is_signer(actor.person_id)
     made = ReviewComment(
         minutes_version_id=version.id,
         paragraph_id=paragraph_id,
@@ -141,7 +134,7 @@ def _label(session: Session, version: MinutesVersion, paragraph_id: int | None) 
     """Return what the § is called; a § of another meeting or version is refused."""
     if paragraph_id is None:
         return "första sidan"
-    labels = labels_of(version.file_version.data or {})
+    labels = labels_of(version.data)
     by_id = {one: n for n, one in queries.paragraph_ids(session, version.meeting_id).items()}
     label = labels.get(by_id.get(paragraph_id, -1))
     if label is None:
@@ -248,7 +241,7 @@ def note_reading(session: Session, *, version: MinutesVersion, person_id: int) -
             minutes_version_id=version.id,
             person_id=person_id,
             read_at=clock.now(),
-            fingerprints=fingerprints(version.file_version.data or {}),
+            fingerprints=fingerprints(version.data),
         )
     )
     session.flush()
@@ -271,7 +264,7 @@ def remind(session: Session) -> None:
 
     Safe to run again: nobody gets two letters about the same version on one day.
     """
-    if clock.now().astimezone(clock.STOCKHOLM).hour < MORNING:
+    if clock.local().hour < MORNING:
         return
     charter, today = association.charter(session), clock.today()
     for signer in queries.waiting(session):

@@ -26,7 +26,7 @@ def init_app(app: Flask) -> None:
     signed_copies.subscribe(queries.signed_copies)
     attested_immediately.subscribe(services.make_attested_document)
     unlocked.subscribe(services.cancel_all)
-    may_read_pdf.subscribe(services.may_read)
+    may_read_pdf.subscribe(routes.may_read_pdf)
     verifications.subscribe(returned.verify)
     worker.long_work.subscribe(_work)
 

@@ -15,13 +15,12 @@ if TYPE_CHECKING:
     from app.minutes.models import Attestation, MinutesVersion
 
 
-def attested_context(frozen: Mapping[str, Any], version: MinutesVersion) -> Context:
+def attested_context(version: MinutesVersion) -> Context:
     """Return the frozen data with how, when and on which bytes each has signed (rule ATT)."""
-    given = {one.person_id: one for one in version.attestations}
-    signed = [given[signer.person_id] for signer in version.signers]
-    context: dict[str, Any] = signed_context(frozen, version)
+    signed = [one for one in version.signatures if one]
+    context: dict[str, Any] = signed_context(version)
     pairs = zip(context["underskrifter"], signed, strict=True)
-    footer = zip(frozen["signatarer"], signed, strict=True)
+    footer = zip(context["signatarer"], signed, strict=True)
     return {
         **context,
         "underskrifter": [{**row, **_signature(one)} for row, one in pairs],

@@ -16,7 +16,7 @@ from app.accounts.domain import assurance_words
 from app.kernel.clock import STOCKHOLM
 from app.kernel.errors import DomainError
 from app.kernel.words import listed
-from app.minutes.domain.terms import METHOD_WORDS, AttestationMethod
+from app.minutes.domain.terms import METHOD_WORDS, AttestationMethod, runs
 
 if TYPE_CHECKING:
     from app.minutes.models import Attestation
@@ -375,13 +375,7 @@ def _short(text: str) -> str:
 
 def in_words(numbers: Sequence[int]) -> str:
     """Return pages in words: "sidan 4", "sidorna 1–3 och 5"."""
-    spans: list[list[int]] = []
-    for number in numbers:
-        if spans and number == spans[-1][-1] + 1:
-            spans[-1].append(number)
-        else:
-            spans.append([number])
-    words = [f"{s[0]}–{s[-1]}" if s[1:] else str(s[0]) for s in spans]
+    words = [f"{first}–{last}" if last > first else str(first) for first, last in runs(numbers)]
     return f"sid{'an' if len(numbers) == 1 else 'orna'} {listed(words)}"
 
 

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, Self
 
 from flask_wtf.file import FileField, FileRequired
-from wtforms import BooleanField, HiddenField, SelectMultipleField
+from wtforms import BooleanField, HiddenField
 from wtforms.validators import InputRequired
-from wtforms.widgets import CheckboxInput, ListWidget
 
-from app.kernel.forms import Day, Form, LongText, StrongForm
+from app.kernel.forms import Day, Form, LongText, StrongForm, Ticks
 
 if TYPE_CHECKING:
-    from app.minutes.models import Signer
+    from app.minutes.models import MinutesVersion
 
 
 class UnlockForm(Form):
@@ -32,16 +30,25 @@ class ApproveForm(StrongForm):
     sha256 = HiddenField()
 
 
-class PaperForm(Form):
+class _FileForm(Form):
+    """A form whose ``file`` the services take as a name and bytes."""
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was sent, as the services want it."""
+        given = self.given_but("checked")
+        file = given.pop("file", None)
+        return given | ({"filename": file.filename, "content": file.read()} if file else {})
+
+
+class PaperForm(_FileForm):
     """Register what one or several have signed on paper."""
 
     sha256 = HiddenField()
-    person_ids = SelectMultipleField(
+    person_ids = Ticks(
         "Vilka har skrivit under?",
         [InputRequired("Välj minst en person som har skrivit under.")],
         coerce=int,
-        widget=ListWidget(prefix_label=False),
-        option_widget=CheckboxInput(),
         description="Välj flera om deras underskrifter finns på samma skannade sidor.",
     )
     attested_on = Day("Datum på underskriften", "Ange den dag då sidan skrevs under.")
@@ -57,12 +64,13 @@ class PaperForm(Form):
         "låsas upp, anslaget sätts upp samma dag och tiden att överklaga börjar.",
     )
 
-    def choose_from(self, signers: Sequence[Signer]) -> None:
+    def choose_from(self, version: MinutesVersion) -> Self:
         """Offer those who have not signed yet."""
-        self.person_ids.choices = {str(one.person_id): one.name for one in signers}
+        self.person_ids.choices = {str(one.person_id): one.name for one in version.waiting}
+        return self
 
 
-class SignedForm(Form):
+class SignedForm(_FileForm):
     """The PDF that came back from a signing service."""
 
     file = FileField(
@@ -85,7 +93,7 @@ class AcceptForm(PaperForm):
     )
 
 
-class ReplaceForm(Form):
+class ReplaceForm(_FileForm):
     """Another scan instead of a wrong one."""
 
     file = FileField(
@@ -94,7 +102,3 @@ class ReplaceForm(Form):
         description="PDF, JPEG eller PNG. Den förra filen finns kvar här.",
     )
     reason = LongText("Varför byts filen?", "Skriv varför filen byts.", limit=1000)
-
-
-class CancelForm(Form):
-    """Take back what a service was asked."""

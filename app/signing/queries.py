@@ -2,7 +2,6 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date
 
 from sqlalchemy import and_, func, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload, selectinload
@@ -10,10 +9,8 @@ from sqlalchemy.orm import Session, aliased, joinedload, selectinload
 from app.documents.models import FileVersion
 from app.kernel import db
 from app.kernel.errors import NotFound
-from app.meetings.models import Meeting
 from app.minutes.domain.terms import AttestationMethod
-from app.minutes.models import Attestation, MinutesVersion, Paragraph
-from app.minutes.queries.frozen import with_signatures
+from app.minutes.models import Attestation, MinutesVersion
 from app.signing.domain import OPEN
 from app.signing.models import AttestedDocument, SigningRequest
 
@@ -53,19 +50,6 @@ def version_behind(session: Session, file_version_id: int) -> MinutesVersion | N
             )
         )
         .options(selectinload(MinutesVersion.signers), selectinload(MinutesVersion.attestations))
-    )
-
-
-def version_of_paragraph(session: Session, meeting_id: int, number: int) -> MinutesVersion | None:
-    """Return the holding version of a § that is attested at once (rule IMM), by its number."""
-    return session.scalar(
-        with_signatures()
-        .join(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(
-            MinutesVersion.meeting_id == meeting_id,
-            Paragraph.number == number,
-            MinutesVersion.voided_at.is_(None),
-        )
     )
 
 
@@ -120,17 +104,6 @@ def own_request(
     if (found.minutes_version_id, found.person_id) != (version_id, person_id):
         raise NotFound
     return found
-
-
-def address_of(session: Session, version_id: int) -> tuple[date, int | None]:
-    """Return the day of the meeting, and the number of the § when one is attested at once."""
-    day, number = session.execute(
-        select(Meeting.day, Paragraph.number)
-        .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
-        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .where(MinutesVersion.id == version_id)
-    ).one()
-    return day, number
 
 
 def request_by_reference(session: Session, reference: str) -> SigningRequest:

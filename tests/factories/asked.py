@@ -14,7 +14,6 @@ from app.minutes.models import MinutesVersion
 from app.sealing import services as sealing
 from app.signing.domain import SigningState
 from app.signing.models import SigningRequest
-from app.signing.services import waiting
 
 
 def of_person(session: Session, version: MinutesVersion, user: User) -> SigningRequest:
@@ -32,7 +31,7 @@ def of_person(session: Session, version: MinutesVersion, user: User) -> SigningR
 def of_all(session: Session, version: MinutesVersion) -> SigningRequest:
     """Return what the service that is sent the document was asked, for all who had not signed."""
     sealing.ask(session, source=version.file_version, sealed=False)
-    people = [one.person_id for one in waiting(version)]
+    people = [one.person_id for one in version.waiting]
     made = _asked(
         session,
         version,

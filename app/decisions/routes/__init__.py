@@ -118,25 +118,10 @@ def show(day: date, place: str) -> Answer:
         (one for one in disclosure.newest(session, today, day=day) if one.meeting_on == day), None
     )
     if minutes is not None:
-        return _published(session, today, minutes, place, rows)
-    row = next(
-        (
-            row
-            for row in announced(rows, ends_of(session, {row.meeting_id for row in rows}))
-            if (row.meeting_on, domain.place_of(row.label)) == (day, place)
-        ),
-        None,
-    )
-    if row is not None:
-        return _page(
-            session,
-            today,
-            day=day,
-            body_name=row.body_name,
-            label=row.label,
-            meeting=(row.meeting_id, row.alone),
-            awards=[row.award],
-        )
+        return _published(session, minutes, place, rows)
+    for row in announced(rows, ends_of(session, {row.meeting_id for row in rows})):
+        if (row.meeting_on, domain.place_of(row.label)) == (day, place):
+            return _page(row, row.label, row.alone, [row.award])
     # Taken away: the minutes' own page says since when.
     if disclosure.published_on_day(session, day):
         return redirect(url_for("published.newest", year=day.year, day=day), 303)  # type: ignore[return-value]
@@ -144,11 +129,7 @@ def show(day: date, place: str) -> Answer:
 
 
 def _published(
-    session: Session,
-    today: date,
-    minutes: NewestRow,
-    place: str,
-    rows: Sequence[queries.AwardRow],
+    session: Session, minutes: NewestRow, place: str, rows: Sequence[AwardRow]
 ) -> Answer:
     for paragraph in minutes.data["paragrafer"]:
         if domain.place_of(paragraph["nummer"]) == place and paragraph["beslut"]:
@@ -159,47 +140,39 @@ def _published(
         session, minutes.minutes_version_id, minutes.published_at
     )
     return _page(
-        session,
-        today,
-        day=minutes.meeting_on,
-        body_name=minutes.body_name,
-        label=paragraph["nummer"],
-        meeting=(minutes.meeting_id, paragraph["tal"]),
-        awards=awards_in(minutes.meeting_id, paragraph, rows),
+        minutes,
+        paragraph["nummer"],
+        paragraph["tal"],
+        awards_in(minutes.meeting_id, paragraph, rows),
         paragraph=paragraph,
-        reasons=reasons_for_masks({"paragrafer": [paragraph]}),
         corrected=next((at for number, at in corrected if number == paragraph["tal"]), None),
     )
 
 
 def _page(
-    session: Session,
-    today: date,
-    *,
-    day: date,
-    body_name: str,
+    met: NewestRow | AwardRow,
     label: str,
-    meeting: tuple[int, int | None],
+    number: int | None,
     awards: Sequence[domain.Award],
     paragraph: dict[str, Any] | None = None,
-    reasons: Sequence[str] = (),
     corrected: datetime | None = None,
 ) -> Answer:
-    ends = ends_of(session, [meeting[0]])
+    session, today, day = db.session(), clock.today(), met.meeting_on
+    ends = ends_of(session, [met.meeting_id])
     whole = url_for("published.newest", year=day.year, day=day, _anchor=anchor(label))
     return render_template(
         "decisions/decision.html",
         title=domain.title_of(paragraph["rubrik"] if paragraph else label, awards),
         day=day,
-        body_name=body_name,
+        body_name=met.body_name,
         label=label,
         awards=awards,
         paragraph=paragraph,
-        reasons=reasons,
+        reasons=reasons_for_masks({"paragrafer": [paragraph]}) if paragraph else (),
         corrected=corrected,
         minutes=whole if paragraph else "",
-        appeal=appeal_of(ends, *meeting, today),
-        last_day=last_day_of(ends, *meeting),
+        appeal=appeal_of(ends, met.meeting_id, number, today),
+        last_day=last_day_of(ends, met.meeting_id, number),
         today=today,
         how=association.charter(session).how_to_appeal,
     )

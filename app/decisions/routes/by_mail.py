@@ -12,7 +12,7 @@ from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import EmailAddress, Form
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other
 
 
 class AskForm(Form):
@@ -21,7 +21,7 @@ class AskForm(Form):
     email = EmailAddress("Din e-postadress", "Skriv din e-postadress.")
 
 
-@pages.route("/med-e-post", methods=["GET", "POST"])
+@pages.route("/med-e-post", methods=BOTH)
 @requires(PUBLIC)
 def ask() -> Answer:
     """Take an address; the answer is the same whoever has asked before."""

@@ -8,33 +8,22 @@ from typing import Any
 
 from app.kernel.words import listed
 from app.meetings.domain import minutes_after
-from app.minutes.domain import leading, motions, outcomes
-from app.minutes.domain.ballots import (
-    abstention_sentences,
-    aside,
-    aside_sentence,
-    chair_abstains_at_tie,
-    entitled,
-    introduction,
-    not_entitled,
-    not_taking_part_sentences,
-    outside_decision,
-    result,
-    too_many,
-    vote_rows,
-    without_vote,
-)
+from app.minutes.domain import ballots, leading, motions, outcomes
 from app.minutes.domain.facts import (
+    NOTHING,
     ActKind,
     BallotFacts,
     DissentFacts,
     MinutesFacts,
+    MotionFacts,
     ParagraphFacts,
     PropositionFacts,
     StatementFacts,
+    Thing,
+    lines_of,
 )
-from app.minutes.domain.presence import Attendee, PresenceTable
-from app.minutes.domain.terms import BallotKind, MotionKind, Place, Problem, StatementKind, Weight
+from app.minutes.domain.presence import Attendee
+from app.minutes.domain.terms import BallotKind, MotionKind, Problem, StatementKind
 
 
 def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
@@ -45,32 +34,30 @@ def deliberation_data(facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any
     """
     told = iter(motions.proposition_sentences(facts, one.place))
     first: list[str] = []
-    ballots: list[dict[str, Any]] = []
+    voted: list[dict[str, Any]] = []
     for each in one.deliberation.in_turn:
         if isinstance(each, BallotFacts):
-            ballots.append(_deliberation_document_ballot(facts, one.place, each))
-        elif ballots:
-            ballots[-1]["resultat"] += f"\n{next(told)}"
+            voted.append(_ballot_data(facts, one.place, each))
+        elif voted:
+            voted[-1]["resultat"] += f"\n{next(told)}"
         else:
             first.append(next(told))
     return {
         "yrkanden": motions.motion_sentences(facts, one.place),
         "propositionsordning": first,
-        "omrostningar": ballots,
+        "omrostningar": voted,
     }
 
 
-def _deliberation_document_ballot(
-    facts: MinutesFacts, place: int, ballot: BallotFacts
-) -> dict[str, Any]:
+def _ballot_data(facts: MinutesFacts, place: int, ballot: BallotFacts) -> dict[str, Any]:
     """Return one ballot: what yes and no meant, who voted how, the result (rules K1, F14, F15)."""
     return {
-        "inledning": introduction(ballot),
+        "inledning": ballots.introduction(ballot),
         "roster": [
             {"namn": row.name, "organisation": row.where, "rost": row.vote}
-            for row in vote_rows(facts, ballot)
+            for row in ballots.vote_rows(facts, ballot)
         ],
-        "resultat": result(facts, place, ballot).sentence,
+        "resultat": ballots.result(facts, place, ballot).sentence,
     }
 
 
@@ -87,7 +74,7 @@ def may_dissent(facts: MinutesFacts, place: int) -> list[Attendee]:
     Those who serve there; neither who was recused nor who takes no part in the decision.
     """
     there = facts.table
-    found = [one for each in there.asked(place) for one in entitled(facts, place, each)]
+    found = [one for each in there.asked(place) for one in ballots.entitled(facts, place, each)]
     return [person for person in facts.attendees if person in found]
 
 
@@ -147,26 +134,25 @@ def _in_favour(facts: MinutesFacts, place: int, one: DissentFacts, people: Seque
 
 
 def _motivation(one: DissentFacts) -> list[str]:
-    first, *rest = _lines(one.motivation) or [""]
+    first, *rest = lines_of(one.motivation) or [""]
     return [f"Motivering till reservationen: {first}", *rest] if first else []
-
-
-def _lines(text: str) -> list[str]:
-    return [line for line in map(str.strip, text.splitlines()) if line]
 
 
 def reservation_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return dissents, then who takes no part in the decision and who abstained (rules K1, K2)."""
     return [
         *dissent_sentences(facts, place),
-        *not_taking_part_sentences(facts, place),
-        *abstention_sentences(facts, place),
+        *ballots.not_taking_part_sentences(facts, place),
+        *ballots.abstention_sentences(facts, place),
     ]
 
 
 def reservation_heading(facts: MinutesFacts, place: int) -> str:
     """Return what :func:`reservation_sentences` are about, since to abstain is no dissent (K1)."""
-    others = [*not_taking_part_sentences(facts, place), *abstention_sentences(facts, place)]
+    others = [
+        *ballots.not_taking_part_sentences(facts, place),
+        *ballots.abstention_sentences(facts, place),
+    ]
     if not facts.at(place).deliberation.dissents:
         return "Deltagande i beslutet" if others else ""
     return "Reservationer och deltagande i beslutet" if others else "Reservationer"
@@ -183,7 +169,7 @@ def statement_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def statement_lines(facts: MinutesFacts, one: StatementFacts) -> Iterable[str]:
     """Return one statement as it reads: what it is and by whom, then the text."""
-    first, *rest = _lines(one.text) or ["–"]
+    first, *rest = lines_of(one.text) or ["–"]
     who = facts.attendee(one.attendee_id)
     if one.kind is StatementKind.PARTICULAR:
         lead = f"{who.name} lämnar ett särskilt yttrande" if who else "Särskilt yttrande"
@@ -219,44 +205,39 @@ class Act:
 def acts(facts: MinutesFacts, place: int) -> list[Act]:
     """Return everything that happened at a §, withdrawn motions too, as the minutes order it."""
     happened = facts.at(place).deliberation
-    found = [
-        Act(ACT_WORDS[part], act_words(facts, place, part, thing), part, thing.id)
-        for part, thing in (
-            *((ActKind.MOTION, motion) for motion in happened.motions),
-            *((kind_of(each), each) for each in happened.in_turn),
-            *((ActKind.DISSENT, dissent) for dissent in happened.dissents),
-            *((ActKind.STATEMENT, statement) for statement in happened.statements),
-        )
+    things: list[Thing] = [
+        *happened.motions,
+        *happened.in_turn,
+        *happened.dissents,
+        *happened.statements,
     ]
-    out = [Act("Deltar inte", text) for text in outside_decision(facts, place)]
+    found = [
+        Act(ACT_WORDS[one.part], act_words(facts, place, one), one.part, one.id) for one in things
+    ]
+    out = [Act("Deltar inte", text) for text in ballots.outside_decision(facts, place)]
     apart = [
-        Act("Deltar inte", aside_sentence([person.name], question), id=person.id)
+        Act("Deltar inte", ballots.aside_sentence([person.name], question), id=person.id)
         for person in facts.attendees
-        for question in aside(person, place)
+        for question in ballots.aside(person, place)
     ]
     return [*found, *out, *apart]
 
 
-def kind_of(thing: PropositionFacts | BallotFacts) -> ActKind:
-    """Return what something put or voted on is."""
-    return ActKind.BALLOT if isinstance(thing, BallotFacts) else ActKind.PROPOSITION
-
-
-def act_words(facts: MinutesFacts, place: int, part: ActKind, thing: Any) -> str:
+def act_words(facts: MinutesFacts, place: int, thing: Thing) -> str:
     """Return one motion, question, ballot, dissent or statement in a few sentences."""
-    if part is ActKind.MOTION:
-        tell = motions.withdrawn_sentence if thing.withdrawn else motions.motion_sentence
-        return tell(facts, thing)
-    if part is ActKind.PROPOSITION:
+    if isinstance(thing, MotionFacts):
+        words = motions.withdrawn_sentence if thing.withdrawn else motions.motion_sentence
+        return words(facts, thing)
+    if isinstance(thing, PropositionFacts):
         return _put(facts, place, thing)
-    if part is ActKind.BALLOT:
+    if isinstance(thing, BallotFacts):
         return _ballot(facts, place, thing)
-    if part is ActKind.DISSENT:
+    if isinstance(thing, DissentFacts):
         return "\n".join(dissent_lines(facts, place, [thing]))
     return "\n".join(statement_lines(facts, thing))
 
 
-def _put(facts: MinutesFacts, place: int, thing: Any) -> str:
+def _put(facts: MinutesFacts, place: int, thing: PropositionFacts) -> str:
     put = facts.at(place).deliberation.propositions
     if thing in put:
         return motions.proposition_sentences(facts, place)[put.index(thing)]
@@ -264,8 +245,8 @@ def _put(facts: MinutesFacts, place: int, thing: Any) -> str:
 
 
 def _ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> str:
-    votes = ", ".join(f"{row.name} {row.vote.lower()}" for row in vote_rows(facts, ballot))
-    told = [introduction(ballot), result(facts, place, ballot).sentence]
+    votes = ", ".join(f"{row.name} {row.vote.lower()}" for row in ballots.vote_rows(facts, ballot))
+    told = [ballots.introduction(ballot), ballots.result(facts, place, ballot).sentence]
     return " ".join(filter(None, [*told, f"({votes})" if votes else ""]))
 
 
@@ -274,56 +255,40 @@ _AGAINST = frozenset(MotionKind) - {MotionKind.APPROVAL}
 
 def deliberation_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     """Yield what is missing or wrong in a §'s motions, ballots and dissents (rules K1, K2, K6)."""
-    if one.deliberation.empty:
+    if one.deliberation == NOTHING:
         return
-    yield from _motions(facts.table, one)
+    yield from _motions(facts, one)
     yield from _never_put(facts, one)
     voted = any(ballot.yes_means == motions.ON_THE_PROPOSAL for ballot in one.deliberation.ballots)
     if not voted and leading.unwritten_amendment(facts, one.place):
         sentence = "ett ändringsyrkande vann, men beslutet är fortfarande förslaget."
-        yield _problem(
-            one, "ballot_against", f"{sentence} Skriv vad som beslutades.", Weight.WARNING
-        )
+        yield one.warning("ballot_against", f"{sentence} Skriv vad som beslutades.")
     if leading.unwritten_finding(facts, one.place):
         sentence = "beslutet är inte det som ordföranden fann. Skriv vad som beslutades."
-        yield _problem(one, "ballot_against", sentence, Weight.WARNING)
+        yield one.warning("ballot_against", sentence)
     several = len(one.deliberation.ballots) > 1
     for number, ballot in enumerate(one.deliberation.ballots, start=1):
         which = f"omröstning {number}" if several else "omröstningen"
-        yield from _deliberation_checks_ballot(facts, one, ballot, which)
+        yield from _ballot_problems(facts, one, ballot, which)
     yield from _not_taking_part(facts, one)
     for dissent in one.deliberation.dissents:
         yield from _dissent(facts, one, dissent)
 
 
-def _problem(
-    one: ParagraphFacts, code: str, sentence: str, weight: Weight = Weight.ERROR
-) -> Problem:
-    text = f"{one.label}: {sentence}"
-    return Problem(f"freeze.{code}", one.place, text, Place.PARAGRAPH, weight)
-
-
-def _motions(table: PresenceTable, one: ParagraphFacts) -> Iterator[Problem]:
+def _motions(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     standing = one.deliberation.standing_motions
     put = one.deliberation.propositions or one.deliberation.ballots
     opposed = any(motion.kind in _AGAINST for motion in standing)
     if (len(standing) > 1 or opposed) and not put:
-        yield _problem(
-            one,
+        yield one.warning(
             "no_proposition",
             "det finns yrkanden men inte hur ordföranden ställde frågan. Skriv till det.",
-            Weight.WARNING,
         )
-    may = {person.id for person in motions.may_move(table, one.place)}
+    may = {person.id for person in motions.may_move(facts.table, one.place)}
     wrong = {key for motion in standing for key in motion.movers} - may
-    for person in table.attendees:
-        if person.id in wrong:
-            yield _problem(
-                one,
-                "mover_not_serving",
-                f"{person.name} har ett yrkande men tjänstgör inte vid ärendet. Rätta närvaron "
-                "eller yrkandet.",
-            )
+    for name in facts.names(wrong):
+        sentence = f"{name} har ett yrkande men tjänstgör inte vid ärendet."
+        yield one.problem("mover_not_serving", f"{sentence} Rätta närvaron eller yrkandet.")
 
 
 def _never_put(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
@@ -339,69 +304,58 @@ def _never_put(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
             continue
         sentence = f"det står inte att ordföranden ställde proposition på {each.asked}."
         what = "Skriv till det, eller ange att yrkandet är återtaget."
-        yield _problem(one, "motion_not_put", f"{sentence} {what}", Weight.WARNING)
+        yield one.warning("motion_not_put", f"{sentence} {what}")
 
 
-def _deliberation_checks_ballot(
-    facts: MinutesFacts,
-    one: ParagraphFacts,
-    ballot: BallotFacts,
-    which: str,
+def _ballot_problems(
+    facts: MinutesFacts, one: ParagraphFacts, ballot: BallotFacts, which: str
 ) -> Iterator[Problem]:
-    found = result(facts, one.place, ballot)
+    found = ballots.result(facts, one.place, ballot)
     if found.given == 0:
-        yield _problem(one, "ballot_empty", f"{which} saknar röster. Skriv in dem eller ta bort.")
+        yield one.problem("ballot_empty", f"{which} saknar röster. Skriv in dem eller ta bort.")
     elif found.undecided:
-        yield _problem(one, "ballot_tied", f"{which} slutade lika. {_decides(ballot)}")
-    if chair_abstains_at_tie(facts, one.place, ballot):
-        yield _problem(
-            one,
+        yield one.problem("ballot_tied", f"{which} slutade lika. {tie_words(ballot)}")
+    if ballots.chair_abstains_at_tie(facts, one.place, ballot):
+        yield one.problem(
             "chair_abstains",
             f"{which} slutade lika, och då kan ordföranden inte avstå. Ange ordförandens röst.",
         )
-    if too_many(facts, one.place, ballot):
-        yield _problem(
-            one,
+    if ballots.too_many(facts, one.place, ballot):
+        yield one.problem(
             "ballot_too_many",
             f"{which} har fler röster än det finns röstande. Rätta rösterna eller närvaron.",
         )
     lost = found.passed is False and ballot.yes_means == motions.ON_THE_PROPOSAL
     if lost and one.proposal and one.clauses == one.proposal:
-        yield _problem(
-            one,
+        yield one.warning(
             "ballot_against",
             f"förslaget föll i {which}, men beslutet är fortfarande förslaget. Skriv vad som "
             "beslutades.",
-            Weight.WARNING,
         )
     yield from _voters(facts, one, ballot, which)
 
 
-def _decides(ballot: BallotFacts) -> str:
+def tie_words(ballot: BallotFacts) -> str:
+    """Return what is asked for when the votes are equal (rule F14)."""
     if ballot.kind is BallotKind.ELECTION:
         return "Ange vem lotten föll på."
     return "Ange ordförandens utslagsröst."
 
 
 def _voters(
-    facts: MinutesFacts,
-    one: ParagraphFacts,
-    ballot: BallotFacts,
-    which: str,
+    facts: MinutesFacts, one: ParagraphFacts, ballot: BallotFacts, which: str
 ) -> Iterator[Problem]:
     """Every voter serves at the §, and everybody who serves there has answered (rule K6)."""
-    missing = [p.name for p in without_vote(facts, one.place, ballot)]
+    missing = [p.name for p in ballots.without_vote(facts, one.place, ballot)]
     if missing and ballot.votes:
-        yield _problem(
-            one,
+        yield one.problem(
             "vote_missing",
             f"i {which} saknas hur {listed(missing)} röstade. Ange ja, nej eller avstår.",
         )
-    wrong = [p.name for p in not_entitled(facts, one.place, ballot)]
+    wrong = [p.name for p in ballots.not_entitled(facts, one.place, ballot)]
     if wrong:
         votes = "en röst" if len(wrong) == 1 else "röster"
-        yield _problem(
-            one,
+        yield one.problem(
             "vote_not_serving",
             f"i {which} har {listed(wrong)} {votes} men deltar inte i beslutet. Rätta närvaron "
             "eller rösterna.",
@@ -409,17 +363,13 @@ def _voters(
 
 
 def _not_taking_part(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
-    asked = facts.table.asked(one.place)
-    serving = {s.person.id for each in asked for s in facts.table.serving(one.place, each)}
-    for key in one.deliberation.not_taking_part:
-        person = facts.attendee(key)
-        if person and key not in serving:
-            yield _problem(
-                one,
-                "not_taking_part_absent",
-                f"{person.name} står som den som inte deltar i beslutet men tjänstgör inte vid "
-                "ärendet. Rätta närvaron eller ta bort markeringen.",
-            )
+    serving = {person.id for person in facts.table.servers(one.place)}
+    for name in facts.names(set(one.deliberation.not_taking_part) - serving):
+        yield one.problem(
+            "not_taking_part_absent",
+            f"{name} står som den som inte deltar i beslutet men tjänstgör inte vid ärendet. "
+            "Rätta närvaron eller ta bort markeringen.",
+        )
 
 
 def _dissent(facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts) -> Iterator[Problem]:
@@ -427,15 +377,13 @@ def _dissent(facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts) ->
     person = facts.attendee(dissent.attendee_id)
     name = person.name if person else "–"
     if person not in may_dissent(facts, one.place):
-        yield _problem(
-            one,
+        yield one.problem(
             "dissent_not_taking_part",
             f"{name} har reserverat sig men deltog inte i beslutet. Rätta närvaron eller ta bort "
             "reservationen.",
         )
     if not in_time(facts, dissent.notified_at):
-        yield _problem(
-            one,
+        yield one.problem(
             "dissent_late",
             f"{name} reserverade sig utanför sammanträdets tid. Rätta klockslaget eller ta bort "
             "reservationen.",

@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.presence import Attendee, Change, Presence, PresenceTable, recused
 from app.minutes.domain.sentences import at_distance
-from app.minutes.domain.terms import ChangeKind, Mode, Place, Problem, Weight, runs
+from app.minutes.domain.terms import ChangeKind, Mode, Place, Problem
 
 _DUTIES = {
     ChangeKind.CHAIRING: ("leda", Presence.WHOLE),
@@ -62,7 +62,7 @@ def _while_away(facts: MinutesFacts, person: Attendee, change: Change) -> Iterat
         yield Problem(
             "freeze.duty_while_away",
             places[0],
-            f"{person.name} ska {verb} {facts.spans(runs(places))} men {why} då. Välj någon annan "
+            f"{person.name} ska {verb} {facts.spans(places)} men {why} då. Välj någon annan "
             "eller ta bort undantaget.",
             Place.ATTENDANCE,
             attendee_id=person.id,
@@ -77,7 +77,7 @@ def places_away(table: PresenceTable, person: Attendee, change: Change) -> list[
     if change.kind not in _DUTIES:
         return []
     needed = _DUTIES[change.kind][1]
-    places = _covered(table, change)
+    places = table.covered(change)
     away = [place for place in places if table.of(person, place, change.question) < needed]
     if change.kind is not ChangeKind.SERVING:
         return away
@@ -86,19 +86,15 @@ def places_away(table: PresenceTable, person: Attendee, change: Change) -> list[
     return [place for place in away if not recused(person, place, change.question)]
 
 
-def _covered(table: PresenceTable, change: Change) -> range:
-    return range(change.first, (change.last or table.places) + 1)
-
-
 def _in_vain(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[Problem]:
     """Report a substitute who is there to serve, and never gets the seat (rule SUB)."""
     if change.kind is not ChangeKind.SERVING or places_away(facts.table, person, change):
         return
-    places = _covered(facts.table, change)
+    places = facts.table.covered(change)
     asked = change.question
     served = {s.person.id for place in places for s in facts.table.serving(place, asked)}
     if person.id not in served and not all(recused(person, place, asked) for place in places):
-        regular = next((one for one in facts.table.attendees if one.id == change.replaces_id), None)
+        regular = facts.attendee(change.replaces_id)
         there = regular is not None and any(
             facts.table.of(regular, place, asked) for place in places
         )
@@ -106,7 +102,7 @@ def _in_vain(facts: MinutesFacts, person: Attendee, change: Change) -> Iterator[
         yield Problem(
             "freeze.serves_in_vain",
             places[0],
-            f"{person.name} ska tjänstgöra vid {facts.spans(runs(places))} men {why} då. "
+            f"{person.name} ska tjänstgöra vid {facts.spans(places)} men {why} då. "
             "Ange vem som inte var med, eller ta bort undantaget.",
             Place.ATTENDANCE,
             attendee_id=person.id,
@@ -118,25 +114,11 @@ def duties_at(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     asked = facts.table.asked(one.place)
     for question in asked:
         if facts.table.chairs and facts.table.chair(one.place, question) is None:
-            yield Problem(
-                "freeze.nobody_led",
-                one.place,
-                f"{one.label}: ingen ledde ärendet{about(question)}. Rätta närvaron.",
-                Place.ATTENDANCE,
-            )
+            sentence = f"ingen ledde ärendet{about(question)}. Rätta närvaron."
+            yield one.problem("nobody_led", sentence, Place.ATTENDANCE)
     if len(asked) > 1:
-        yield Problem(
-            "freeze.part_of_matter",
-            one.place,
-            f"{one.label}: olika personer deltar i olika frågor. {SILENT}",
-            Place.ATTENDANCE,
-            Weight.WARNING,
-        )
+        sentence = f"olika personer deltar i olika frågor. {SILENT}"
+        yield one.warning("part_of_matter", sentence, Place.ATTENDANCE)
     if facts.secretary is not None and not all(facts.table.secretary(one.place, q) for q in asked):
-        yield Problem(
-            "freeze.nobody_wrote",
-            one.place,
-            f"{one.label}: {facts.secretary.name} är inte med. Ange i närvaron vem som förde "
-            "protokollet.",
-            Place.ATTENDANCE,
-        )
+        sentence = f"{facts.secretary.name} är inte med. Ange i närvaron vem som förde protokollet."
+        yield one.problem("nobody_wrote", sentence, Place.ATTENDANCE)

@@ -12,7 +12,7 @@ from fractions import Fraction
 from math import ceil
 
 from app.association.domain import spoken
-from app.kernel.words import listed
+from app.kernel.words import counted, listed
 from app.minutes.domain.facts import BallotFacts, MinutesFacts, about
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import BallotKind, ChangeKind, Choice, Majority
@@ -64,14 +64,9 @@ class Result:
     tied: tuple[str, ...] = ()  # the candidates whom lots are drawn between
 
     @property
-    def cast(self) -> int:
-        """Return the votes for either side; to abstain counts for neither (rule K1)."""
-        return self.yes + self.no
-
-    @property
     def given(self) -> int:
         """Return everybody who answered, those who abstained too."""
-        return self.cast + self.abstains
+        return self.yes + self.no + self.abstains
 
     @property
     def undecided(self) -> bool:
@@ -103,21 +98,16 @@ def result(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
     return _question(facts, place, ballot)
 
 
-def counted(ballot: BallotFacts) -> Counter[Choice]:
+def _choices(ballot: BallotFacts) -> Counter[Choice]:
     """Return how many chose what: from the votes of an open ballot, the counts of a secret one."""
     if ballot.secret:
-        return Counter(
-            {
-                Choice.YES: ballot.yes_count or 0,
-                Choice.NO: ballot.no_count or 0,
-                Choice.ABSTAINS: ballot.abstain_count or 0,
-            }
-        )
+        counts = (ballot.yes_count, ballot.no_count, ballot.abstain_count)
+        return Counter({choice: count or 0 for choice, count in zip(Choice, counts, strict=True)})
     return Counter(choice for _, choice in ballot.votes)
 
 
 def _question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
-    votes = counted(ballot)
+    votes = _choices(ballot)
     yes, no, abstains = (votes[choice] for choice in Choice)
     need = _needed(facts, place, ballot)
     tie = need is None and yes == no and yes + no + abstains > 0
@@ -127,11 +117,8 @@ def _question(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Result:
     told = [f"Resultat: {tally(yes, no, abstains)}."]
     told += _qualified(facts, place, ballot, need, reached=bool(passed))
     told += _cast(ballot) if tie else []
-    told += (
-        [f"{spoken(facts.body_name)} har därmed beslutat {decided_words(winner)}."]
-        if winner
-        else []
-    )
+    if winner:
+        told.append(f"{spoken(facts.body_name)} har därmed beslutat {decided_words(winner)}.")
     return Result(yes, no, abstains, passed, tie, winner, " ".join(told))
 
 
@@ -153,11 +140,12 @@ def tally(yes: int, no: int, abstains: int) -> str:
 def _needed(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int | None:
     """Return how many yes a qualified majority needs; None for a simple one (rule F15)."""
     share = _SHARES.get(ballot.majority)
-    return None if share is None else max(1, ceil(share * _voters(facts, place, ballot)))
+    return None if share is None else max(1, ceil(share * voters(facts, place, ballot)))
 
 
-def _voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int:
-    return len(entitled(facts, place, question=ballot.question))
+def voters(facts: MinutesFacts, place: int, ballot: BallotFacts) -> int:
+    """Return how many may vote in a ballot."""
+    return len(entitled(facts, place, ballot.question))
 
 
 def _qualified(
@@ -165,7 +153,7 @@ def _qualified(
 ) -> list[str]:
     if need is None:
         return []
-    number = _voters(facts, place, ballot)
+    number = voters(facts, place, ballot)
     votes = f"{need} ja-röst" if need == 1 else f"{need} ja-röster"
     share = {
         Majority.TWO_THIRDS: f"två tredjedelar av de {number} närvarande röstberättigade",
@@ -201,32 +189,25 @@ def _election(ballot: BallotFacts) -> Result:
     winner = lot if tie else next(iter(first), "")
     told = [f"Resultat: {_candidates(ballot, blank)}."] if ballot.candidates else []
     if tie:
-        told.append(_lot(lot))
+        fell = f", som utfaller på {lot}" if lot else ""
+        told.append(f"Vid lika röstetal avgörs valet genom lottning{fell}.")
     if winner:
         told.append(f"{winner} är därmed vald.")
     passed = True if winner else None
     return Result(votes, 0, blank, passed, tie, winner, " ".join(told), first if tie else ())
 
 
-def _lot(winner: str) -> str:
-    return (
-        f"Vid lika röstetal avgörs valet genom lottning, som utfaller på {winner}."
-        if winner
-        else "Vid lika röstetal avgörs valet genom lottning."
-    )
-
-
 def _candidates(ballot: BallotFacts, blank: int) -> str:
-    ordered = sorted(ballot.candidates, key=lambda one: -one.votes)
-    told = [f"{one.name} {votes_words(one.votes)}" for one in ordered]
+    told = [f"{name} {votes}" for name, votes in _by_votes(ballot)]
     if blank:
-        told.append("1 blank sedel" if blank == 1 else f"{blank} blanka sedlar")
+        told.append(counted(blank, "1 blank sedel", "blanka sedlar"))
     return ", ".join(told)
 
 
-def votes_words(number: int) -> str:
-    """Return "1 röst" or "4 röster"."""
-    return "1 röst" if number == 1 else f"{number} röster"
+def _by_votes(ballot: BallotFacts) -> list[tuple[str, str]]:
+    """Return each candidate with "4 röster", who got the most first."""
+    ordered = sorted(ballot.candidates, key=lambda one: -one.votes)
+    return [(one.name, counted(one.votes, "1 röst", "röster")) for one in ordered]
 
 
 def chair_abstains_at_tie(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
@@ -260,11 +241,8 @@ class VoteRow:
 def vote_rows(facts: MinutesFacts, ballot: BallotFacts) -> list[VoteRow]:
     """Return the table of a ballot in the order of the roster; a secret question has none."""
     if ballot.kind is BallotKind.ELECTION:
-        ordered = sorted(ballot.candidates, key=lambda one: -one.votes)
         where = {person.name: person.where for person in facts.attendees}
-        return [
-            VoteRow(one.name, where.get(one.name, ""), votes_words(one.votes)) for one in ordered
-        ]
+        return [VoteRow(name, where.get(name, ""), votes) for name, votes in _by_votes(ballot)]
     choices = {} if ballot.secret else dict(ballot.votes)
     return [
         VoteRow(person.name, person.where, CHOICE_WORDS[choices[person.id]])
@@ -281,8 +259,7 @@ def abstention_sentences(facts: MinutesFacts, place: int) -> list[str]:
     ballots = facts.at(place).deliberation.ballots
     told = []
     for at, ballot in enumerate(ballots):
-        wanted = {key for key, choice in ballot.votes if choice is Choice.ABSTAINS}
-        found = [person.name for person in facts.attendees if person.id in wanted]
+        found = facts.names({key for key, choice in ballot.votes if choice is Choice.ABSTAINS})
         where = f" i den {_ordinal(at)} voteringen" if len(ballots) > 1 else ""
         if found:
             told.append(f"{listed(found)} avstår från att rösta{where}.")
@@ -307,8 +284,7 @@ def not_taking_part_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def outside_decision(facts: MinutesFacts, place: int) -> list[str]:
     """Return who takes no part in the whole decision of a §."""
-    out = set(facts.at(place).deliberation.not_taking_part)
-    found = [person.name for person in facts.attendees if person.id in out]
+    found = facts.names(facts.at(place).deliberation.not_taking_part)
     return [aside_sentence(found)] if found else []
 
 
@@ -335,4 +311,4 @@ def not_entitled(facts: MinutesFacts, place: int, ballot: BallotFacts) -> list[A
 
 def too_many(facts: MinutesFacts, place: int, ballot: BallotFacts) -> bool:
     """Say whether more votes were counted than there are people who vote."""
-    return result(facts, place, ballot).given > len(entitled(facts, place, ballot.question))
+    return result(facts, place, ballot).given > voters(facts, place, ballot)

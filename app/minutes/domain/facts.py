@@ -6,17 +6,18 @@ People are told by the ids of their rows in the roster (``Attendee.id``).
 """
 
 import re
-from collections.abc import Sequence
+from collections.abc import Container, Iterable
 from dataclasses import dataclass, field
 from datetime import date, time
 from enum import StrEnum
 from functools import cached_property
+from typing import Any, ClassVar
 
 from app.association.domain import Charter
 from app.meetings.domain import Hours, ItemKind, MeetingState, Standing
 from app.minutes.domain import terms
 from app.minutes.domain.presence import Attendee, PresenceTable, presence_table
-from app.minutes.domain.terms import runs as number_runs
+from app.minutes.domain.terms import Place, Problem, Weight
 
 _LEAD = re.compile(r"^(?:i )?(?:frågan )?(?:om )?(?!$)", re.IGNORECASE)
 
@@ -29,6 +30,11 @@ def about(question: str) -> str:
 def question_words(typed: str) -> str:
     """Return what follows "frågan om", however much of it was typed."""
     return _LEAD.sub("", " ".join(typed.split())).rstrip(".")
+
+
+def lines_of(text: str) -> list[str]:
+    """Return the lines of a text that have something on them."""
+    return [line for line in map(str.strip, text.splitlines()) if line]
 
 
 class ActKind(StrEnum):
@@ -45,6 +51,7 @@ class ActKind(StrEnum):
 class MotionFacts:
     """What somebody moved; ``text`` follows "yrkar att" and is empty for the usual words."""
 
+    part: ClassVar = ActKind.MOTION
     id: int
     kind: terms.MotionKind
     movers: tuple[int, ...]
@@ -56,6 +63,7 @@ class MotionFacts:
 class PropositionFacts:
     """One question that the chair put, and what the chair found."""
 
+    part: ClassVar = ActKind.PROPOSITION
     id: int
     asked: str
     found: str
@@ -73,6 +81,7 @@ class CandidateFacts:
 class BallotFacts:
     """One vote: by name with ``votes``, or secret with counts only."""
 
+    part: ClassVar = ActKind.BALLOT
     id: int
     kind: terms.BallotKind = terms.BallotKind.QUESTION
     secret: bool = False
@@ -96,6 +105,7 @@ class BallotFacts:
 class DissentFacts:
     """Somebody's dissent; ``motion_id`` is the motion that it speaks for."""
 
+    part: ClassVar = ActKind.DISSENT
     id: int
     attendee_id: int
     notified_at: time
@@ -107,10 +117,14 @@ class DissentFacts:
 class StatementFacts:
     """What is noted after the decision, for somebody or for the body."""
 
+    part: ClassVar = ActKind.STATEMENT
     id: int
     kind: terms.StatementKind
     text: str
     attendee_id: int | None = None
+
+
+Thing = MotionFacts | PropositionFacts | BallotFacts | DissentFacts | StatementFacts
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,6 +137,10 @@ class Deliberation:
     not_taking_part: tuple[int, ...] = ()
     dissents: tuple[DissentFacts, ...] = ()
     statements: tuple[StatementFacts, ...] = ()
+
+    def find(self, part: ActKind, row_id: int) -> Any:
+        """Return one thing of a kind, or None."""
+        return next((thing for thing in getattr(self, part) if thing.id == row_id), None)
 
     @property
     def standing_motions(self) -> tuple[MotionFacts, ...]:
@@ -138,16 +156,13 @@ class Deliberation:
             found.insert(put if ballot.put_before is None else ballot.put_before, ballot)
         return tuple(found)
 
-    @property
-    def empty(self) -> bool:
-        """Say whether nothing happened but the decision."""
-        return self == NOTHING
-
 
 NOTHING = Deliberation()
 
 
 WRITING_STATES = frozenset({MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING})
+
+ASKS_FOR_DECISION = frozenset({ItemKind.DECISION, ItemKind.ELECTION})
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,6 +220,20 @@ class ParagraphFacts:
     at_once: bool = False  # attested at once (rule IMM)
     immediate_version: ImmediateFacts | None = None  # it is not written while it has one
     deliberation: Deliberation = NOTHING
+
+    def problem(
+        self,
+        code: str,
+        sentence: str,
+        place: Place = Place.PARAGRAPH,
+        weight: Weight = Weight.ERROR,
+    ) -> Problem:
+        """Return something about this § that stops the freezing."""
+        return Problem(f"freeze.{code}", self.place, f"{self.label}: {sentence}", place, weight)
+
+    def warning(self, code: str, sentence: str, place: Place = Place.PARAGRAPH) -> Problem:
+        """Return something about this § that is only pointed out."""
+        return self.problem(code, sentence, place, Weight.WARNING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -277,7 +306,12 @@ class MinutesFacts:
     @property
     def span(self) -> str:
         """Return all §§: "§§ 57–70", or nothing when there is none."""
-        return self.span_of(1, len(self.paragraphs)) if self.paragraphs else ""
+        return self.span_of(1, len(self.paragraphs))
+
+    @property
+    def chair(self) -> Attendee | None:
+        """Return who leads the meeting, where nobody else is chosen."""
+        return next((person for person in self.attendees if person.chairs), None)
 
     @property
     def secretary(self) -> Attendee | None:
@@ -293,6 +327,10 @@ class MinutesFacts:
         """Return one person of the roster."""
         return next((person for person in self.attendees if person.id == attendee_id), None)
 
+    def names(self, ids: Container[int]) -> list[str]:
+        """Return the names of some people, in the order of the roster."""
+        return [person.name for person in self.attendees if person.id in ids]
+
     def paragraph(self, paragraph_id: int) -> ParagraphFacts | None:
         """Return one § by its id, or None when it is gone."""
         return next((row for row in self.paragraphs if row.id == paragraph_id), None)
@@ -305,6 +343,10 @@ class MinutesFacts:
         """Return the § at a place, counted from 1."""
         return self.paragraphs[place - 1]
 
+    def beside(self, one: ParagraphFacts, step: int) -> ParagraphFacts | None:
+        """Return the § so many places before or after another, or None past the ends."""
+        return self.at(one.place + step) if one.place + step in self.table.every else None
+
     @property
     def pattern(self) -> str:
         """Return how this body's § numbers of the year read (rule NUM)."""
@@ -312,11 +354,9 @@ class MinutesFacts:
 
     def span_of(self, first: int, last: int) -> str:
         """Return "§§ 61–70" or "§ 63" for the places from first to last."""
-        return self.spans([(first, last)])
+        return self.spans(range(first, last + 1))
 
-    def spans(self, runs: Sequence[tuple[int, int]]) -> str:
-        """Return "§§ 57–63, 65–70" for several runs of places."""
-        numbers = [
-            self.at(place).number for first, last in runs for place in range(first, last + 1)
-        ]
-        return terms.runs_label(self.pattern, number_runs(numbers), self.held_on.year)
+    def spans(self, places: Iterable[int]) -> str:
+        """Return "§§ 57–63, 65–70" for some places."""
+        numbers = {self.at(place).number for place in places}
+        return terms.runs_label(self.pattern, terms.runs(numbers), self.held_on.year)

@@ -5,17 +5,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
+from typing import Any
 
 from app.association.domain import Charter
 from app.kernel.words import day_words
 from app.meetings.domain import MeetingState, Standing
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.attending import duties_at, roster_problems
-from app.minutes.domain.facts import NOTHING, MinutesFacts, ParagraphFacts, about
+from app.minutes.domain.facts import ASKS_FOR_DECISION, NOTHING, MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.outcomes import break_problems, outcome_problems
 from app.minutes.domain.presence import Attendee, PresenceTable, recused
-from app.minutes.domain.terms import Outcome, Place, Problem, SignerRole, Weight, runs
-from app.minutes.domain.wall import ASKS_FOR_DECISION, decides, lacks_decision
+from app.minutes.domain.terms import SIGNER_WORDS, Outcome, Place, Problem, SignerRole, Weight
+from app.minutes.domain.wall import decides, lacks_decision
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,8 +41,7 @@ def freezing_problems(
         *(problem for one in facts.paragraphs for problem in paragraph_problems(facts, one)),
         *_attested_by_the_absent(facts),
         *_left_out(left_out),
-        *_untouched(facts),
-        *_empty(facts),
+        *_unwritten(facts),
         *_whole(facts),
     ]
 
@@ -95,9 +95,8 @@ def signers(facts: MinutesFacts) -> list[SignerFacts]:
     §§ in another's place signs as attester.
     """
     table = facts.table
-    every = range(1, len(facts.paragraphs) + 1)
-    led = [table.chair(place, one) for place in every for one in table.asked(place)]
-    wrote = [table.secretary(place, one) for place in every for one in table.asked(place)]
+    led = [table.chair(place, one) for place in table.every for one in table.asked(place)]
+    wrote = [table.secretary(place, one) for place in table.every for one in table.asked(place)]
     found = [
         SignerFacts(person.person_id, person.name, role)
         for person in facts.attendees
@@ -122,11 +121,10 @@ def signed_spans(facts: MinutesFacts, signer: SignerFacts) -> str:
     """
     table = facts.table
     person = next(p for p in facts.attendees if p.person_id == signer.person_id)
-    every = range(1, len(facts.paragraphs) + 1)
-    own = [at for at in every if person in table.on_duty(at)]
-    places = every if signer.role is SignerRole.ATTESTER else own
+    own = [at for at in table.every if person in table.on_duty(at)]
+    places = table.every if signer.role is SignerRole.ATTESTER else own
     signed = [place for place in places if not recused(person, place)]
-    return "" if len(signed) == len(facts.paragraphs) else facts.spans(runs(signed))
+    return "" if len(signed) == len(facts.paragraphs) else facts.spans(signed)
 
 
 def also_wrote(facts: MinutesFacts, signer: SignerFacts) -> bool:
@@ -135,24 +133,31 @@ def also_wrote(facts: MinutesFacts, signer: SignerFacts) -> bool:
     return signer.role is SignerRole.CHAIR and signer.person_id in wrote
 
 
+def signature_row(signer: SignerFacts, *, wrote_too: bool, spans: str = "") -> dict[str, Any]:
+    """Return where somebody signs in a document, as "ordförande och sekreterare" if both."""
+    role = SIGNER_WORDS[signer.role]
+    if wrote_too:
+        role = f"{role} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
+    return {
+        "namn": signer.name,
+        "roll": role,
+        "organisation": "",
+        "text": f"{signer.name}, {role}",
+        "paragrafer": spans,
+        "justerat": "",
+    }
+
+
 def _roles(facts: MinutesFacts) -> Iterator[Problem]:
-    led = [person for person, _ in facts.table.chairs]
-    if not led:
-        yield _duties(
-            "freeze.no_chair",
-            "Ingen är ordförande för sammanträdet. Ange i närvaron vem som ledde det.",
-        )
+    if not facts.table.chairs:
+        sentence = "Ingen är ordförande för sammanträdet. Ange i närvaron vem som ledde det."
+        yield Problem("freeze.no_chair", None, sentence)
     if facts.secretary is None:
-        yield _duties(
-            "freeze.no_secretary",
-            "Ingen är sekreterare. Ange i närvaron vem som förde protokollet.",
-        )
+        sentence = "Ingen är sekreterare. Ange i närvaron vem som förde protokollet."
+        yield Problem("freeze.no_secretary", None, sentence)
     if not facts.attesters:
-        yield _duties(
-            "freeze.no_attester",
-            "Ingen är utsedd att justera. Ange i närvaron vem som justerar tillsammans med "
-            "ordföranden.",
-        )
+        sentence = "Ange i närvaron vem som justerar tillsammans med ordföranden."
+        yield Problem("freeze.no_attester", None, f"Ingen är utsedd att justera. {sentence}")
     for person in facts.attesters:
         yield from _attester(facts.table, person)
 
@@ -160,10 +165,8 @@ def _roles(facts: MinutesFacts) -> Iterator[Problem]:
 def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
     """An elected attester was there, and did not take the minutes (rule ATT)."""
     if person.takes_minutes:
-        yield _duties(
-            "freeze.two_roles",
-            f"{person.name} kan inte skriva under i två roller. Utse någon annan justerare.",
-        )
+        sentence = f"{person.name} kan inte skriva under i två roller. Utse någon annan justerare."
+        yield Problem("freeze.two_roles", None, sentence)
     if not table.ever_present(person):
         yield Problem(
             "freeze.attester_absent",
@@ -175,24 +178,16 @@ def _attester(table: PresenceTable, person: Attendee) -> Iterator[Problem]:
         )
 
 
-def _duties(code: str, sentence: str) -> Problem:
-    return Problem(code, None, sentence, Place.DUTIES)
-
-
 def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Problem]:
     """Return what is missing at one § (rules K6, F13, ATT)."""
-
-    def problem(code: str, sentence: str, place: Place = Place.PARAGRAPH) -> Problem:
-        return Problem(f"freeze.{code}", one.place, f"{one.label}: {sentence}", place)
-
     if lacks_decision(one):
-        yield problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
+        yield one.problem("no_decision", "beslutet saknas. Skriv minst en att-sats.")
     if any(not text.strip() for text in one.clauses):
-        yield problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
+        yield one.problem("empty_clause", "en att-sats är tom. Fyll i den eller ta bort den.")
     for question in facts.table.asked(one.place) if decides(one) else ():
         quorum = facts.table.quorum(one.place, question)
         if not quorum.reached:
-            yield problem(
+            yield one.problem(
                 "no_quorum",
                 f"{facts.body_name.lower()} är inte beslutsför{about(question)} ({quorum.text}). "
                 "Rätta närvaron om den är fel. Annars kan ärendet bara bordläggas eller antecknas.",
@@ -203,7 +198,7 @@ def paragraph_problems(facts: MinutesFacts, one: ParagraphFacts) -> Iterator[Pro
             "den som justerar ledde ärendet, förde protokollet eller var jävig. Utse ytterligare "
             "en justerare."
         )
-        yield problem("nobody_to_attest", sentence, Place.DUTIES)
+        yield one.problem("nobody_to_attest", sentence, Place.DUTIES)
     yield from outcome_problems(one)
     yield from break_problems(facts, one.place)
     yield from deliberation_problems(facts, one)
@@ -227,7 +222,7 @@ def _attested_by_the_absent(facts: MinutesFacts) -> Iterator[Problem]:
         yield Problem(
             "freeze.attester_gone",
             None,
-            f"{facts.spans(runs(places))}: den som ska justera var inte med. Utse också någon som "
+            f"{facts.spans(places)}: den som ska justera var inte med. Utse också någon som "
             "var det.",
             Place.DUTIES,
             Weight.WARNING,
@@ -245,40 +240,32 @@ def _left_out(items: Sequence[tuple[int, str]]) -> Iterator[Problem]:
         )
 
 
-def _untouched(facts: MinutesFacts) -> Iterator[Problem]:
-    """Point out decisions that nobody has looked at since they were copied from the agenda."""
-    places = [one.place for one in facts.paragraphs if one.from_proposal and one.clauses]
-    if places:
-        yield Problem(
-            "freeze.untouched",
-            places[0],
-            f"{facts.spans(runs(places))}: beslutet står som det föreslogs. Kontrollera att det "
-            "blev så.",
-            Place.PARAGRAPH,
-            Weight.WARNING,
-        )
+def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
+    """Point out decisions that nobody has looked at since the agenda, and §§ that say nothing."""
+    untouched = [one.place for one in facts.paragraphs if one.from_proposal and one.clauses]
+    empty = [one.place for one in facts.paragraphs if _only_heading(one)]
+    for code, places, words in (
+        ("untouched", untouched, "beslutet står som det föreslogs. Kontrollera att det blev så."),
+        (
+            "empty",
+            empty,
+            "bara rubriken kommer med. Skriv vad som togs upp, eller ta bort paragrafen.",
+        ),
+    ):
+        if places:
+            sentence = f"{facts.spans(places)}: {words}"
+            yield Problem(f"freeze.{code}", places[0], sentence, Place.PARAGRAPH, Weight.WARNING)
 
 
-def _empty(facts: MinutesFacts) -> Iterator[Problem]:
-    """Point out §§ of which only the heading would be printed; the standing ones say their own."""
-    places = [
-        one.place
-        for one in facts.paragraphs
-        if one.standing is Standing.NONE
+def _only_heading(one: ParagraphFacts) -> bool:
+    """Say whether only the heading would be printed; the standing §§ say their own."""
+    return (
+        one.standing is Standing.NONE
         and one.outcome is Outcome.NONE
         and one.kind not in ASKS_FOR_DECISION
         and not (one.background.strip() or one.notes.strip() or one.clauses or one.annexes)
         and one.deliberation == NOTHING
-    ]
-    if places:
-        yield Problem(
-            "freeze.empty",
-            places[0],
-            f"{facts.spans(runs(places))}: bara rubriken kommer med. Skriv vad som togs upp, eller "
-            "ta bort paragrafen.",
-            Place.PARAGRAPH,
-            Weight.WARNING,
-        )
+    )
 
 
 def _whole(facts: MinutesFacts) -> Iterator[Problem]:
@@ -405,7 +392,7 @@ def _reason(one: UnlistedNumber) -> str:
     )
 
 
-def _of_body(body_id: int, shown: set[int], hidden: Mapping[int, str]) -> Iterator[Gap]:
+def _of_body(body_id: int, shown: set[int], hidden: Mapping[int, str]) -> list[Gap]:
     known = shown | set(hidden)
     found: list[Gap] = []
     for number in range(1, max(known) + 1):
@@ -416,4 +403,4 @@ def _of_body(body_id: int, shown: set[int], hidden: Mapping[int, str]) -> Iterat
             found[-1] = Gap(body_id, found[-1].first, number, reason)
         else:
             found.append(Gap(body_id, number, number, reason))
-    return iter(found)
+    return found

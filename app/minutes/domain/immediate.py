@@ -3,22 +3,15 @@
 The § is the very same unit as in the minutes; around it stands who took part in it.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
 from app.kernel.words import clock_words
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.freezing import SignerFacts, paragraph_problems
+from app.minutes.domain.freezing import SignerFacts, paragraph_problems, signature_row
 from app.minutes.domain.presence import Attendee, recused
 from app.minutes.domain.roster import out_at
-from app.minutes.domain.terms import (
-    CAPACITY_WORDS,
-    SIGNER_WORDS,
-    Place,
-    Problem,
-    SignerRole,
-    Weight,
-)
+from app.minutes.domain.terms import CAPACITY_WORDS, LISTS, Problem, SignerRole
 
 KIND_HEADING = "Omedelbart justerad paragraf"
 
@@ -45,7 +38,6 @@ _FIELDS = {
     "bilagor": "bilagorna",
     "expedieras": "vilka beslutet expedieras till",
 }
-_LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")
 
 
 def signers_at(facts: MinutesFacts, place: int) -> list[SignerFacts]:
@@ -68,40 +60,17 @@ def signers_at(facts: MinutesFacts, place: int) -> list[SignerFacts]:
     return list(found.values())
 
 
-def signer_words_at(facts: MinutesFacts, place: int, signer: SignerFacts) -> str:
-    """Return "ordförande", or "ordförande och sekreterare" for one who wrote the § as well."""
-    wrote = facts.table.secretary(place)
-    both = wrote is not None and wrote.person_id == signer.person_id
-    words = SIGNER_WORDS[signer.role]
-    if both and signer.role is not SignerRole.SECRETARY:
-        return f"{words} och {SIGNER_WORDS[SignerRole.SECRETARY]}"
-    return words
-
-
 def immediate_problems(facts: MinutesFacts, one: ParagraphFacts) -> list[Problem]:
     """Return what is missing before a § can be frozen by itself (rules IMM, K6, ATT)."""
-    return [*_declared(one), *_attesters(facts), *paragraph_problems(facts, one)]
-
-
-def _declared(one: ParagraphFacts) -> Iterator[Problem]:
+    found = []
     if not one.at_once:
-        yield Problem(
-            "immediate.not_declared",
-            one.place,
-            f"{one.label}: paragrafen är inte förklarad omedelbart justerad.",
-            Place.PARAGRAPH,
+        found.append(
+            one.problem("not_declared", "paragrafen är inte förklarad omedelbart justerad.")
         )
-
-
-def _attesters(facts: MinutesFacts) -> Iterator[Problem]:
     if not facts.attesters:
-        yield Problem(
-            "immediate.no_attester",
-            None,
-            "Ingen justerare är vald. Välj den som utsågs på sammanträdet, så att paragrafen kan "
-            "justeras.",
-            Place.DUTIES,
-        )
+        what = "Välj den som utsågs på sammanträdet, så att paragrafen kan justeras."
+        found.append(Problem("immediate.no_attester", None, f"Ingen justerare är vald. {what}"))
+    return [*found, *paragraph_problems(facts, one)]
 
 
 def differences(frozen: Mapping[str, Any], now: Mapping[str, Any], place: int) -> list[str]:
@@ -120,20 +89,9 @@ def differences(frozen: Mapping[str, Any], now: Mapping[str, Any], place: int) -
 def _took_part(data: Mapping[str, Any], place: int) -> list[object]:
     """Return who took part in a § and how, and its quorum."""
     people, there = data["deltagande"]["personer"], data["deltagande"]["paragrafer"][place - 1]
-    names = [
-        [
-            (row["namn"], row["text"], row.get("ersatter", ""))
-            for row in _people(people, there[name])
-        ]
-        for name in _LISTS
-    ]
+    rows = [(row["namn"], row["text"], row.get("ersatter", "")) for row in people]
+    names = [[rows[at] for at in there[name]] for name in LISTS]
     return [*names, there["beslutsforhet"]]
-
-
-def _people(
-    people: Sequence[Mapping[str, Any]], places: Iterable[int]
-) -> Iterator[Mapping[str, Any]]:
-    return (people[place] for place in places)
 
 
 def whole_problems(facts: MinutesFacts, differing: Mapping[int, Sequence[str]]) -> list[Problem]:
@@ -141,37 +99,27 @@ def whole_problems(facts: MinutesFacts, differing: Mapping[int, Sequence[str]]) 
 
     ``differing`` tells, by the id of a § that is frozen by itself, what is no longer the same.
     """
-    found: list[Problem] = []
-    for one in facts.paragraphs:
-        found += _whole(one, differing.get(one.id, ()))
-    return found
+    return [found for one in facts.paragraphs for found in _whole(one, differing.get(one.id, ()))]
 
 
 def _whole(one: ParagraphFacts, differing: Sequence[str]) -> Iterator[Problem]:
     if one.at_once and one.immediate_version is None:
-        yield Problem(
-            "freeze.at_once_not_frozen",
-            one.place,
-            f"{one.label}: paragrafen ska justeras omedelbart men är inte låst för det. Lås den "
+        yield one.warning(
+            "at_once_not_frozen",
+            "paragrafen ska justeras omedelbart men är inte låst för det. Lås den "
             "först om den ska justeras för sig.",
-            Place.PARAGRAPH,
-            Weight.WARNING,
         )
     if one.immediate_version is not None and one.immediate_version.attested_on is None:
-        yield Problem(
-            "freeze.at_once_not_attested",
-            one.place,
-            f"{one.label}: paragrafen är låst för omedelbar justering, men alla har inte justerat "
+        yield one.problem(
+            "at_once_not_attested",
+            "paragrafen är låst för omedelbar justering, men alla har inte justerat "
             "den. Vänta tills de har gjort det, eller lås upp den.",
-            Place.PARAGRAPH,
         )
     if differing:
-        yield Problem(
-            "freeze.at_once_differs",
-            one.place,
-            f"{one.label}: paragrafen är omedelbart justerad och ska lyda likadant i protokollet, "
+        yield one.problem(
+            "at_once_differs",
+            "paragrafen är omedelbart justerad och ska lyda likadant i protokollet, "
             f"men {', '.join(differing)} skiljer sig. Återställ det som har ändrats.",
-            Place.PARAGRAPH,
         )
 
 
@@ -188,7 +136,7 @@ def immediate_data(
     signing = signers_at(facts, one.place)
     return {
         **{name: whole[name] for name in _KEPT},
-        **{name: [people[at] for at in there[name]] for name in _LISTS},
+        **{name: [people[at] for at in there[name]] for name in LISTS},
         "dokumenttyp": KIND_HEADING,
         "rubrik": whole["rubrik"].replace(
             _MINUTES_FROM, f"Omedelbart justerad {one.label} från", 1
@@ -201,15 +149,7 @@ def immediate_data(
         "javiga": _recused(facts, one.place),
         "paragrafspann": one.label,
         "underskrifter": [
-            {
-                "namn": signer.name,
-                "roll": (role := signer_words_at(facts, one.place, signer)),
-                "organisation": "",
-                "text": f"{signer.name}, {role}",
-                "paragrafer": "",
-                "justerat": "",
-            }
-            for signer in signing
+            signature_row(each, wrote_too=_wrote_too(facts, one, each)) for each in signing
         ],
         "signatarer": [{"namn": signer.name, "initialer": ""} for signer in signing],
         "anslag": {**whole["anslag"], "paragrafspann": one.label},
@@ -218,13 +158,19 @@ def immediate_data(
     }
 
 
+def _wrote_too(facts: MinutesFacts, one: ParagraphFacts, signer: SignerFacts) -> bool:
+    wrote = facts.table.secretary(one.place)
+    both = wrote is not None and wrote.person_id == signer.person_id
+    return both and signer.role is not SignerRole.SECRETARY
+
+
 def _there(whole: Mapping[str, Any], place: int) -> tuple[list[Mapping[str, Any]], dict[str, Any]]:
     """Return those who took part in the §, and their places in the three lists."""
     taking_part = whole["deltagande"]
     there = taking_part["paragrafer"][place - 1]
-    wanted = [at for name in _LISTS for at in there[name]]
+    wanted = [at for name in LISTS for at in there[name]]
     people = [taking_part["personer"][at] for at in wanted]
-    lists = {name: [wanted.index(at) for at in there[name]] for name in _LISTS}
+    lists = {name: [wanted.index(at) for at in there[name]] for name in LISTS}
     return people, {"beslutsforhet": there["beslutsforhet"], **lists}
 
 

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
+from functools import partial
 
 from app.association.domain import in_text
 from app.kernel.errors import DomainError
@@ -61,12 +62,11 @@ def may_move(table: PresenceTable, place: int) -> list[Attendee]:
 
     Substitutes who do not serve, co-opted persons and guests have no motions (rule K10).
     """
-    serving = {s.person.id for one in table.asked(place) for s in table.serving(place, one)}
+    serving = table.servers(place)
     return [
         person
         for person in table.attendees
-        if person.id in serving
-        or (person.seated and table.through(person, place) is Presence.PARTLY)
+        if person in serving or (person.seated and table.through(person, place) is Presence.PARTLY)
     ]
 
 
@@ -77,14 +77,14 @@ def motion_sentences(facts: MinutesFacts, place: int) -> list[str]:
 
 def motion_sentence(facts: MinutesFacts, motion: MotionFacts) -> str:
     """Return "Karin Wallmark och Göran Lidgren yrkar avslag."."""
-    movers = [one.name for one in facts.attendees if one.id in motion.movers]
+    movers = facts.names(motion.movers)
     return f"{names(facts, motion.movers)} yrkar {_moved(motion.kind, motion.text, movers)}."
 
 
 def withdrawn_sentence(facts: MinutesFacts, motion: MotionFacts) -> str:
     """Return what the editor shows for a motion that was withdrawn; the minutes never do (K3)."""
     own = "sitt yrkande" if len(motion.movers) == 1 else "sitt gemensamma yrkande"
-    what = f"{MOTION_WORDS[motion.kind].lower()}: {motion.text}" if motion.text else ""
+    what = f"{_noun(motion.kind)}: {motion.text}" if motion.text else ""
     return f"{names(facts, motion.movers)} återtar {own} om {what or _noun(motion.kind)}."
 
 
@@ -112,11 +112,9 @@ def _on_a_proposal(found: re.Match[str], movers: Sequence[str]) -> str:
     return f"{noun} {what} från {whose}" if whose else f"{noun} {what}"
 
 
-def names(facts: MinutesFacts, ids: Iterable[int]) -> str:
+def names(facts: MinutesFacts, ids: Sequence[int]) -> str:
     """Return "Karin Wallmark och Göran Lidgren", in the order of the roster; a dash for nobody."""
-    wanted = set(ids)
-    found = [person.name for person in facts.attendees if person.id in wanted]
-    return listed(found) if found else "–"
+    return listed(facts.names(ids)) or "–"
 
 
 def owner(name: str) -> str:
@@ -149,13 +147,17 @@ def suggestions(facts: MinutesFacts, place: int) -> list[Suggestion]:
     motions = facts.at(place).deliberation.standing_motions
     body = body_words(facts)
     changes = _of(motions, MotionKind.AMENDMENT)
-    return [
+    on_proposal = partial(
+        Suggestion, found_yes=f"{body} bifaller förslaget", no_means="avslag på förslaget"
+    )
+    found = [
         *_postponing(motions),
         *(_against_the_proposal(facts, body, one, changes) for one in changes),
-        *_rejection(motions, body),
-        *(_added(facts, body, one, motions) for one in _of(motions, MotionKind.ADDITION)),
-        *_only_approval(motions, body),
     ]
+    if rejected := _of(motions, MotionKind.REJECTION):
+        found.append(on_proposal("bifall respektive avslag", found_no=f"{body} avslår förslaget"))
+    found += [_added(facts, body, one, motions) for one in _of(motions, MotionKind.ADDITION)]
+    return found if rejected or changes else [*found, on_proposal(ON_THE_PROPOSAL)]
 
 
 def still_to_put(facts: MinutesFacts, place: int) -> list[Suggestion]:
@@ -170,8 +172,8 @@ def offered(facts: MinutesFacts, place: int) -> list[Suggestion]:
     return [*left, *(each for each in suggestions(facts, place) if each not in left)]
 
 
-def _of(motions: Sequence[MotionFacts], *kinds: MotionKind) -> list[MotionFacts]:
-    return [motion for motion in motions if motion.kind in kinds]
+def _of(motions: Sequence[MotionFacts], kind: MotionKind) -> list[MotionFacts]:
+    return [motion for motion in motions if motion.kind is kind]
 
 
 def _postponing(motions: Sequence[MotionFacts]) -> Iterator[Suggestion]:
@@ -211,16 +213,6 @@ def _whose(facts: MinutesFacts, motion: MotionFacts, noun: str, *, several: bool
     return f"{whose} att {motion.text}" if several and motion.text else whose
 
 
-def _rejection(motions: Sequence[MotionFacts], body: str) -> Iterator[Suggestion]:
-    if _of(motions, MotionKind.REJECTION):
-        yield Suggestion(
-            asked="bifall respektive avslag",
-            found_yes=f"{body} bifaller förslaget",
-            found_no=f"{body} avslår förslaget",
-            no_means="avslag på förslaget",
-        )
-
-
 def _added(
     facts: MinutesFacts, body: str, motion: MotionFacts, motions: Sequence[MotionFacts]
 ) -> Suggestion:
@@ -234,16 +226,6 @@ def _added(
         no_means="avslag på tillägget",
         motion=motion,
     )
-
-
-def _only_approval(motions: Sequence[MotionFacts], body: str) -> Iterator[Suggestion]:
-    against = {MotionKind.REJECTION, MotionKind.AMENDMENT}
-    if not _of(motions, *against):
-        yield Suggestion(
-            asked=ON_THE_PROPOSAL,
-            found_yes=f"{body} bifaller förslaget",
-            no_means="avslag på förslaget",
-        )
 
 
 def meanings(facts: MinutesFacts, place: int) -> tuple[str, str]:

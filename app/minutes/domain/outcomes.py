@@ -9,7 +9,7 @@ from datetime import date, timedelta
 from app.kernel.words import clock_words, day_words, listed
 from app.meetings.domain import Hours, minutes_after
 from app.minutes.domain.facts import Break, MinutesFacts, ParagraphFacts
-from app.minutes.domain.terms import Outcome, Place, Problem, Weight
+from app.minutes.domain.terms import Outcome, Problem
 
 OUTCOME_WORDS = {
     Outcome.NONE: "Inget särskilt",
@@ -101,10 +101,13 @@ def clauses_after(
         return _put_off(ending, clauses, put_off_already(clauses) if part is None else part)
     texts = [put_off_text(text) or text for text in clauses]
     kept = [text for text in texts if not _USUAL.match(text) or text == own]
-    if own and own not in kept:
-        at = kept.index(IMMEDIATE_CLAUSE) if IMMEDIATE_CLAUSE in kept else len(kept)
-        kept.insert(at, own)
-    return tuple(kept or proposal)
+    return with_clause(kept, own) if own else tuple(kept or proposal)
+
+
+def with_clause(clauses: Sequence[str], clause: str) -> tuple[str, ...]:
+    """Return a decision that has an att-sats, last but for that on attestation at once (IMM)."""
+    at = clauses.index(IMMEDIATE_CLAUSE) if IMMEDIATE_CLAUSE in clauses else len(clauses)
+    return tuple(clauses) if clause in clauses else (*clauses[:at], clause, *clauses[at:])
 
 
 def matters(clauses: Iterable[str]) -> list[str]:
@@ -274,50 +277,33 @@ def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
     spoken = {one.outcome for text in paragraph.clauses if (one := ending_said([text]))}
     until_next = any(_NEXT in text for text in paragraph.clauses)
     if paragraph.outcome is Outcome.TABLED and paragraph.tabled_until is None and not until_next:
-        yield _warning(
-            paragraph,
+        yield paragraph.warning(
             "tabled_no_day",
             "ärendet bordläggs utan att det framgår till när. Ange dagen under Utfall.",
         )
     if paragraph.outcome is Outcome.REFERRED_BACK and not paragraph.outcome_reason:
-        yield _warning(
-            paragraph,
+        yield paragraph.warning(
             "referred_no_reason",
             "det framgår inte varför ärendet återremitteras. Ange det under Utfall.",
         )
     if paragraph.outcome in RETURNS and paragraph.outcome not in spoken:
         word = OUTCOME_WORDS[paragraph.outcome].lower()
-        yield _warning(
-            paragraph,
-            "outcome_not_said",
-            f"utfallet är att ärendet {word}, men beslutet säger något annat.",
+        yield paragraph.warning(
+            "outcome_not_said", f"utfallet är att ärendet {word}, men beslutet säger något annat."
         )
     if said is not None and paragraph.outcome not in RETURNS:
         word = OUTCOME_WORDS[said.outcome].lower()
-        yield _warning(
-            paragraph,
+        yield paragraph.warning(
             "outcome_missing",
             f"ärendet {word} enligt beslutet. Ange det också under Utfall, så att ärendet kommer "
             "tillbaka.",
         )
     if paragraph.outcome is Outcome.WITHDRAWN and paragraph.clauses:
-        yield _warning(paragraph, "withdrawn_decides", "ärendet utgår men har ett beslut.")
+        yield paragraph.warning("withdrawn_decides", "ärendet utgår men har ett beslut.")
     if paragraph.at_once and IMMEDIATE_CLAUSE not in paragraph.clauses:
-        yield _warning(
-            paragraph,
-            "at_once_not_said",
-            "paragrafen justeras omedelbart, men beslutet säger det inte.",
+        yield paragraph.warning(
+            "at_once_not_said", "paragrafen justeras omedelbart, men beslutet säger det inte."
         )
-
-
-def _warning(paragraph: ParagraphFacts, code: str, sentence: str) -> Problem:
-    return Problem(
-        f"freeze.{code}",
-        paragraph.place,
-        f"{paragraph.label}: {sentence}",
-        Place.PARAGRAPH,
-        Weight.WARNING,
-    )
 
 
 CLOSED_DOORS = "Ärendet behandlas inom stängda dörrar."
@@ -364,7 +350,7 @@ def sittings(facts: MinutesFacts) -> str:
 def _order(facts: MinutesFacts, place: int) -> Iterator[str]:
     """Tell of an item that was taken up before or after its turn on the agenda."""
     one = facts.at(place)
-    summoned = [p for p in facts.paragraphs if _position(p) is not None and not p.added]
+    summoned = [p for p in facts.paragraphs if p.agenda_position is not None and not p.added]
     in_turn = _in_turn(summoned)
     if one not in summoned or one in in_turn:
         return
@@ -375,10 +361,6 @@ def _order(facts: MinutesFacts, place: int) -> Iterator[str]:
         yield f"{words} före ärende {later[0].agenda_number}."
     else:  # since the row is the longest, it is one or the other
         yield f"{words} efter ärende {earlier[-1].agenda_number}."
-
-
-def _position(paragraph: ParagraphFacts) -> int | None:
-    return paragraph.agenda_position
 
 
 def _at(paragraph: ParagraphFacts) -> int:
@@ -432,10 +414,7 @@ def break_problems(facts: MinutesFacts, place: int) -> Iterator[Problem]:
     """Refuse an adjournment that lies outside the meeting's times, since they were changed."""
     for one in facts.breaks:
         if one.place == place and break_fault(facts.hours, one, ended=facts.closed_at is not None):
-            yield Problem(
-                "freeze.break_outside",
-                place,
-                f"{facts.at(place).label}: ajourneringen {break_words(one)} ligger utanför "
-                "sammanträdets tid. Rätta ajourneringen eller tiden.",
-                Place.PARAGRAPH,
+            sentence = f"ajourneringen {break_words(one)} ligger utanför sammanträdets tid."
+            yield facts.at(place).problem(
+                "break_outside", f"{sentence} Rätta ajourneringen eller tiden."
             )

@@ -84,6 +84,16 @@ class Attendee:
         """Return the member organisation, or the organisation of somebody from outside."""
         return self.member_organisation or self.organisation
 
+    @property
+    def role(self) -> str:
+        """Return the title, or else the capacity in words."""
+        return self.title or terms.CAPACITY_WORDS[self.capacity]
+
+    @property
+    def with_where(self) -> str:
+        """Return "Ulla Marklén (Arbetsförmedlingen)"."""
+        return f"{self.name} ({self.where})" if self.where else self.name
+
 
 class Presence(IntEnum):
     """How much of one § somebody was there for; only the whole of it counts in the quorum."""
@@ -139,6 +149,15 @@ class PresenceTable:
     services: tuple[tuple[Service, ...], ...]  # one per place
     questions: Mapping[tuple[int, str], Question] = field(default_factory=dict)
 
+    @property
+    def every(self) -> range:
+        """Return all places."""
+        return range(1, self.places + 1)
+
+    def covered(self, change: Change) -> range:
+        """Return the places of an exception."""
+        return range(change.first, (change.last or self.places) + 1)
+
     def asked(self, place: int) -> tuple[str, ...]:
         """Return "" for a § as such, and its questions where others take part."""
         return ("", *(question for at, question in self.questions if at == place))
@@ -158,6 +177,12 @@ class PresenceTable:
         """Return who serves at a place, or in one question there, in the order of the roster."""
         apart = self.questions.get((place, question))
         return apart.services if apart else self.services[place - 1]
+
+    def servers(self, place: int, *questions: str) -> list[Attendee]:
+        """Return the people who serve in some questions of a place; in any, when none is named."""
+        asked = questions or self.asked(place)
+        found = {service.person.id for one in asked for service in self.serving(place, one)}
+        return [person for person in self.attendees if person.id in found]
 
     def quorum(self, place: int, question: str = "") -> Quorum:
         """Return the quorum at a place, or in one question there (rules F13/K11, K14)."""
@@ -211,7 +236,7 @@ class PresenceTable:
     def _in_turn(self, who: Callable[[int], Attendee | None]) -> list[tuple[Attendee, list[Run]]]:
         found: dict[int, list[int]] = {}
         people: dict[int, Attendee] = {}
-        for place in range(1, self.places + 1):
+        for place in self.every:
             if person := who(place):
                 people[person.id] = person
                 found.setdefault(person.id, []).append(place)
@@ -223,7 +248,7 @@ class PresenceTable:
         To serve in one question of a § is to serve there; :meth:`serves_partly` tells.
         """
         found: list[tuple[int, Attendee | None]] = []
-        for place in range(1, self.places + 1):
+        for place in self.every:
             for question in self.asked(place):
                 for service in self.serving(place, question):
                     pair = (place, service.replaces)
@@ -233,8 +258,7 @@ class PresenceTable:
 
     def serves_partly(self, person: Attendee, place: int) -> bool:
         """Say whether somebody serves in some questions of a place only."""
-        asked = self.asked(place)
-        there = [person in [s.person for s in self.serving(place, one)] for one in asked]
+        there = [person in self.servers(place, one) for one in self.asked(place)]
         return any(there) and not all(there)
 
 
@@ -248,18 +272,9 @@ def presence_table(
     people = tuple(attendees)
     filled = sum(person.seated for person in people)
     total = max(filled, seats or 0)
-    presence = {p.id: tuple(_presence(p, place) for place in _each(places)) for p in people}
-    services = tuple(
-        tuple(
-            _services(
-                people,
-                {key: found[place - 1] for key, found in presence.items()},
-                place,
-                vacant=total - filled,
-            )
-        )
-        for place in _each(places)
-    )
+    whole = [_question(people, place, "", vacant=total - filled) for place in range(1, places + 1)]
+    presence = {person.id: tuple(one.presence[person.id] for one in whole) for person in people}
+    services = tuple(one.services for one in whole)
     questions = {
         (place, question): _question(people, place, question, vacant=total - filled)
         for place, question in _asked(people)
@@ -277,10 +292,6 @@ def _asked(people: Iterable[Attendee]) -> list[tuple[int, str]]:
 def _question(people: Iterable[Attendee], place: int, question: str, *, vacant: int) -> Question:
     presence = {person.id: _presence(person, place, question) for person in people}
     return Question(presence, tuple(_services(people, presence, place, question, vacant=vacant)))
-
-
-def _each(places: int) -> range:
-    return range(1, places + 1)
 
 
 def _chosen(
@@ -349,7 +360,7 @@ def _services(
     people: Iterable[Attendee],
     presence: Mapping[int, Presence],
     place: int,
-    question: str = "",
+    question: str,
     *,
     vacant: int,
 ) -> Iterable[Service]:

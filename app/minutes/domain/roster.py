@@ -1,6 +1,6 @@
 """The lists of the front page, where everybody was, and recusal, in words (K12, K13). Pure."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from app.association.domain import spoken
@@ -63,7 +63,7 @@ def roster(facts: MinutesFacts) -> Roster:
     return Roster(
         tuple(_deciding(facts, person) for person in deciding),
         tuple(Entry(p, _with_duties(facts, p, _role(p)), spans_of(facts, p)) for p in idle),
-        tuple(Entry(p, _title(facts, p), spans_of(facts, p)) for p in rest),
+        tuple(Entry(p, _with_duties(facts, p, p.role), spans_of(facts, p)) for p in rest),
         tuple(Entry(p, _role(p)) for p in away),
     )
 
@@ -80,7 +80,7 @@ def roster_at(facts: MinutesFacts, place: int) -> Roster:
             seats.setdefault(service.person.id, []).append(service)
     serving = [found[0].person for found in seats.values()]
     rest = [person for person in facts.table.present(place) if person.id not in seats]
-    here = f"del av {facts.spans([(place, place)])}"
+    here = f"del av {facts.spans([place])}"
     return Roster(
         tuple(
             Entry(
@@ -93,7 +93,7 @@ def roster_at(facts: MinutesFacts, place: int) -> Roster:
         ),
         tuple(Entry(p, _role(p), _part(facts, p, place)) for p in rest if p.substitute),
         tuple(
-            Entry(p, _title(facts, p, place), _part(facts, p, place))
+            Entry(p, _with_duties(facts, p, p.role, place), _part(facts, p, place))
             for p in rest
             if not p.substitute
         ),
@@ -106,7 +106,7 @@ def quorum_runs(facts: MinutesFacts) -> list[tuple[str, Quorum, tuple[Service, .
     Then for each question of a § where others do.
     """
     found: list[tuple[list[int], tuple[Service, ...]]] = []
-    for place in range(1, facts.table.places + 1):
+    for place in facts.table.every:
         serving = facts.table.serving(place)
         if found and found[-1][1] == serving:
             found[-1][0].append(place)
@@ -134,7 +134,7 @@ def quorum_words(table: PresenceTable, place: int) -> str:
 
 def spans_of(facts: MinutesFacts, person: Attendee) -> str:
     """Return where somebody was: "§§ 61–70", "del av § 63"; nothing for the whole meeting."""
-    there = [facts.table.through(person, place) for place in range(1, facts.table.places + 1)]
+    there = [facts.table.through(person, place) for place in facts.table.every]
     whole = [place for place, how in enumerate(there, 1) if how is Presence.WHOLE]
     partly = [place for place, how in enumerate(there, 1) if how is Presence.PARTLY]
     return _spans(facts, whole, partly)
@@ -143,13 +143,13 @@ def spans_of(facts: MinutesFacts, person: Attendee) -> str:
 def _spans(facts: MinutesFacts, whole: Sequence[int], partly: Sequence[int]) -> str:
     if len(whole) == len(facts.paragraphs):
         return ""
-    parts = [facts.spans(terms.runs(whole))] if whole else []
-    return ", ".join(parts + [f"del av {facts.spans([run])}" for run in terms.runs(partly)])
+    parts = [facts.spans(whole)] if whole else []
+    return ", ".join(parts + [f"del av {facts.span_of(*run)}" for run in terms.runs(partly)])
 
 
 def _part(facts: MinutesFacts, person: Attendee, place: int) -> str:
     partly = facts.table.through(person, place) is Presence.PARTLY
-    return f"del av {facts.spans([(place, place)])}" if partly else ""
+    return f"del av {facts.spans([place])}" if partly else ""
 
 
 def _deciding(facts: MinutesFacts, person: Attendee) -> Entry:
@@ -165,10 +165,7 @@ def _deciding(facts: MinutesFacts, person: Attendee) -> Entry:
         person,
         _with_duties(facts, person, _role(person, serving=True)),
         _spans(facts, [place for place in places if place not in partly], partly),
-        tuple(
-            (name, facts.spans(terms.runs(places)) if several else "")
-            for name, places in replaced.items()
-        ),
+        tuple((name, facts.spans(places) if several else "") for name, places in replaced.items()),
     )
 
 
@@ -178,17 +175,7 @@ def _role(person: Attendee, *, serving: bool = False) -> str:
     return terms.CAPACITY_WORDS[person.capacity]
 
 
-def _title(facts: MinutesFacts, person: Attendee, place: int | None = None) -> str:
-    """Return "förbundschef, sekreterare"; the capacity for somebody without a title."""
-    return _with_duties(facts, person, person.title or terms.CAPACITY_WORDS[person.capacity], place)
-
-
-def _with_duties(
-    facts: MinutesFacts,
-    person: Attendee,
-    role: str,
-    place: int | None = None,
-) -> str:
+def _with_duties(facts: MinutesFacts, person: Attendee, role: str, place: int | None = None) -> str:
     """Return the role with what the person did: "ledamot, ordförande §§ 61–63" (rule ATT).
 
     ``place`` asks about one § alone.
@@ -205,14 +192,14 @@ def _with_duties(
         if found == [(1, facts.table.places)]:
             done += [whole] if role.startswith("vice") or word not in role else []
         elif found and word != role:
-            done.append(f"{word} {facts.spans(found)}")
+            done.append(f"{word} {facts.spans(at for a, b in found for at in range(a, b + 1))}")
         apart = [
             at
             for at, question in facts.table.questions
             if place in {None, at} and who(at, question) == person != who(at)
         ]
         if apart:
-            done.append(f"{word} del av {facts.spans(terms.runs(sorted(set(apart))))}")
+            done.append(f"{word} del av {facts.spans(apart)}")
     return ", ".join(done)
 
 
@@ -234,8 +221,8 @@ Told = tuple[Attendee, Change]
 
 def ground_words(change: Change) -> str:
     """Return "6 kap. 28 § 1 kommunallagen, ordförande i föreningen"; nothing without a ground."""
-    named = change.ground_kind is not None and "28 §" not in change.ground
-    law = f"6 kap. 28 § {_POINTS[change.ground_kind]} kommunallagen" if named else ""  # type: ignore[index]  # named says that there is one
+    kind = None if "28 §" in change.ground else change.ground_kind
+    law = f"6 kap. 28 § {_POINTS[kind]} kommunallagen" if kind else ""
     return ", ".join(filter(None, (law, change.ground)))
 
 
@@ -245,7 +232,9 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
     Who leads or writes instead of somebody recused is told after it.
     """
     groups: dict[tuple[object, ...], list[Told]] = {}
-    for person, change in _begun(facts, place):
+    for person, change in recusals_at(facts, place):
+        if change.first != place:
+            continue
         alike = (
             ground_words(change),
             change.raised_by_id,
@@ -260,11 +249,14 @@ def recusal_sentences(facts: MinutesFacts, place: int) -> list[str]:
     return found
 
 
-def _begun(facts: MinutesFacts, place: int) -> Iterator[Told]:
-    for person in facts.attendees:
-        for change in person.changes:
-            if change.kind is ChangeKind.RECUSED and change.first == place:
-                yield person, change
+def recusals_at(facts: MinutesFacts, place: int) -> list[Told]:
+    """Return every matter of recusal at a place or in a question there, however it ended."""
+    return [
+        (person, change)
+        for person in facts.attendees
+        for change in person.changes
+        if change.kind is ChangeKind.RECUSED and change.covers(place, change.question)
+    ]
 
 
 def _group_sentence(facts: MinutesFacts, group: Sequence[Told]) -> str:

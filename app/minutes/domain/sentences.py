@@ -5,19 +5,23 @@ from datetime import date, time
 
 from app.association.domain import spoken
 from app.kernel.words import clock_words, day_words, listed
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import Standing
 from app.minutes.domain import presence
-from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
+from app.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.presence import Attendee, Change, PresenceTable, Service
-from app.minutes.domain.terms import ChangeKind, Mode, Run, runs
+from app.minutes.domain.terms import ChangeKind, Mode, Run
 
-_BOARD_DECIDES = frozenset({ItemKind.DECISION, ItemKind.ELECTION})
 _MODES = {
     Mode.VIDEO: "deltar på distans med ljud och bild",
     Mode.AUDIO: "deltar på distans med enbart ljud",
 }
 OPENING = "Ordföranden hälsar välkommen och förklarar sammanträdet öppnat."
 APPROVE_AGENDA = "godkänna dagordningen"
+
+
+def at_words(at: time | None) -> str:
+    """Return " kl. 10.15", or nothing."""
+    return f" kl. {clock_words(at)}" if at else ""
 
 
 def presence_sentences(facts: MinutesFacts, place: int) -> list[str]:
@@ -40,21 +44,26 @@ def duty_recused(facts: MinutesFacts, place: int) -> bool:
 
 def leading_sentences(facts: MinutesFacts, place: int) -> list[str]:
     """Return what is told at a § about who else leads or takes the minutes (rule ATT)."""
-    return [
-        *_chair(facts, place),
-        *_secretary(facts, place),
-        *_leading_apart(facts.table, place),
-    ]
-
-
-def _leading_apart(table: PresenceTable, place: int) -> Iterator[str]:
-    """Tell who else leads or takes the minutes in one question of a § (rule ATT)."""
+    table, found = facts.table, []
+    if begun := _steps_in(table.chairs, facts.chair, place):
+        found.append(f"{begun[0].name} inträder som ordförande under {facts.span_of(*begun[1])}.")
+    if facts.secretary and (begun := _steps_in(table.secretaries, facts.secretary, place)):
+        found.append(f"{begun[0].name} för protokollet vid {facts.span_of(*begun[1])}.")
     for question in table.asked(place)[1:]:
         leader, writer = table.chair(place, question), table.secretary(place, question)
         if leader and leader != table.chair(place):
-            yield f"{leader.name} inträder som ordförande{about(question)}."
+            found.append(f"{leader.name} inträder som ordförande{about(question)}.")
         if writer and writer != table.secretary(place):
-            yield f"{writer.name} för protokollet{about(question)}."
+            found.append(f"{writer.name} för protokollet{about(question)}.")
+    return found
+
+
+def _steps_in(
+    turns: Sequence[tuple[Attendee, list[Run]]], usual: Attendee | None, place: int
+) -> tuple[Attendee, Run] | None:
+    """Return who else than the usual one begins a run of places at this one, and the run."""
+    others = ((person, run) for person, runs in turns if person != usual for run in runs)
+    return next(((person, run) for person, run in others if run[0] == place), None)
 
 
 _NUMBERS = ("noll", "en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio")
@@ -62,9 +71,7 @@ _NUMBERS = ("noll", "en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "
 
 def vacant_words(number: int) -> str:
     """Return "en vakant plats", "två vakanta platser"."""
-    return (
-        f"{_number(number)} vakant plats" if number == 1 else f"{_number(number)} vakanta platser"
-    )
+    return f"{_number(number)} {'vakant plats' if number == 1 else 'vakanta platser'}"
 
 
 def _number(number: int) -> str:
@@ -96,8 +103,8 @@ def _moves(facts: MinutesFacts, place: int, *, after: bool = False) -> Iterator[
 
 
 def _move(facts: MinutesFacts, person: Attendee, change: Change) -> str:
-    here = facts.spans([(change.first, change.first)])
-    at = f" kl. {clock_words(change.clock)}" if change.clock else ""
+    here = facts.spans([change.first])
+    at = at_words(change.clock)
     if change.kind is ChangeKind.ARRIVED:
         where = f"under {here}" if change.partly else f"före {here}"
         return f"{person.name} anländer{at}, {where}." if at else f"{person.name} anländer {where}."
@@ -115,7 +122,7 @@ def _move(facts: MinutesFacts, person: Attendee, change: Change) -> str:
 
 def _span(facts: MinutesFacts, change: Change) -> str:
     last = change.last or len(facts.paragraphs)
-    text = facts.spans([(change.first, max(change.first, last))])
+    text = facts.span_of(change.first, max(change.first, last))
     return f"en del av {text}" if change.partly else text
 
 
@@ -126,33 +133,23 @@ def _serving(facts: MinutesFacts, place: int) -> Iterator[str]:
             continue
         places = [
             at
-            for at in range(1, facts.table.places + 1)
-            if _pair(service) in _pairs(facts.table.serving(at))
+            for at in facts.table.every
+            if service in facts.table.serving(at)
             and not (service.replaces and presence.recused(service.replaces, at))
         ]
         if places and places[0] == place:
             whole = len(places) == facts.table.places
-            yield _serves(service, "" if whole else f" {facts.spans(runs(places))}")
+            yield _serves(service, "" if whole else f" {facts.spans(places)}")
     for question in facts.table.asked(place)[1:]:
         for service in facts.table.serving(place, question):
-            told = _pair(service) in _pairs(facts.table.serving(place))
+            told = service in facts.table.serving(place)
             out = service.replaces and presence.recused(service.replaces, place, question)
             if service.person.substitute and not told and not out:
                 yield _serves(service, about(question))
 
 
 def _serves(service: Service, span: str) -> str:
-    person, regular = service.person, service.replaces
-    who = f"{person.name} ({person.where})" if person.where else person.name
-    return f"{who} tjänstgör {_seat(regular)}{span}."
-
-
-def _pair(service: Service) -> tuple[int, int | None]:
-    return service.person.id, service.replaces.id if service.replaces else None
-
-
-def _pairs(services: Sequence[Service]) -> set[tuple[int, int | None]]:
-    return {_pair(service) for service in services}
+    return f"{service.person.with_where} tjänstgör {_seat(service.replaces)}{span}."
 
 
 def _distance(facts: MinutesFacts, place: int) -> Iterator[str]:
@@ -174,7 +171,7 @@ def at_distance(table: PresenceTable) -> list[Attendee]:
 
 
 def _first_place(table: PresenceTable, person: Attendee) -> int:
-    return next(at for at in range(1, table.places + 1) if table.through(person, at))
+    return next(at for at in table.every if table.through(person, at))
 
 
 def _takes_part(person: Attendee) -> str:
@@ -183,35 +180,8 @@ def _takes_part(person: Attendee) -> str:
     return f"{words} med hänvisning till {because}" if because else words
 
 
-def _chair(facts: MinutesFacts, place: int) -> Iterator[str]:
-    """Tell at the first of the §§ that somebody else than the ordinary chair leads."""
-    leader = facts.table.chair(place)
-    first_set = next((person for person in facts.attendees if person.chairs), None)
-    if leader is None or leader == first_set:
-        return
-    run = _begun(facts.table.chairs, leader, place)
-    if run is not None:
-        yield f"{leader.name} inträder som ordförande under {facts.spans([run])}."
-
-
-def _secretary(facts: MinutesFacts, place: int) -> Iterator[str]:
-    """Tell at the first of the §§ that somebody else than the secretary takes the minutes."""
-    writer = facts.table.secretary(place)
-    if writer is None or facts.secretary is None or writer == facts.secretary:
-        return
-    run = _begun(facts.table.secretaries, writer, place)
-    if run is not None:
-        yield f"{writer.name} för protokollet vid {facts.spans([run])}."
-
-
-def _begun(turns: Sequence[tuple[Attendee, list[Run]]], person: Attendee, place: int) -> Run | None:
-    """Return the run of places that somebody begins at a place, or None in the middle of one."""
-    places = next(found for one, found in turns if one == person)
-    return next((run for run in places if run[0] == place), None)
-
-
 def _no_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
-    if facts.at(place).kind not in _BOARD_DECIDES:
+    if facts.at(place).kind not in ASKS_FOR_DECISION:
         return
     for question in facts.table.asked(place):
         quorum = facts.table.quorum(place, question)
@@ -224,8 +194,8 @@ def _no_quorum(facts: MinutesFacts, place: int) -> Iterator[str]:
 
 def change_words(facts: MinutesFacts, change: Change) -> str:
     """Return an exception in a few words for the roster: "kom före § 61 kl. 10.15"."""
-    here = facts.spans([(change.first, change.first)])
-    at = f" kl. {clock_words(change.clock)}" if change.clock else ""
+    here = facts.spans([change.first])
+    at = at_words(change.clock)
     span = f" {_span(facts, change)}"
     at_span = f" vid{span}"
     if change.question:
@@ -264,7 +234,7 @@ def attestation_sentence(place: str, day: date | None, at: time | None) -> str:
     """Return "Justeringen äger rum den 28 november 2016 kl. 13.00 på kansliet." or nothing."""
     if day is None:
         return ""
-    clock = f" kl. {clock_words(at)}" if at else ""
+    clock = at_words(at)
     joint = (
         "" if not place else " " if place.split(maxsplit=1)[0].lower() in _PREPOSITIONS else ", "
     )

@@ -263,6 +263,11 @@ def label(pattern: str, number: int, year: int) -> str:
     return filled(pattern, str(number), year)
 
 
+def anchor(name: str) -> str:
+    """Return the id of a § on the page of the minutes: "p57"."""
+    return "p" + name.replace("§", "").strip().replace(" ", "-").replace("/", "-")
+
+
 def span_label(pattern: str, first: int, last: int, year: int) -> str:
     """Return "§§ 57–70" (or "§§ 57–70/2016", "Nvsf 57–70"); one alone is its label."""
     if first == last:
@@ -309,6 +314,8 @@ def _plural(text: str) -> str:
 
 
 Rows = list[dict[str, Any]]
+
+LISTS = ("beslutande", "ej_tjanstgorande", "ovriga")  # of people, in the data of a document
 
 
 def signed_for(frozen: Mapping[str, Any]) -> list[str]:

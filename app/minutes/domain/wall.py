@@ -8,10 +8,10 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import Standing
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.ballots import introduction, result
-from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts
 from app.minutes.domain.leading import overturned
 from app.minutes.domain.motions import motion_sentences
 from app.minutes.domain.presence import Quorum, recused_in_part
@@ -94,7 +94,7 @@ def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wa
     ended = "" if hidden else _ENDED.get(paragraph.outcome, "")
     return Wall(
         label=paragraph.label,
-        heading="" if closed else paragraph.heading,
+        heading=_heading(paragraph),
         case_number="" if closed else paragraph.case_number,
         quorum=facts.table.quorum(place),
         closed_doors=closed,
@@ -107,15 +107,13 @@ def wall_of(facts: MinutesFacts, place: int, reader_id: int | None = None) -> Wa
         ended=ended,
         decision=paragraph.clauses if ended else (),  # until then it is a draft
         agenda=tuple(
-            Line(
-                one.label,
-                "" if one.behind_closed_doors else one.heading,
-                one.place,
-                one is paragraph,
-            )
-            for one in facts.paragraphs
+            Line(one.label, _heading(one), one.place, one is paragraph) for one in facts.paragraphs
         ),
     )
+
+
+def _heading(paragraph: ParagraphFacts) -> str:
+    return "" if paragraph.behind_closed_doors else paragraph.heading
 
 
 def recused_at(facts: MinutesFacts, place: int) -> tuple[str, ...]:
@@ -131,8 +129,6 @@ def _ballots(facts: MinutesFacts, paragraph: ParagraphFacts) -> tuple[Ballot, ..
     return tuple(ballot for ballot in found if ballot.outcome)
 
 
-ASKS_FOR_DECISION = frozenset({ItemKind.DECISION, ItemKind.ELECTION})
-
 # What a body without quorum may still do (rule F13): take note, adjourn, postpone.
 _WITHOUT_QUORUM = re.compile(r"(?:att )?(?:bordlägga|ajournera|anteckna informationen)\b")
 
@@ -147,12 +143,8 @@ class Mark:
 
 def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
     """Return what a § still needs, the most pressing thing first."""
-    if (
-        paragraph.immediate_version is not None
-    ):  # frozen by itself, so nothing is missing (rule IMM)
-        return Mark(
-            "done", "låst" if paragraph.immediate_version.attested_on is None else "justerad"
-        )
+    if frozen := paragraph.immediate_version:  # by itself, so nothing is missing (rule IMM)
+        return Mark("done", "justerad" if frozen.attested_on else "låst")
     return next(_lacking(facts, paragraph), _done(facts, paragraph))
 
 

@@ -1,8 +1,8 @@
-"""Forms of the minutes' text, of freezing them and of extracts."""
+"""Forms of the minutes' text, of freezing them and of extracts, and fields that all have."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from wtforms import BooleanField, HiddenField, RadioField, SelectField, SelectMultipleField
@@ -10,11 +10,28 @@ from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.kernel import forms
-from app.kernel.forms import ClauseForm, Form, LongText, RunningText, Text, Version, Whole
+from app.kernel.forms import (
+    ClauseForm,
+    Form,
+    LongText,
+    OneOf,
+    RunningText,
+    Text,
+    Ticks,
+    Version,
+    Whole,
+)
 from app.meetings.domain import KIND_WORDS, ItemKind
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.minutes.domain.presence import Attendee
 
-_LAST = 0
+NOBODY = 0
+
+
+def named(people: Iterable[Attendee], nobody: str = "") -> dict[str, str]:
+    """Return people as choices, after the words for none of them if that can be chosen."""
+    first = {str(NOBODY): nobody} if nobody else {}
+    return first | {str(person.id): person.name for person in people}
 
 
 class ParagraphForm(ClauseForm):
@@ -29,22 +46,14 @@ class ParagraphForm(ClauseForm):
         description="Yttranden och reservationer skrivs in längre ned.",
     )
     dispatch_to = LongText("Expedieras till", limit=2000, description="En mottagare på varje rad.")
-    kind = RadioField(
-        "Vad paragrafen gäller",
-        [InputRequired("Välj vad paragrafen gäller.")],
-        choices={str(kind): word for kind, word in KIND_WORDS.items()},
-        coerce=ItemKind,
-    )
+    kind = OneOf("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
     paragraph = Whole("Paragraf", widget=HiddenInput())
     version = Version()
 
     @classmethod
-    def of(cls, paragraph: ParagraphFacts) -> ParagraphForm:
+    def of(cls, paragraph: ParagraphFacts, **how: Any) -> ParagraphForm:
         """Return the form filled from a §."""
-        form = cls(obj=paragraph, data={"paragraph": paragraph.id})
-        if not form.is_submitted():
-            form.paragraph.data = paragraph.id
-        return form
+        return cls(obj=paragraph, paragraph=paragraph.id, **how)
 
     @property
     def whole_text(self) -> str:
@@ -53,28 +62,20 @@ class ParagraphForm(ClauseForm):
         parts = (self.heading.data, self.background.data, "\n".join(clauses), self.notes.data)
         return "\n\n".join(part for part in parts if part)
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return {
-            "heading": self.heading.data or "",
-            "background": self.background.data or "",
-            "clauses": self.clause_texts,
-            "notes": self.notes.data or "",
-            "dispatch_to": self.dispatch_to.data or "",
-            "kind": self.kind.data,
-            "version": self.version.data or 0,
-        }
+        return {**self.given_but("paragraph"), "clauses": self.clause_texts}
 
 
 class NewParagraphForm(Form):
     """A § for something that came up at the meeting."""
 
     heading = Text("Rubrik", "Skriv en rubrik för paragrafen.")
-    kind = RadioField(
+    kind = OneOf(
         "Vad paragrafen gäller",
-        [InputRequired("Välj vad paragrafen gäller.")],
-        choices={str(kind): word for kind, word in KIND_WORDS.items()},
-        coerce=ItemKind,
+        KIND_WORDS,
+        "Välj vad paragrafen gäller.",
         default=ItemKind.DECISION,
     )
     after = SelectField("Placering", [Optional()], coerce=int)
@@ -110,14 +111,4 @@ class UnlockParagraphForm(Form):
 class ExtractForm(Form):
     """Which §§ an extract holds."""
 
-    numbers = SelectMultipleField(
-        "Paragrafer i utdraget",
-        [InputRequired("Välj minst en paragraf.")],
-        coerce=int,
-        widget=ListWidget(prefix_label=False),
-        option_widget=CheckboxInput(),
-    )
-
-    def choose_from(self, paragraphs: Sequence[tuple[int, str]]) -> None:
-        """Offer the §§ of the minutes, (number, words)."""
-        self.numbers.choices = list(paragraphs)
+    numbers = Ticks("Paragrafer i utdraget", [InputRequired("Välj minst en paragraf.")], coerce=int)

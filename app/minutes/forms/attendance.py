@@ -5,20 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField, SelectMultipleField
+from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
 from wtforms import Form as PlainForm
 from wtforms.validators import InputRequired, Optional, ValidationError
-from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
+from wtforms.widgets import HiddenInput
 
 from app.accounts.queries import PersonRow
-from app.kernel.forms import Clock, Day, Form, Text, Whole
+from app.kernel.forms import Clock, Day, Form, OneOf, Text, Ticks, Whole
 from app.minutes.domain import roster, terms
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import Capacity, ChangeKind, Mode, RecusalGround, Ruling
+from app.minutes.forms import NOBODY, named
 from app.minutes.services import OUTSIDE, ModeMark, RosterMark
 
-NOBODY = 0
 _TO_THE_END = -1
 _VACANT = -1
 MODE_WORDS = {
@@ -47,6 +47,15 @@ class CloseForm(Form):
     closed_on = Day("Dag")
 
 
+class _RowsForm(Form):
+    """A row for each person of the roster, in the field ``people``."""
+
+    def row_of(self, attendance_id: int) -> Any:
+        """Return the fields of one person's row."""
+        rows = (entry.form for entry in self["people"])
+        return next(row for row in rows if row.attendance_id.data == attendance_id)
+
+
 class RosterRow(PlainForm):
     """One person of the roster."""
 
@@ -55,7 +64,7 @@ class RosterRow(PlainForm):
     replaces = SelectField("Tjänstgör för", [Optional()], coerce=as_id)
 
 
-class RosterForm(Form):
+class RosterForm(_RowsForm):
     """The whole roster in one form."""
 
     people = FieldList(FormField(RosterRow))
@@ -63,38 +72,28 @@ class RosterForm(Form):
     @classmethod
     def of(cls, facts: MinutesFacts) -> RosterForm:
         """Return the form filled from the roster."""
-        form = cls(people=[_row(person) for person in facts.attendees])
-        regulars = {str(p.id): p.name for p in facts.attendees if p.seated}
+        rows = [
+            {"attendance_id": p.id, "present": p.present, "replaces": p.replaces_id or NOBODY}
+            for p in facts.attendees
+        ]
+        form = cls(people=rows)
         for entry in form.people:
-            entry.form.replaces.choices = {str(NOBODY): "Tjänstgör inte"} | regulars
+            entry.form.replaces.choices = named(
+                (p for p in facts.attendees if p.seated), "Tjänstgör inte"
+            )
         return form
 
-    def marks(self) -> list[RosterMark]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was marked, as the services want it."""
-        return [
-            RosterMark(
-                attendance_id=row["attendance_id"] or NOBODY,
-                present=bool(row["present"]),
-                replaces_id=row["replaces"] or None,
-            )
+        marks = [
+            RosterMark(row["attendance_id"] or NOBODY, row["present"], row["replaces"] or None)
             for row in self.people.data
         ]
-
-    def row_of(self, attendance_id: int) -> Any:
-        """Return the fields of one person's row."""
-        rows = (entry.form for entry in self.people)
-        return next(row for row in rows if row.attendance_id.data == attendance_id)
+        return {"marks": marks}
 
 
-def _row(person: Attendee) -> dict[str, Any]:
-    return {
-        "attendance_id": person.id,
-        "present": person.present,
-        "replaces": person.replaces_id or NOBODY,
-    }
-
-
-class SpanMixin:
+class SpanForm(Form):
     """From which § to which; the same § unless another one is chosen."""
 
     from_paragraph = SelectField("Paragraf", [InputRequired("Välj en paragraf.")], coerce=as_id)
@@ -114,10 +113,14 @@ class SpanMixin:
             str(_TO_THE_END): "Till sammanträdets slut",
         } | rows
 
-    def last(self, first: int) -> int | None:
-        """Return the last § that was chosen; None for to the end."""
-        chosen = self.to_paragraph.data or NOBODY
-        return None if chosen == _TO_THE_END else chosen or first
+    def with_span(self, *left_out: str) -> dict[str, Any]:
+        """Return what was typed with the §§ that were chosen; no last one is to the end."""
+        first, last = self.from_paragraph.data or None, self.to_paragraph.data
+        return {
+            **self.given_but("from_paragraph", "to_paragraph", *left_out),
+            "from_paragraph_id": first,
+            "to_paragraph_id": last or first if first and last != _TO_THE_END else None,
+        }
 
 
 def question_field() -> Text:
@@ -130,7 +133,7 @@ def question_field() -> Text:
     )
 
 
-class GuestForm(SpanMixin, Form):
+class GuestForm(SpanForm):
     """Somebody from outside the board who is there for all or a part of the meeting."""
 
     person = SelectField("Person", [Optional()], coerce=as_id)
@@ -158,20 +161,10 @@ class GuestForm(SpanMixin, Form):
         form.from_paragraph.validators = [Optional()]
         return form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        first = self.from_paragraph.data or None
-        return {
-            "capacity": self.capacity.data,
-            "person_id": self.person.data or None,
-            "given_name": self.given_name.data or "",
-            "family_name": self.family_name.data or "",
-            "title": self.title.data or "",
-            "organisation": self.organisation.data or "",
-            "from_paragraph_id": first,
-            "to_paragraph_id": self.last(first) if first else None,
-            "partly": bool(self.partly.data),
-        }
+        return {**self.with_span("person"), "person_id": self.person.data or None}
 
 
 KIND_CHOICES = {
@@ -191,7 +184,7 @@ _FOR_SOME = {
 }
 
 
-class ExceptionForm(SpanMixin, Form):
+class ExceptionForm(SpanForm):
     """An exception from somebody's presence."""
 
     kind = RadioField("Vad hände?", [InputRequired("Välj vad som hände.")], coerce=ChangeKind)
@@ -212,34 +205,23 @@ class ExceptionForm(SpanMixin, Form):
         kinds = [k for k in KIND_CHOICES if person.capacity in _FOR_SOME.get(k, Capacity)]
         form.kind.choices = {str(kind): KIND_CHOICES[kind] for kind in kinds}
         form.choose_span(facts)
-        regulars = {str(p.id): p.name for p in offered}
         empty = {str(_VACANT): "En vakant plats"} if vacant else {}
-        form.replaces.choices = {str(NOBODY): "Ingen vald"} | regulars | empty
+        form.replaces.choices = named(offered, "Ingen vald") | empty
         return form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        first = self.from_paragraph.data
         chosen = self.replaces.data or NOBODY
-        return {
-            "kind": self.kind.data,
-            "from_paragraph_id": first,
-            "to_paragraph_id": self.last(first),
-            "partly": bool(self.partly.data),
-            "at": self.at.data,
-            "replaces_id": chosen if chosen > NOBODY else None,
-            "vacant": chosen == _VACANT,
-            "question": self.question.data or "",
-        }
+        seat = {"replaces_id": chosen if chosen > NOBODY else None, "vacant": chosen == _VACANT}
+        return self.with_span("replaces") | seat
 
 
 class DetailsForm(Form):
     """How somebody takes part, and what is printed after the name."""
 
     capacity = RadioField("Deltar som", coerce=Capacity)
-    mode = RadioField(
-        "Deltar", choices={str(mode): word for mode, word in MODE_WORDS.items()}, coerce=Mode
-    )
+    mode = OneOf("Deltar", MODE_WORDS)
     mode_reason = Text("Varför bara ljud", limit=200, description="Skrivs ut i protokollet.")
     title = Text("Titel", limit=100)
     organisation = Text("Organisation", limit=200)
@@ -260,12 +242,7 @@ class DutiesForm(Form):
 
     chair = SelectField("Ordförande", [Optional()], coerce=as_id)
     secretary = SelectField("Sekreterare", [Optional()], coerce=as_id)
-    attesters = SelectMultipleField(
-        "Justerare",
-        coerce=as_id,
-        widget=ListWidget(prefix_label=False),
-        option_widget=CheckboxInput(),
-    )
+    attesters = Ticks("Justerare", coerce=as_id)
     attestation_place = Text(
         "Justeringens plats", limit=200, description="Som det ska stå i protokollet: på kansliet."
     )
@@ -279,8 +256,7 @@ class DutiesForm(Form):
     @classmethod
     def of(cls, facts: MinutesFacts) -> DutiesForm:
         """Return the form filled from the minutes."""
-        chair = next((person for person in facts.attendees if person.chairs), None)
-        secretary = facts.secretary
+        chair, secretary = facts.chair, facts.secretary
         form = cls(obj=facts)
         if not form.is_submitted():
             # The facts hold persons under these names, and the form holds their rows' ids.
@@ -289,10 +265,9 @@ class DutiesForm(Form):
             form.attesters.data = [person.id for person in facts.attesters]
             form.closed_on.data = facts.hours.other_day
         board = [p for p in facts.attendees if p.seated or p.substitute]
-        nobody = {str(NOBODY): "Ingen vald"}
-        form.chair.choices = nobody | {str(p.id): p.name for p in board}
-        form.secretary.choices = nobody | {str(p.id): p.name for p in facts.attendees}
-        form.attesters.choices = {str(p.id): p.name for p in board if _may_attest(p)}
+        form.chair.choices = named(board, "Ingen vald")
+        form.secretary.choices = named(facts.attendees, "Ingen vald")
+        form.attesters.choices = named(p for p in board if p.present or p.attests or p.changes)
         return form
 
     def duties(self) -> dict[str, Any]:
@@ -316,10 +291,6 @@ class DutiesForm(Form):
         }
 
 
-def _may_attest(person: Attendee) -> bool:
-    return person.present or person.attests or bool(person.changes)
-
-
 class ModeRow(PlainForm):
     """How one person takes part."""
 
@@ -330,7 +301,7 @@ class ModeRow(PlainForm):
     reason = Text("Varför bara ljud", limit=200)
 
 
-class DistanceForm(Form):
+class DistanceForm(_RowsForm):
     """Everybody on the roster, and the decision."""
 
     basis = Text(
@@ -350,21 +321,18 @@ class DistanceForm(Form):
         ]
         return cls(data={"basis": facts.distance_basis or suggestion, "people": rows})
 
-    def marks(self) -> list[ModeMark]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was marked, as the services want it."""
-        return [
-            ModeMark(row["attendance_id"] or 0, row["mode"], row["reason"] or "")
+        marks = [
+            ModeMark(row["attendance_id"] or NOBODY, row["mode"], row["reason"] or "")
             for row in self.people.data
         ]
-
-    def row_of(self, attendance_id: int) -> Any:
-        """Return the fields of one person's row."""
-        rows = (entry.form for entry in self.people)
-        return next(row for row in rows if row.attendance_id.data == attendance_id)
+        return {"basis": self.basis.data or "", "marks": marks}
 
 
 _NO_GROUND = ""
-_LONG_GROUND = 200
+LONG_GROUND = 200  # characters
 
 
 def _ground(value: Any) -> RecusalGround | None:
@@ -372,7 +340,7 @@ def _ground(value: Any) -> RecusalGround | None:
     return RecusalGround(value) if value else None
 
 
-class RecusalForm(SpanMixin, Form):
+class RecusalForm(SpanForm):
     """A matter of recusal at one § or several."""
 
     person = SelectField("Vem gäller det?", coerce=as_id)
@@ -387,15 +355,14 @@ class RecusalForm(SpanMixin, Form):
     )
     ground = Text(
         "Grunden med egna ord",
-        limit=_LONG_GROUND,
+        limit=LONG_GROUND,
         description="Står inom parentes i protokollet, till exempel: ordförande i föreningen.",
     )
     raised_by = SelectField("Vem väckte frågan?", [Optional()], coerce=as_id)
-    ruling = RadioField(
+    ruling = OneOf(
         "Ställningstagande",
-        [InputRequired("Välj om frågan prövades.")],
-        coerce=Ruling,
-        choices={str(ruling): words for ruling, words in roster.RULING_WORDS.items()},
+        roster.RULING_WORDS,
+        "Välj om frågan prövades.",
         default=Ruling.UNDISPUTED,
     )
     substitute = SelectField("Tjänstgör i stället", [Optional()], coerce=as_id)
@@ -409,9 +376,8 @@ class RecusalForm(SpanMixin, Form):
         ``asked`` is what a link has filled in: person, from_paragraph, ground.
         """
         form = cls(data=asked)
-        people = {str(p.id): p.name for p in facts.attendees}
-        form.person.choices = {str(NOBODY): "Välj en person"} | people
-        form.raised_by.choices = {str(NOBODY): "Personen själv"} | people
+        form.person.choices = named(facts.attendees, "Välj en person")
+        form.raised_by.choices = named(facts.attendees, "Personen själv")
         form.substitute.choices = {str(NOBODY): "Ingen ersättare"} | {
             str(key): words for key, words in offered
         }
@@ -423,17 +389,12 @@ class RecusalForm(SpanMixin, Form):
         if field.data == NOBODY:
             raise ValidationError("Välj vem frågan om jäv gäller.")
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        first = self.from_paragraph.data
         return {
+            **self.with_span("person", "raised_by", "substitute"),
             "attendance_id": self.person.data,
-            "from_paragraph_id": first,
-            "to_paragraph_id": self.last(first),
-            "ruling": self.ruling.data,
-            "ground_kind": self.ground_kind.data,
-            "ground": self.ground.data or "",
             "raised_by_id": self.raised_by.data or None,
             "substitute_id": self.substitute.data or None,
-            "question": self.question.data or "",
         }

@@ -2,18 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict
 from datetime import date
 from types import MappingProxyType
-from typing import Any
+from typing import Any, Self
 
-from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField, SelectMultipleField
+from wtforms import BooleanField, FieldList, FormField, RadioField, SelectField
 from wtforms import Form as PlainForm
 from wtforms.validators import InputRequired, NumberRange, Optional
-from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
+from wtforms.widgets import HiddenInput
 
-from app.kernel.forms import Clock, Day, Form, LongText, Text, Version, Whole, chosen_id
+from app.kernel import clock
+from app.kernel.forms import (
+    Clock,
+    Day,
+    Form,
+    LongText,
+    OneOf,
+    Text,
+    Ticks,
+    Version,
+    Whole,
+    chosen_id,
+)
 from app.kernel.ui import long_date
+from app.meetings.domain import MeetingState
 from app.minutes.domain import acts, ballots, outcomes, terms
 from app.minutes.domain.facts import (
     BallotFacts,
@@ -24,54 +38,43 @@ from app.minutes.domain.facts import (
     ParagraphFacts,
     PropositionFacts,
     StatementFacts,
+    Thing,
 )
-from app.minutes.domain.motions import MOTION_WORDS, Suggestion, motion_sentence
-from app.minutes.domain.presence import Attendee
+from app.minutes.domain.motions import MOTION_WORDS, may_move, motion_sentence, offered
+from app.minutes.forms import NOBODY, named
+from app.minutes.services import seen_version
 
-NOBODY = 0
 _OWN = "egen"
 
 
-class People(SelectMultipleField):
-    """Several people of the roster, as checkboxes."""
-
-    widget = ListWidget(prefix_label=False)
-    option_widget = CheckboxInput()
-
-    def __init__(self, label: str, **kwargs: Any) -> None:
-        super().__init__(label, coerce=chosen_id, **kwargs)
-
-
-def named(people: Iterable[Attendee]) -> dict[str, str]:
-    """Return people as choices."""
-    return {str(person.id): person.name for person in people}
-
-
-class ActForm(Form):
-    """What every form about a § holds: which §, should the order change, and what was shown."""
+class AtParagraphForm(Form):
+    """A form about a §; ``paragraph`` says which, should the order change meanwhile."""
 
     paragraph = Whole("Paragraf", widget=HiddenInput())
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what was typed, as the services want it."""
+        return self.given_but("paragraph")
+
+
+class ActForm(AtParagraphForm):
+    """A form about something that happened at a §, with a mark of how it was shown."""
+
     version = Version()
 
     @classmethod
-    def filled(cls, one: ParagraphFacts, version: int, values: Mapping[str, Any]) -> Any:
-        """Return the form as it was posted, or filled with these values."""
-        form = cls(data={**values, "version": version})
-        if not form.is_submitted():
-            form.paragraph.data = one.id
-        return form
+    def filled(cls, one: ParagraphFacts, stored: Thing | None, **values: Any) -> Self:
+        """Return the form as it was posted, or filled with what is stored and these values."""
+        data = {**(asdict(stored) if stored else {}), **values}
+        return cls(data=data, paragraph=one.id, version=seen_version(stored))
 
 
 class MotionForm(ActForm):
     """Who moves what."""
 
-    movers = People("Vem yrkar")
-    kind = RadioField(
-        "Vad som yrkas",
-        [InputRequired("Välj vad som yrkas.")],
-        choices={str(kind): word for kind, word in MOTION_WORDS.items()},
-        coerce=terms.MotionKind,
-    )
+    movers = Ticks("Vem yrkar", coerce=chosen_id)
+    kind = OneOf("Vad som yrkas", MOTION_WORDS, "Välj vad som yrkas.")
     text = LongText(
         "Yrkar att",
         limit=2000,
@@ -83,20 +86,11 @@ class MotionForm(ActForm):
     withdrawn = BooleanField("Yrkandet är återtaget")
 
     @classmethod
-    def of(
-        cls,
-        one: ParagraphFacts,
-        people: Iterable[Attendee],
-        motion: MotionFacts | None,
-        version: int,
-    ) -> MotionForm:
-        """Return the form of a motion, or an empty one."""
-        values: dict[str, Any] = {}
-        if motion is not None:
-            values = {name: getattr(motion, name) for name in ("kind", "text", "withdrawn")}
-            values["movers"] = list(motion.movers)
-        form: MotionForm = cls.filled(one, version, values)
-        form.movers.choices = named(people)
+    def of(cls, facts: MinutesFacts, one: ParagraphFacts, motion: MotionFacts | None) -> Self:
+        """Return the form of a motion, or an empty one; who has moved it can still be chosen."""
+        form, people = cls.filled(one, motion), may_move(facts.table, one.place)
+        moved = [person for person in facts.attendees if motion and person.id in motion.movers]
+        form.movers.choices = named([*people, *moved])
         return form
 
     def to_fact(self, motion_id: int) -> MotionFacts:
@@ -122,17 +116,9 @@ class PropositionForm(ActForm):
     )
 
     @classmethod
-    def of(
-        cls,
-        one: ParagraphFacts,
-        questions: Iterable[Suggestion],
-        put: PropositionFacts | None,
-        version: int,
-    ) -> PropositionForm:
+    def of(cls, facts: MinutesFacts, one: ParagraphFacts, put: PropositionFacts | None) -> Self:
         """Return the form of a question; a new one offers the usual ways and findings."""
-        values = {} if put is None else {"asked": put.asked, "found": put.found}
-        form: PropositionForm = cls.filled(one, version, values)
-        usual = () if put else questions
+        form, usual = cls.filled(one, put), () if put else offered(facts, one.place)
         # By its words, not its place: a motion may be written in while somebody chooses.
         form.pairs = {
             f"Proposition på {each.asked}: {found}.": (each.asked, found)
@@ -171,30 +157,17 @@ class DissentForm(ActForm):
     motivation = LongText("Skriftlig motivering", description="Får lämnas fram till justeringen.")
 
     @classmethod
-    def of(
-        cls,
-        facts: MinutesFacts,
-        one: ParagraphFacts,
-        people: Iterable[Attendee],
-        dissent: DissentFacts | None,
-        version: int,
-        *,
-        now: Any = None,
-    ) -> DissentForm:
-        """Return the form of a dissent, or an empty one notified ``now``."""
-        values: dict[str, Any] = {"notified_at": now}
-        if dissent is not None:
-            values = {
-                "person": dissent.attendee_id,
-                "motion": dissent.motion_id or NOBODY,
-                "notified_at": dissent.notified_at,
-                "motivation": dissent.motivation,
-            }
-        form: DissentForm = cls.filled(one, version, values)
-        form.person.choices = named(people)
-        motions = one.deliberation.standing_motions
+    def of(cls, facts: MinutesFacts, one: ParagraphFacts, dissent: DissentFacts | None) -> Self:
+        """Return the form of a dissent; a new one is notified now, while the meeting goes on."""
+        if dissent is None:
+            now = clock.local().time() if facts.state is MeetingState.IN_SESSION else None
+            form = cls.filled(one, None, notified_at=now)
+        else:
+            motion = dissent.motion_id or NOBODY
+            form = cls.filled(one, dissent, person=dissent.attendee_id, motion=motion)
+        form.person.choices = named(acts.may_dissent(facts, one.place))
         form.motion.choices = {str(NOBODY): "Inget yrkande"} | {
-            str(motion.id): motion_sentence(facts, motion) for motion in motions
+            str(each.id): motion_sentence(facts, each) for each in one.deliberation.standing_motions
         }
         return form
 
@@ -212,11 +185,10 @@ class DissentForm(ActForm):
 class StatementForm(ActForm):
     """A särskilt yttrande or a note for the minutes."""
 
-    kind = RadioField(
+    kind = OneOf(
         "Vad det är",
-        [InputRequired("Välj vad det är.")],
-        choices={str(kind): word for kind, word in acts.STATEMENT_WORDS.items()},
-        coerce=terms.StatementKind,
+        acts.STATEMENT_WORDS,
+        "Välj vad det är.",
         default=terms.StatementKind.PARTICULAR,
     )
     person = SelectField("Av", [Optional()], coerce=chosen_id)
@@ -225,22 +197,11 @@ class StatementForm(ActForm):
     )
 
     @classmethod
-    def of(
-        cls,
-        one: ParagraphFacts,
-        people: Iterable[Attendee],
-        statement: StatementFacts | None,
-        version: int,
-    ) -> StatementForm:
+    def of(cls, facts: MinutesFacts, one: ParagraphFacts, stored: StatementFacts | None) -> Self:
         """Return the form of a statement, or an empty one."""
-        values: dict[str, Any] = {}
-        if statement is not None:
-            person = statement.attendee_id or NOBODY
-            values = {"kind": statement.kind, "text": statement.text, "person": person}
-        form: StatementForm = cls.filled(one, version, values)
-        form.person.choices = {str(NOBODY): "Ingen särskild, antecknas till protokollet"} | named(
-            people
-        )
+        form = cls.filled(one, stored, person=stored and (stored.attendee_id or NOBODY))
+        nobody = "Ingen särskild, antecknas till protokollet"
+        form.person.choices = named(facts.table.present(one.place), nobody)
         return form
 
     def to_fact(self, statement_id: int) -> StatementFacts:
@@ -252,14 +213,15 @@ class StatementForm(ActForm):
 class NotTakingPartForm(ActForm):
     """Who takes no part in the decision of a §."""
 
-    people = People("Deltar inte i beslutet")
+    people = Ticks("Deltar inte i beslutet", coerce=chosen_id)
 
     @classmethod
-    def of(cls, one: ParagraphFacts, people: Iterable[Attendee]) -> NotTakingPartForm:
-        """Return the form with those who are marked already."""
-        marked = list(one.deliberation.not_taking_part)
-        form: NotTakingPartForm = cls.filled(one, 0, {"people": marked})
-        form.people.choices = named(people)
+    def of(cls, facts: MinutesFacts, one: ParagraphFacts) -> Self:
+        """Return the form with those who serve, and those who are marked already."""
+        marked = one.deliberation.not_taking_part
+        form = cls(paragraph=one.id, people=marked)
+        serving = [service.person for service in facts.table.serving(one.place)]
+        form.people.choices = named([*serving, *(p for p in facts.attendees if p.id in marked)])
         return form
 
 
@@ -341,42 +303,29 @@ class BallotForm(ActForm):
         validate_choice=False,  # asked for only at a tie, and then by the page once more
     )
     lot_fell_on = SelectField("Lotten föll på", validate_choice=False)
-    way = OPEN
+    way, question = OPEN, ""  # as the address says
 
     @classmethod
     def of(
         cls,
+        facts: MinutesFacts,
         one: ParagraphFacts,
-        people: Iterable[Attendee],
         ballot: BallotFacts,
-        version: int,
-        tied: Sequence[str] = (),
-    ) -> BallotForm:
+        stored: BallotFacts | None,
+    ) -> Self:
         """Return the form of a ballot: a row for everybody who votes, and spare candidates."""
-        voted = dict(ballot.votes)
-        form: BallotForm = cls.filled(
-            one,
-            version,
-            {
-                "yes_means": ballot.yes_means,
-                "no_means": ballot.no_means,
-                "majority": ballot.majority,
-                "votes": [
-                    {"person": person.id, "choice": _SENT.get(voted.get(person.id, ""), "")}  # type: ignore[call-overload]  # nobody has voted ""
-                    for person in people
-                ],
-                "yes_count": ballot.yes_count,
-                "no_count": ballot.no_count,
-                "abstain_count": ballot.abstain_count,
-                "candidates": _rows(ballot),
-                "casting": _SENT.get(ballot.casting, "") if ballot.casting else "",
-                "lot_fell_on": ballot.lot_fell_on,
-            },
-        )
-        form.way = way_of(ballot)
+        voted = {key: _SENT[choice] for key, choice in ballot.votes}
+        people = ballots.entitled(facts, one.place, ballot.question)
+        values = asdict(ballot) | {
+            "votes": [{"person": p.id, "choice": voted.get(p.id, "")} for p in people],
+            "casting": _SENT[ballot.casting] if ballot.casting else "",
+        }
+        if ballot.kind is terms.BallotKind.ELECTION and not ballot.candidates:
+            values["candidates"] = [{"name": "", "votes": None}] * _SPARE
+        form = cls.filled(one, stored, **values)
+        form.way, form.question = way_of(ballot), ballot.question
         for field in (form.yes_means, form.no_means):  # needed in a question, absent in an election
             field.flags.optional = False
-        form.lot_fell_on.choices = {"": "Inte lottat än"} | {name: name for name in tied}
         return form
 
     def all_yes(self) -> None:
@@ -396,38 +345,25 @@ class BallotForm(ActForm):
     def to_fact(self, ballot_id: int) -> BallotFacts:
         """Return what was typed, as the services want it."""
         kind, secret = _WAYS[self.way]
-        casting = _CHOICES.get(self.casting.data or "")
         return BallotFacts(
+            **self.given_but(
+                "paragraph", "version", "votes", "casting", "lot_fell_on", "candidates"
+            ),
             id=ballot_id,
             kind=kind,
             secret=secret,
-            yes_means=self.yes_means.data or "",
-            no_means=self.no_means.data or "",
-            majority=self.majority.data,
+            question=self.question,
             votes=tuple(
                 (row["person"], _CHOICES[row["choice"]])
                 for row in self.votes.data
                 if row["person"] and row["choice"]
             ),
-            yes_count=self.yes_count.data,
-            no_count=self.no_count.data,
-            abstain_count=self.abstain_count.data,
-            casting=casting,
+            casting=_CHOICES.get(self.casting.data or ""),
             lot_fell_on=self.lot_fell_on.data or "",
             candidates=tuple(
                 CandidateFacts(row["name"] or "", row["votes"] or 0) for row in self.candidates.data
             ),
         )
-
-
-def _rows(ballot: BallotFacts) -> list[dict[str, Any]]:
-    if ballot.kind is not terms.BallotKind.ELECTION:
-        return []
-    rows: list[dict[str, Any]] = [
-        {"name": one.name, "votes": one.votes} for one in ballot.candidates
-    ]
-    spare: list[dict[str, Any]] = [{"name": "", "votes": None} for _ in range(_SPARE)]
-    return rows or spare
 
 
 def new_ballot(way: str, yes_means: str, no_means: str) -> BallotFacts:
@@ -456,17 +392,15 @@ def _on_one_line(text: Any) -> str:
     return " ".join(str(text).split())
 
 
-class OutcomeForm(Form):
-    """What became of the matter; ``paragraph`` says which § it is, should the order change."""
+class OutcomeForm(AtParagraphForm):
+    """What became of the matter."""
 
     outcome = RadioField("Vad händer med ärendet?", [InputRequired("Välj ett utfall.")])
-    part = SelectMultipleField(
+    part = Ticks(
         "Bara en del av beslutet",
         description="Kryssa för de att-satser som bordläggs eller återremitteras. De andra står "
         "kvar. Utan kryss gäller det hela ärendet.",
         coerce=_on_one_line,
-        widget=ListWidget(prefix_label=False),
-        option_widget=CheckboxInput(),
     )
     meeting = SelectField("Till", [Optional()], coerce=_day)
     until = Day("Eller en annan dag")
@@ -475,7 +409,6 @@ class OutcomeForm(Form):
         limit=1000,
         description="Till exempel: till utvecklingsgruppen för att kostnaderna ska räknas om.",
     )
-    paragraph = Whole("Paragraf", widget=HiddenInput())
 
     @classmethod
     def of(
@@ -506,7 +439,8 @@ class OutcomeForm(Form):
         form.meeting.process_data(form.meeting.data)
         return form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was chosen, as the services want it."""
         return {
             "outcome": terms.Outcome(self.outcome.data),
@@ -516,20 +450,14 @@ class OutcomeForm(Form):
         }
 
 
-class AdjournmentForm(Form):
+class AdjournmentForm(AtParagraphForm):
     """When the meeting paused."""
 
     starts_at = Clock("Ajourneras kl.", "Skriv när sammanträdet ajourneras.")
     ends_at = Clock("Återupptas kl.", "Skriv när sammanträdet återupptas.")
-    paragraph = Whole("Paragraf", widget=HiddenInput())
-
-    @classmethod
-    def of(cls, paragraph: ParagraphFacts) -> AdjournmentForm:
-        """Return the form of a §."""
-        return cls(data={"paragraph": paragraph.id})
 
 
-class ElectionForm(Form):
+class ElectionForm(AtParagraphForm):
     """Who is elected, to what, for which term."""
 
     people = LongText(
@@ -541,14 +469,3 @@ class ElectionForm(Form):
     term = Text(
         "Eller tiden med egna ord", description="Till exempel: för mandatperioden 2019–2022."
     )
-    paragraph = Whole("Paragraf", widget=HiddenInput())
-
-    @classmethod
-    def of(cls, paragraph: ParagraphFacts, office: str, term: str) -> ElectionForm:
-        """Return the form with what the agenda says about the election."""
-        return cls(data={"office": office, "term": term, "paragraph": paragraph.id})
-
-    @property
-    def names(self) -> list[str]:
-        """Return the names as typed, one a line."""
-        return (self.people.data or "").splitlines()

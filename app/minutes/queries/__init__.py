@@ -9,7 +9,6 @@ from app.minutes.queries.frozen import (
     current_version,
     decision_years,
     decisions,
-    extract,
     extracts,
     has_immediate_version,
     immediate_facts,
@@ -26,13 +25,7 @@ from app.minutes.queries.frozen import (
     voided_versions,
     waiting_signatures,
 )
-from app.minutes.queries.whole import (
-    happened_at,
-    minutes_of,
-    minutes_whole,
-    named_in_deliberations,
-    paragraph_events,
-)
+from app.minutes.queries.whole import happened_at, minutes_of, minutes_whole, named_in_deliberations
 from app.minutes.queries.writing import (
     TreatmentRow,
     adjournments,
@@ -41,9 +34,7 @@ from app.minutes.queries.writing import (
     attended_by_seat,
     changes_of,
     earlier_distance_basis,
-    election_asked,
     invited_guests,
-    last_position,
     numbers_given,
     numbers_in,
     open_paragraphs_about,

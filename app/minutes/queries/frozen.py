@@ -2,7 +2,7 @@
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date
 from typing import Any, NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, case, false, func, or_, select, true
@@ -57,17 +57,6 @@ class DecisionRow(NamedTuple):
 
 
 @dataclass(frozen=True, slots=True)
-class ExtractRow:
-    """One extract that has been taken."""
-
-    id: int
-    paragraphs: str
-    made_at: datetime
-    made_by: str
-    filename: str
-
-
-@dataclass(frozen=True, slots=True)
 class WaitingRow:
     """Somebody who has not yet signed frozen minutes, or a § that is frozen by itself."""
 
@@ -93,15 +82,21 @@ def signing(session: Session, meeting_id: int) -> list[SigningRow]:
     """Return who signs the meeting's frozen minutes, in one statement; empty while drafting."""
     given = Attestation.id.is_not(None).label("signed")
     statement = (
-        select(Signer.person_id, Signer.name, given, over_on().label("over_on"))
+        of_signers(Signer.name, given).where(versions_of(meeting_id, None)).order_by(Signer.id)
+    )
+    return db.read(session, SigningRow, statement)
+
+
+def of_signers(*columns: Any) -> Select[*tuple[Any, ...]]:
+    """Ask about the signers of versions that hold: who, when the meeting ended, and more."""
+    return (
+        select(Signer.person_id, over_on().label("over_on"), *columns)
         .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
         .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
         .outerjoin(Attestation, _given())
-        .where(_of(meeting_id, None), MinutesVersion.voided_at.is_(None))
-        .order_by(Signer.id)
+        .where(MinutesVersion.voided_at.is_(None))
     )
-    return db.read(session, SigningRow, statement)
 
 
 def over_on() -> ColumnElement[date]:
@@ -127,29 +122,14 @@ def _given() -> ColumnElement[bool]:
 
 def waiting_signatures(session: Session) -> list[WaitingRow]:
     """Return every signature that something frozen waits for, in one statement."""
-    return db.read(
-        session,
-        WaitingRow,
-        select(
-            Meeting.day.label("held_on"),
-            over_on().label("over_on"),
-            Signer.person_id,
-            Signer.name,
-            Meeting.body_id,
-            Paragraph.number,
-        )
-        .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
+    frozen = or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN)
+    statement = (
+        of_signers(Meeting.day.label("held_on"), Signer.name, Meeting.body_id, Paragraph.number)
         .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-        .outerjoin(Attestation, _given())
-        .where(
-            or_(MinutesVersion.paragraph_id.is_not(None), Meeting.state == MeetingState.FROZEN),
-            MinutesVersion.voided_at.is_(None),
-            Attestation.id.is_(None),
-        )
-        .order_by(Meeting.held_on, Signer.id),
+        .where(frozen, Attestation.id.is_(None))
+        .order_by(Meeting.held_on, Signer.id)
     )
+    return db.read(session, WaitingRow, statement)
 
 
 def with_signatures() -> Select[MinutesVersion]:
@@ -172,22 +152,14 @@ def current_version(
 
     With ``paragraph_id``, that of a § attested at once (rule IMM).
     """
-    return session.scalar(
-        with_signatures()
-        .where(_of(meeting_id, paragraph_id), MinutesVersion.voided_at.is_(None))
-        .order_by(MinutesVersion.number.desc())
-        .limit(1)
-    )
+    holds = MinutesVersion.voided_at.is_(None)
+    return session.scalar(with_signatures().where(versions_of(meeting_id, paragraph_id), holds))
 
 
-def _of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
+def versions_of(meeting_id: int, paragraph_id: int | None) -> ColumnElement[bool]:
     """Hold for the versions of the whole minutes, or of one § attested at once."""
-    return and_(
-        MinutesVersion.meeting_id == meeting_id,
-        MinutesVersion.paragraph_id.is_(None)
-        if paragraph_id is None
-        else MinutesVersion.paragraph_id == paragraph_id,
-    )
+    own = MinutesVersion.paragraph_id == paragraph_id  # None: IS NULL
+    return and_(MinutesVersion.meeting_id == meeting_id, own)
 
 
 def version_behind(session: Session, record_id: int) -> int | None:
@@ -236,17 +208,19 @@ def versions(
     """Return every version that was frozen, the oldest first."""
     return session.scalars(
         select(MinutesVersion)
-        .where(_of(meeting_id, paragraph_id))
+        .where(versions_of(meeting_id, paragraph_id))
         .order_by(MinutesVersion.number)
         .options(joinedload(MinutesVersion.file_version))
     ).all()
 
 
-def voided_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
+def voided_versions(
+    session: Session, meeting_id: int, paragraph_id: int | None = None
+) -> Sequence[MinutesVersion]:
     """Return the versions that unlocking has voided (rule UNL), the newest first."""
     return session.scalars(
         select(MinutesVersion)
-        .where(_of(meeting_id, None), MinutesVersion.voided_at.is_not(None))
+        .where(versions_of(meeting_id, paragraph_id), MinutesVersion.voided_at.is_not(None))
         .order_by(MinutesVersion.number.desc())
     ).all()
 
@@ -276,34 +250,15 @@ def items_left_out(session: Session, meeting_id: int) -> list[tuple[int, str]]:
     return [(position, heading) for position, heading in rows]
 
 
-def extracts(session: Session, meeting_id: int) -> list[ExtractRow]:
+def extracts(session: Session, meeting_id: int) -> Sequence[Extract]:
     """Return the extracts that have been taken of the meeting's minutes, the newest first."""
-    return db.read(
-        session,
-        ExtractRow,
-        select(
-            Extract.id,
-            Extract.paragraphs,
-            Extract.made_at,
-            Extract.made_by,
-            FileVersion.filename,
-        )
-        .join(FileVersion, FileVersion.id == Extract.file_version_id)
-        .join(MinutesVersion, MinutesVersion.id == Extract.minutes_version_id)
-        .where(MinutesVersion.meeting_id == meeting_id)
-        .order_by(Extract.id.desc()),
-    )
-
-
-def extract(session: Session, *, meeting_id: int, extract_id: int) -> Extract:
-    """Return one extract of this very meeting; raises NotFound."""
-    found = session.scalar(
+    return session.scalars(
         select(Extract)
         .join(MinutesVersion, MinutesVersion.id == Extract.minutes_version_id)
-        .where(Extract.id == extract_id, MinutesVersion.meeting_id == meeting_id)
+        .where(MinutesVersion.meeting_id == meeting_id)
+        .order_by(Extract.id.desc())
         .options(joinedload(Extract.file_version))
-    )
-    return db.required(found)
+    ).all()
 
 
 def listed_states(*, attested_only: bool) -> list[MeetingState]:
@@ -403,23 +358,17 @@ def _paragraphs_of(*, states: Sequence[MeetingState], first: date, last: date) -
 
 def signs_with_annex(session: Session, actor: Actor, annex: AnnexRow) -> bool:
     """Say whether somebody signs, or has signed, frozen minutes or a § that an annex belongs to."""
-    return bool(
-        session.execute(
-            select(Signer.id)
-            .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
-            .join(Annex, Annex.meeting_id == MinutesVersion.meeting_id)
-            .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
-            .where(
-                Annex.id == annex.id,
-                Signer.person_id == actor.person_id,
-                or_(
-                    MinutesVersion.paragraph_id.is_(None),
-                    Paragraph.agenda_item_id == Annex.agenda_item_id,
-                ),
-            )
-            .limit(1)
-        ).all()
+    its = or_(
+        MinutesVersion.paragraph_id.is_(None), Paragraph.agenda_item_id == Annex.agenda_item_id
     )
+    found = session.scalar(
+        select(Signer.id)
+        .join(MinutesVersion, MinutesVersion.id == Signer.minutes_version_id)
+        .join(Annex, Annex.meeting_id == MinutesVersion.meeting_id)
+        .outerjoin(Paragraph, Paragraph.id == MinutesVersion.paragraph_id)
+        .where(Annex.id == annex.id, Signer.person_id == actor.person_id, its)
+    )
+    return found is not None
 
 
 def immediate_versions(session: Session, meeting_id: int) -> Sequence[MinutesVersion]:
@@ -461,110 +410,16 @@ def immediate_facts(session: Session, meeting_id: int) -> dict[int, ImmediateFac
     return {
         row.paragraph_id: ImmediateFacts(row.id, row.attested_on if row.signed else None)
         for row in rows
-        if row.paragraph_id is not None
     }
 
 
-class FrozenRow(NamedTuple):
-    """A frozen version: what it says of its bytes, what its file says, and how many signed."""
-
-    id: int
-    meeting_id: int
-    held_on: date
-    number: int
-    immediate: bool  # of one §
-    paragraph_id: int | None
-    sha256: str
-    file_sha256: str
-    holds: bool
-    state: MeetingState
-    signers: int
-    signed: int
+def frozen_versions(session: Session) -> Sequence[MinutesVersion]:
+    """Return every frozen version with its meeting, the oldest first."""
+    asked = with_signatures().options(joinedload(MinutesVersion.meeting))
+    return session.scalars(asked.order_by(MinutesVersion.id)).all()
 
 
-class SignedRow(NamedTuple):
-    """A signature and the version it stands under."""
-
-    id: int
-    meeting_id: int
-    held_on: date
-    version_id: int
-    version_sha256: str
-    person_id: int
-    name: str | None  # None when the person was not to sign
-    sha256: str
-    method: str
-    attested_on: date
-
-
-def frozen_versions(session: Session) -> list[FrozenRow]:
-    """Return every frozen version, the oldest first."""
-    return db.read(
-        session,
-        FrozenRow,
-        select(
-            MinutesVersion.id,
-            MinutesVersion.meeting_id,
-            Meeting.day.label("held_on"),
-            MinutesVersion.number,
-            MinutesVersion.paragraph_id.is_not(None).label("immediate"),
-            MinutesVersion.paragraph_id,
-            MinutesVersion.sha256,
-            FileVersion.sha256.label("file_sha256"),
-            MinutesVersion.voided_at.is_(None).label("holds"),
-            Meeting.state,
-            _number_of(Signer).label("signers"),
-            _number_of(Attestation).label("signed"),
-        )
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .join(FileVersion, FileVersion.id == MinutesVersion.file_version_id)
-        .order_by(MinutesVersion.id),
-    )
-
-
-def _number_of(model: type[Signer | Attestation]) -> Any:
-    rows = select(func.count()).select_from(model)
-    return rows.where(model.minutes_version_id == MinutesVersion.id).scalar_subquery()
-
-
-def signatures(session: Session) -> list[SignedRow]:
-    """Return every signature, the oldest first."""
-    return db.read(
-        session,
-        SignedRow,
-        select(
-            Attestation.id,
-            MinutesVersion.meeting_id,
-            Meeting.day.label("held_on"),
-            MinutesVersion.id.label("version_id"),
-            MinutesVersion.sha256.label("version_sha256"),
-            Attestation.person_id,
-            Signer.name,
-            Attestation.sha256,
-            Attestation.method,
-            Attestation.attested_on,
-        )
-        .join(MinutesVersion, MinutesVersion.id == Attestation.minutes_version_id)
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .outerjoin(Signer, _given())
-        .order_by(Attestation.id),
-    )
-
-
-class LoggedRow(NamedTuple):
-    """What the log says was frozen, or signed."""
-
-    entry_id: int
-    subject_id: int
-    details: dict[str, Any]
-
-
-def logged(session: Session, action: str) -> list[LoggedRow]:
+def logged(session: Session, action: str) -> Sequence[AuditEntry]:
     """Return what the log says of one action, the oldest first."""
-    return db.read(
-        session,
-        LoggedRow,
-        select(AuditEntry.id.label("entry_id"), AuditEntry.subject_id, AuditEntry.details)
-        .where(AuditEntry.action == action)
-        .order_by(AuditEntry.id),
-    )
+    asked = select(AuditEntry).where(AuditEntry.action == action)
+    return session.scalars(asked.order_by(AuditEntry.id)).all()

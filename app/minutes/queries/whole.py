@@ -1,17 +1,17 @@
 """The whole minutes of a meeting as frozen facts, in few statements."""
 
-from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeVar
+from collections.abc import Callable, Iterable
+from typing import Any
 
-from sqlalchemy import Row, Select, literal, select, union_all
-from sqlalchemy.orm import Session, selectinload
+from sqlalchemy import literal, select, union, union_all
+from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
 from app.association import queries as association_queries
 from app.association.domain import BodyKind, Charter
-from app.association.models import Body, MemberOrganisation
+from app.association.models import MemberOrganisation
 from app.documents.models import FileVersion
-from app.kernel import counters, db, history
+from app.kernel import counters, db
 from app.meetings.domain.agenda import item_labels
 from app.meetings.models import AgendaItem, Annex, Meeting, ProposalClause
 from app.minutes import models
@@ -19,9 +19,8 @@ from app.minutes.domain import facts
 from app.minutes.domain.presence import Attendee, Change
 from app.minutes.domain.terms import counter_name, label, series_of
 from app.minutes.queries.frozen import immediate_facts
+from app.minutes.queries.writing import adjournments, changes_of
 from app.registry.models import Case
-
-T = TypeVar("T")
 
 _TABLES: dict[str, type[Any]] = {
     "motions": models.Motion,
@@ -32,29 +31,27 @@ _TABLES: dict[str, type[Any]] = {
     "statements": models.Statement,
 }
 
+_WITH: dict[str, list[Any]] = {
+    "motions": [models.Motion.movers],
+    "ballots": [models.Ballot.votes, models.Ballot.candidates],
+}
+
 
 def deliberations(session: Session, meeting_id: int) -> dict[int, facts.Deliberation]:
     """Return what happened at each § by its id; §§ where nothing did are left out.
 
     One statement for an ordinary meeting; one to three more for each kind of thing that happened.
     """
-    kinds = [str(kind) for (kind,) in session.execute(_kinds(meeting_id))]
+    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting_id)
+    each = [
+        select(literal(kind)).where(table.paragraph_id.in_(own)) for kind, table in _TABLES.items()
+    ]
+    kinds = session.scalars(union(*each)).all()
     found: dict[int, dict[str, tuple[Any, ...]]] = {}
     for kind in kinds:
         for paragraph_id, things in _of_kind(session, meeting_id, kind).items():
             found.setdefault(paragraph_id, {})[kind] = tuple(things)
     return {paragraph_id: facts.Deliberation(**parts) for paragraph_id, parts in found.items()}
-
-
-def _kinds(meeting_id: int) -> Select[*tuple[Any, ...]]:
-    meeting = meeting_id
-    own = select(models.Paragraph.id).where(models.Paragraph.meeting_id == meeting)
-    each = [
-        select(literal(kind).label("kind")).where(table.paragraph_id.in_(own))
-        for kind, table in _TABLES.items()
-    ]
-    found = union_all(*each).subquery("found")
-    return select(found.c.kind).distinct()
 
 
 def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any]]:
@@ -69,45 +66,26 @@ def _of_kind(session: Session, meeting_id: int, kind: str) -> dict[int, list[Any
         .join(models.Paragraph, models.Paragraph.id == table.paragraph_id)
         .where(models.Paragraph.meeting_id == meeting_id)
         .order_by(*order)
-        .options(*_options(table))
+        .options(*map(selectinload, _WITH.get(kind, ())))
     )
-    found: dict[int, list[Any]] = {}
-    for row in rows:
-        found.setdefault(row.paragraph_id, []).append(_FACTS[kind](row))
-    return found
-
-
-def _options(table: type[Any]) -> list[Any]:
-    if table is models.Motion:
-        return [selectinload(models.Motion.movers)]
-    return (
-        [selectinload(models.Ballot.votes), selectinload(models.Ballot.candidates)]
-        if table is models.Ballot
-        else []
-    )
-
-
-def _same(kind: type[T], row: object, **others: Any) -> T:
-    """Return facts of a kind from a row with the same names, but for the ``others``."""
-    names: tuple[str, ...] = kind.__match_args__  # type: ignore[attr-defined]  # a dataclass
-    return kind(**{name: getattr(row, name) for name in names if name not in others}, **others)
+    return _grouped((row.paragraph_id, _FACTS[kind](row)) for row in rows)
 
 
 def _ballot(row: models.Ballot) -> facts.BallotFacts:
     votes = tuple((vote.attendance_id, vote.choice) for vote in row.votes)
     candidates = tuple(facts.CandidateFacts(one.name, one.votes) for one in row.candidates)
-    return _same(facts.BallotFacts, row, votes=votes, candidates=candidates)
+    return db.part(facts.BallotFacts, row, votes=votes, candidates=candidates)
 
 
 _FACTS: dict[str, Callable[[Any], Any]] = {
-    "motions": lambda row: _same(
+    "motions": lambda row: db.part(
         facts.MotionFacts, row, movers=tuple(one.id for one in row.movers)
     ),
-    "propositions": lambda row: _same(facts.PropositionFacts, row),
+    "propositions": lambda row: db.part(facts.PropositionFacts, row),
     "ballots": _ballot,
     "not_taking_part": lambda row: row.attendance_id,
-    "dissents": lambda row: _same(facts.DissentFacts, row, attendee_id=row.attendance_id),
-    "statements": lambda row: _same(facts.StatementFacts, row, attendee_id=row.attendance_id),
+    "dissents": lambda row: db.part(facts.DissentFacts, row, attendee_id=row.attendance_id),
+    "statements": lambda row: db.part(facts.StatementFacts, row, attendee_id=row.attendance_id),
 }
 
 
@@ -140,11 +118,6 @@ def minutes_of(session: Session, meeting_id: int) -> models.Minutes | None:
     return session.scalar(select(models.Minutes).where(models.Minutes.meeting_id == meeting_id))
 
 
-def paragraph_events(session: Session, paragraph_id: int) -> Sequence[history.AuditEntry]:
-    """Return what has been done to a §, newest first."""
-    return history.events_of(session, models.Paragraph.__tablename__, paragraph_id)
-
-
 def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     """Return everything that the minutes of a meeting say; raises NotFound before it is opened.
 
@@ -153,8 +126,13 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     ballots, dissents or statements.
     """
     charter = association_queries.charter(session)
-    head = _head(session, meeting_id)
-    meeting, minutes, body_name, body_kind, case_number = head
+    asked = select(models.Minutes).where(models.Minutes.meeting_id == meeting_id)
+    whole = joinedload(models.Minutes.meeting).options(
+        joinedload(Meeting.body), joinedload(Meeting.case)
+    )
+    minutes = db.required(session.scalar(asked.options(whole)))
+    meeting = minutes.meeting
+    body_name, body_kind = meeting.body.name, meeting.body.kind
     if body_kind is not BodyKind.BOARD:
         charter = charter.spoken_by(body_name)
     series = series_of(meeting.body_id, meeting.held_on.year)
@@ -162,7 +140,7 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
     places = {paragraph.id: paragraph.place for paragraph in paragraphs}
     attendees = _attendees(session, meeting_id, places)
     seated = sum(person.seated for person in attendees)
-    return _same(
+    return db.part(
         facts.MinutesFacts,
         minutes,
         minutes_id=minutes.id,
@@ -176,26 +154,18 @@ def minutes_whole(session: Session, meeting_id: int) -> facts.MinutesFacts:
         ends_on=meeting.ends_on,
         place=minutes.place or meeting.place,
         case_id=meeting.case_id,
-        case_number=case_number,
+        case_number=meeting.case.number,
         charter=charter,
         seats=max(charter.board_seats, seated) if body_kind is BodyKind.BOARD else seated,
         series=series,
         kept_at=minutes.kept_at or charter.minutes_kept_at,
-        breaks=_breaks(session, meeting_id, places),
+        breaks=tuple(
+            db.part(facts.Break, row, place=places[row.paragraph_id])
+            for row in adjournments(session, meeting_id)
+        ),
         attendees=attendees,
         paragraphs=paragraphs,
     )
-
-
-def _head(session: Session, meeting_id: int) -> Row[Meeting, models.Minutes, str, BodyKind, str]:
-    found = session.execute(
-        select(Meeting, models.Minutes, Body.name, Body.kind, Case.number)
-        .join(models.Minutes, models.Minutes.meeting_id == Meeting.id)
-        .join(Body, Body.id == Meeting.body_id)
-        .join(Case, Case.id == Meeting.case_id)
-        .where(Meeting.id == meeting_id)
-    ).one_or_none()
-    return db.required(found)
 
 
 def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[Attendee, ...]:
@@ -214,7 +184,7 @@ def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tup
         .order_by(models.Attendance.position, models.Attendance.id)
     )
     return tuple(
-        _same(
+        db.part(
             Attendee,
             about.Attendance,
             name=about.person_name,
@@ -226,29 +196,12 @@ def _attendees(session: Session, meeting_id: int, places: dict[int, int]) -> tup
 
 
 def _changes(session: Session, meeting_id: int, places: dict[int, int]) -> dict[int, list[Change]]:
-    rows = session.scalars(
-        select(models.AttendanceChange)
-        .join(models.Attendance, models.Attendance.id == models.AttendanceChange.attendance_id)
-        .where(models.Attendance.meeting_id == meeting_id)
-        .order_by(models.AttendanceChange.id)
-    )
     found: dict[int, list[Change]] = {}
-    for row in rows:
+    for row in changes_of(session, meeting_id):
         first, last = places[row.from_paragraph_id], places.get(row.to_paragraph_id or 0)
-        change = _same(Change, row, first=first, last=last)
+        change = db.part(Change, row, first=first, last=last)
         found.setdefault(row.attendance_id, []).append(change)
     return found
-
-
-def _breaks(session: Session, meeting_id: int, places: dict[int, int]) -> tuple[facts.Break, ...]:
-    rows = session.scalars(
-        select(models.Adjournment)
-        .where(models.Adjournment.meeting_id == meeting_id)
-        .order_by(models.Adjournment.starts_at, models.Adjournment.id)
-    )
-    return tuple(
-        facts.Break(row.id, places[row.paragraph_id], row.starts_at, row.ends_at) for row in rows
-    )
 
 
 def _paragraphs(
@@ -277,7 +230,7 @@ def _paragraphs(
     on_agenda = _agenda_numbers(session, meeting.id, [row.agenda_position for row in rows])
     pattern = charter.pattern_of(meeting.body_id, meeting.held_on.year)
     return tuple(
-        _same(
+        db.part(
             facts.ParagraphFacts,
             row,
             place=place,
@@ -361,16 +314,12 @@ def _annexes(session: Session, meeting_id: int) -> dict[int | None, list[facts.A
         .order_by(Annex.number)
     )
     return _grouped(
-        (
-            row.agenda_item_id,
-            facts.AnnexFacts(row.id, row.number, row.title, row.file_version_id, name),
-        )
-        for row, name in rows
+        (row.agenda_item_id, db.part(facts.AnnexFacts, row, filename=name)) for row, name in rows
     )
 
 
-def _grouped(rows: Iterable[Any]) -> dict[int | None, list[Any]]:
-    found: dict[int | None, list[Any]] = {}
+def _grouped(rows: Iterable[Any]) -> dict[Any, list[Any]]:
+    found: dict[Any, list[Any]] = {}
     for key, value in rows:
         found.setdefault(key, []).append(value)
     return found

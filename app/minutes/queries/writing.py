@@ -2,8 +2,8 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, time
-from typing import Any, NamedTuple
+from datetime import date, time
+from typing import Any
 
 from sqlalchemy import Integer, Subquery, and_, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
@@ -15,7 +15,7 @@ from app.kernel.db import Statement, prepared
 from app.kernel.history import AuditEntry
 from app.meetings.domain import AGENDA_OPEN, InviteePart, ItemKind, MeetingState
 from app.meetings.models import AgendaItem, Invitee, Meeting
-from app.minutes.domain.facts import MinutesFacts
+from app.minutes.domain.facts import WRITING_STATES, MinutesFacts
 from app.minutes.domain.freezing import Unfinished, UnlistedNumber
 from app.minutes.domain.terms import series_of
 from app.minutes.models import (
@@ -46,11 +46,10 @@ def unfinished(session: Session, person_id: int | None = None) -> dict[date, dat
 
     With a person, those that he or she is to write as their secretary.
     """
-    statement = select(Meeting.day, over_on().label("over_on")).outerjoin(
-        Minutes, Minutes.meeting_id == Meeting.id
-    )
-    statement = statement.where(
-        Meeting.state.in_((MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING))
+    statement = (
+        select(Meeting.day, over_on().label("over_on"))
+        .outerjoin(Minutes, Minutes.meeting_id == Meeting.id)
+        .where(Meeting.state.in_(WRITING_STATES))
     )
     if person_id is not None:
         own = select(Attendance.meeting_id).where(
@@ -110,10 +109,7 @@ def open_paragraphs_about(session: Session, case_id: int) -> list[Paragraph]:
     rows = session.scalars(
         select(Paragraph)
         .join(Meeting, Meeting.id == Paragraph.meeting_id)
-        .where(
-            Paragraph.case_id == case_id,
-            Meeting.state.in_((MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING)),
-        )
+        .where(Paragraph.case_id == case_id, Meeting.state.in_(WRITING_STATES))
         .order_by(Paragraph.meeting_id, decides.desc(), Paragraph.position, Paragraph.id)
     )
     first: dict[int, Paragraph] = {}
@@ -150,22 +146,6 @@ def adjournments(session: Session, meeting_id: int) -> Sequence[Adjournment]:
     ).all()
 
 
-def election_asked(session: Session, agenda_item_id: int | None) -> tuple[str, str]:
-    """Return what an item of the agenda asks to elect to, and for which term; or empty words."""
-    row = session.execute(
-        select(AgendaItem.election_of, AgendaItem.election_term).where(
-            AgendaItem.id == agenda_item_id
-        )
-    ).one_or_none()
-    return (row.election_of, row.election_term) if row else ("", "")
-
-
-def last_position(session: Session, meeting_id: int) -> int:
-    """Return the position of the last person on the roster, or 0."""
-    found = select(func.max(Attendance.position)).where(Attendance.meeting_id == meeting_id)
-    return session.scalar(found) or 0
-
-
 def attended_by_seat(session: Session, seat: Seat) -> bool:
     """Say whether somebody is on the roster of a meeting of the body while the seat has held."""
     found = (
@@ -193,17 +173,9 @@ def unsaved(session: Session, meeting_id: int) -> Sequence[UnsavedText]:
     ).all()
 
 
-class RoomRow(NamedTuple):
-    """The § that is dealt with, and since when."""
-
-    paragraph_id: int
-    since: datetime
-
-
-def room_of(session: Session, meeting_id: int) -> RoomRow | None:
+def room_of(session: Session, meeting_id: int) -> Room | None:
     """Return where the room is, or None before the first § has been taken up."""
-    asked = select(Room.paragraph_id, Room.since).where(Room.meeting_id == meeting_id)
-    return db.read_one(session, RoomRow, asked)
+    return session.get(Room, meeting_id)
 
 
 def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
@@ -211,18 +183,12 @@ def planned_minutes(session: Session, meeting_id: int) -> dict[int, int]:
 
     What lies under an item that became a part of the § above is not counted.
     """
-    return {
-        key: minutes or 0
-        for key, minutes in session.execute(
-            select(Paragraph.id, AgendaItem.planned_minutes)
-            .join(AgendaItem, AgendaItem.id == Paragraph.agenda_item_id)
-            .where(
-                Paragraph.meeting_id == meeting_id,
-                AgendaItem.planned_minutes.is_not(None),
-            )
-            .order_by(Paragraph.id)
-        )
-    }
+    rows = session.execute(
+        select(Paragraph.id, AgendaItem.planned_minutes)
+        .join(Paragraph.agenda_item)
+        .where(Paragraph.meeting_id == meeting_id)
+    )
+    return {key: minutes for key, minutes in rows if minutes is not None}
 
 
 def wall_stamp(session: Session, meeting_id: int) -> tuple[Any, ...]:
@@ -327,11 +293,8 @@ def unfinished_before(session: Session, body_id: int, day: date, at: time) -> li
 def unlisted_numbers(session: Session, *, year: int, attested_only: bool) -> list[UnlistedNumber]:
     """Return the numbers given in a year to §§ that its list of decisions does not show."""
     first, last = date(year, 1, 1), date(year, 12, 31)
-    return db.read(
-        session,
-        UnlistedNumber,
-        _unlisted(listed=listed_states(attested_only=attested_only), first=first, last=last),
-    )
+    listed = listed_states(attested_only=attested_only)
+    return db.read(session, UnlistedNumber, _unlisted(listed=listed, first=first, last=last))
 
 
 @prepared

@@ -2,26 +2,31 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
-from flask import Blueprint, request, url_for
+from flask import Blueprint, abort, request, url_for
 
 from app.kernel import db
 from app.kernel.actor import Permission
-from app.kernel.authz import authorize, current_actor
+from app.kernel.authz import acting, authorize, current_actor
 from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_other
+from app.kernel.web import Answer, see_done, see_other
 from app.meetings import queries as meetings
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
 from app.minutes import queries
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.models import MinutesVersion
-from app.minutes.policies import READ_MINUTES
+from app.minutes.policies import READ_MINUTES, WRITE_MINUTES
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 pages = Blueprint("minutes", __name__, url_prefix="/sammantraden")
+
+ONE = "/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>"
+T = TypeVar("T")
 
 
 def meeting_with_minutes(day: date, needed: Permission) -> Meeting:
@@ -37,14 +42,41 @@ def meeting_with_minutes(day: date, needed: Permission) -> Meeting:
     return meeting
 
 
+def opened(day: date) -> tuple[Meeting, MinutesFacts]:
+    """Return the meeting of a day and its minutes, to somebody who may write them."""
+    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    return meeting, queries.minutes_whole(db.session(), meeting.id)
+
+
+def being_written(day: date) -> tuple[Meeting, MinutesFacts]:
+    """Return the same while the minutes are written; once they are frozen, lead to them."""
+    meeting, facts = opened(day)
+    if not facts.writable:
+        abort(see_other("minutes.read", day=day))
+    return meeting, facts
+
+
+def paragraph_at(facts: MinutesFacts, place: int) -> ParagraphFacts:
+    """Return the § at the place of an address; raises NotFound."""
+    if place not in facts.table.every:
+        raise NotFound
+    return facts.at(place)
+
+
+def paragraph_sent(facts: MinutesFacts) -> ParagraphFacts | None:
+    """Return the § that a form says it is about: the order may have changed since it was shown."""
+    return facts.paragraph(request.form.get("paragraph", 0, type=int))
+
+
+def do(act: Callable[..., T], meeting: Meeting, /, **given: Any) -> T:
+    """Do to the minutes what a button without a form asks for."""
+    with db.transaction() as session:
+        return act(session, actor=acting(), meeting=meeting, **given)
+
+
 def inside(meeting: Meeting) -> bool:
     """Say whether the pages of the meeting itself, and its papers, are open to this person."""
     return READ_AGENDA.allows(current_actor(), meeting)
-
-
-def frozen_version(meeting: Meeting) -> MinutesVersion:
-    """Return the frozen version that holds; 404 while the minutes are a draft."""
-    return db.required(queries.current_version(db.session(), meeting.id))
 
 
 # What the links of meeting mode, and of the chair's page, add to an address.
@@ -66,8 +98,8 @@ def paragraph_address(day: date, place: int, anchor: str | None = None) -> str:
     return url_for("minutes.edit", day=day, place=place, _anchor=anchor)
 
 
-def back_to_paragraph(day: date, place: int, anchor: str | None = None) -> Answer:
-    """Go there."""
+def back_to_paragraph(sentence: str, day: date, place: int, anchor: str | None = None) -> Answer:
+    """Go there, where the sentence says what was done."""
     if came := origin():
-        return see_other(_PAGES[came["fran"]], day=day)
-    return see_other("minutes.edit", day=day, place=place, _anchor=anchor)
+        return see_done(sentence, _PAGES[came["fran"]], day=day)
+    return see_done(sentence, "minutes.edit", day=day, place=place, _anchor=anchor)

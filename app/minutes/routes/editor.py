@@ -3,28 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
+from dataclasses import asdict
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
 from flask import flash, jsonify, render_template, request, url_for
 from sqlalchemy.orm import Session
 
-from app.kernel import db
+from app.kernel import db, history
 from app.kernel.authz import acting, requires
-from app.kernel.errors import EditConflict, NotFound
-from app.kernel.web import Answer, saved, see_done, see_other, unsaved, wants_json
+from app.kernel.errors import EditConflict
+from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
 from app.meetings.domain import MeetingState, Standing
 from app.minutes import documents, queries, services
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, Service, recused, tried
-from app.minutes.domain.roster import recusal_sentences
-from app.minutes.domain.sentences import additions, agenda_clause, leaving_sentences
+from app.minutes.domain.sentences import additions, agenda_clause
 from app.minutes.domain.terms import CAPACITY_WORDS, Place, Problem, Weight
 from app.minutes.domain.wall import first_unfinished, mark_of
 from app.minutes.forms import NewParagraphForm, ParagraphForm
 from app.minutes.models import Paragraph
 from app.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
-from app.minutes.routes import meeting_with_minutes, pages
+from app.minutes.routes import ONE, do, meeting_with_minutes, opened, pages, paragraph_at
 from app.minutes.routes.deliberating import SECTION, deliberation_section
 from app.minutes.routes.immediate import immediate_panel
 from app.minutes.routes.outcomes import course_panel, recusal_panel
@@ -57,7 +57,7 @@ def save_typed(
                     meeting=meeting,
                     paragraph_id=paragraph.id,
                     confirmed=confirmed,
-                    **form.to_values(),
+                    **form.given,
                 )
                 services.forget_unsaved(session, actor=acting(), paragraph_id=paragraph.id)
                 if form.left:
@@ -91,7 +91,6 @@ _PAGES = {
     Place.NEW_PARAGRAPH: ("minutes.add_paragraph", "heading"),
     Place.MEETING: ("meetings.workspace", "innehall"),
 }
-_PARAGRAPH = SECTION  # most of what is missing at a § is something that happened there
 ANCHORS = {
     "no_chair": "chair",
     "no_secretary": "secretary",
@@ -122,10 +121,8 @@ def place_of(day: date, problem: Problem) -> str:
     """Return the address where a problem is mended, with what takes focus there."""
     day = problem.held_on or day
     anchor = ANCHORS.get(problem.code.partition(".")[2])
-    if problem.place is Place.PARAGRAPH:
-        return url_for(
-            "minutes.edit", day=day, place=problem.position, _anchor=anchor or _PARAGRAPH
-        )
+    if problem.place is Place.PARAGRAPH:  # most that is missing there is something that happened
+        return url_for("minutes.edit", day=day, place=problem.position, _anchor=anchor or SECTION)
     endpoint, first = _PAGES[problem.place]
     person = f"person-{problem.attendee_id}" if problem.attendee_id else None
     return url_for(endpoint, day=day, _anchor=anchor or person or first)
@@ -142,20 +139,9 @@ def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[
 
 
 _PAGE = "/<day:day>/protokoll/skriv"
-_ONE = f"{_PAGE}/<int(min=1, max=9999):place>"
 
 
-def _facts(meeting: Meeting) -> MinutesFacts:
-    return queries.minutes_whole(db.session(), meeting.id)
-
-
-def _at(facts: MinutesFacts, place: int) -> ParagraphFacts:
-    if not 1 <= place <= len(facts.paragraphs):
-        raise NotFound
-    return facts.at(place)
-
-
-@pages.get(_ONE)
+@pages.get(ONE)
 @pages.get(_PAGE, defaults={"place": 0})
 @requires(WRITE_MINUTES)
 def edit(day: date, place: int) -> Answer:
@@ -163,21 +149,20 @@ def edit(day: date, place: int) -> Answer:
     meeting = meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return see_other("minutes.attendance", day=day)
-    facts = _facts(meeting)
+    facts = queries.minutes_whole(db.session(), meeting.id)
     if not facts.writable:
         return see_other("signing.attestation", day=day)
-    paragraph = _at(facts, place or first_unfinished(facts))
+    paragraph = paragraph_at(facts, place or first_unfinished(facts))
     return _page(meeting, facts, paragraph, ParagraphForm.of(paragraph))
 
 
-@pages.post(_ONE)
+@pages.post(ONE)
 @requires(WRITE_MINUTES)
 def save(day: date, place: int) -> Answer:
     """Save one §, for a person or for autosave; the form says which § it is."""
     del place  # the order may have changed since the page was shown
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting, facts = opened(day)
     form = ParagraphForm()
-    facts = _facts(meeting)
     paragraph = facts.paragraph(form.paragraph.data or 0)
     if paragraph is None:
         return gone(meeting, form)
@@ -212,10 +197,7 @@ def gone(meeting: Meeting, form: ParagraphForm) -> Answer:
 
 
 def _page(
-    meeting: Meeting,
-    facts: MinutesFacts,
-    paragraph: ParagraphFacts,
-    form: ParagraphForm,
+    meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, form: ParagraphForm
 ) -> Answer:
     items = _items(facts, paragraph)
     problems = services.missing(db.session(), facts)
@@ -231,11 +213,9 @@ def _page(
         items=items,
         done=sum(item["state"] == "done" for item in items),
         may_freeze=acting().may(FREEZE_MINUTES, meeting),
-        previous=_neighbour(facts, paragraph.place - 1, "Föregående"),
-        following=_neighbour(facts, paragraph.place + 1, "Nästa"),
-        told=documents.opening_sentences(facts, paragraph.place)
-        + leaving_sentences(facts, paragraph.place)
-        + recusal_sentences(facts, paragraph.place),
+        previous=_neighbour(facts, facts.beside(paragraph, -1), "Föregående"),
+        following=_neighbour(facts, facts.beside(paragraph, 1), "Nästa"),
+        told=documents.composed_sentences(facts, paragraph.place),
         happened=deliberation_section(facts, paragraph),
         quorum=facts.table.quorum(paragraph.place),
         beside=beside,
@@ -247,7 +227,7 @@ def _page(
         movable=not paragraph.numbered,
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
         course=course_panel(facts, paragraph),
-        entries=queries.paragraph_events(db.session(), paragraph.id),
+        entries=history.events_of(db.session(), Paragraph.__tablename__, paragraph.id),
         must=listed(facts.held_on, problems, Weight.ERROR),
         should=listed(facts.held_on, problems, Weight.WARNING),
         immediate=immediate_panel(db.session(), meeting, paragraph),
@@ -263,75 +243,53 @@ def _untouched(paragraph: ParagraphFacts, form: ParagraphForm) -> set[int]:
 
 
 def _items(facts: MinutesFacts, current: ParagraphFacts) -> list[dict[str, Any]]:
-    found = []
-    for paragraph in facts.paragraphs:
-        mark = mark_of(facts, paragraph)
-        found.append(
-            {
-                "href": url_for("minutes.edit", day=facts.held_on, place=paragraph.place),
-                "number": paragraph.label,
-                "text": paragraph.heading,
-                "state": mark.state,
-                "word": mark.word,
-                "current": paragraph.place == current.place,
-            }
-        )
-    return found
-
-
-def _neighbour(facts: MinutesFacts, place: int, word: str) -> tuple[str, str] | None:
-    if not 1 <= place <= len(facts.paragraphs):
-        return None
-    href = url_for("minutes.edit", day=facts.held_on, place=place)
-    return href, f"{word}: {facts.at(place).label} {facts.at(place).heading}"
-
-
-def _groups(table: PresenceTable, place: int) -> list[tuple[str, list[dict[str, str]]]]:
-    chair = table.chair(place)
-    serving = table.serving(place)
-    busy = {service.person.id for service in serving}
-    rest = [person for person in table.present(place) if person.id not in busy]
-    away = [p for p in table.attendees if p.seated and table.of(p, place) is Presence.AWAY]
     return [
-        (
-            "Tjänstgör",
-            [
-                {
-                    "name": service.person.name,
-                    "note": _serves(service, chair, place),
-                }
-                for service in serving
-            ],
-        ),
-        ("Också närvarande", [{"name": p.name, "note": _note(p, table, place)} for p in rest]),
-        ("Frånvarande", [{"name": p.name, "note": _away(p, place)} for p in away]),
-        *(
-            (f"Frågan om {one}: {table.quorum(place, one).text}", _differing(table, place, one))
-            for one in table.asked(place)[1:]
-        ),
+        {
+            "href": url_for("minutes.edit", day=facts.held_on, place=one.place),
+            "number": one.label,
+            "text": one.heading,
+            "current": one.id == current.id,
+            **asdict(mark_of(facts, one)),
+        }
+        for one in facts.paragraphs
     ]
 
 
-def _differing(table: PresenceTable, place: int, question: str) -> list[dict[str, str]]:
+def _neighbour(
+    facts: MinutesFacts, one: ParagraphFacts | None, word: str
+) -> tuple[str, str] | None:
+    if one is None:
+        return None
+    href = url_for("minutes.edit", day=facts.held_on, place=one.place)
+    return href, f"{word}: {one.label} {one.heading}"
+
+
+def _groups(table: PresenceTable, place: int) -> list[tuple[str, list[dict[str, str]]]]:
+    chair, serving = table.chair(place), table.serving(place)
+    rest = [person for person in table.present(place) if person not in table.servers(place, "")]
+    away = [p for p in table.attendees if p.seated and table.of(p, place) is Presence.AWAY]
+    groups = {
+        "Tjänstgör": [(one.person, _serves(one, chair, place)) for one in serving],
+        "Också närvarande": [(person, _note(person, table, place)) for person in rest],
+        "Frånvarande": [(person, _away(person, place)) for person in away],
+    }
+    for one in table.asked(place)[1:]:
+        groups[f"Frågan om {one}: {table.quorum(place, one).text}"] = _differing(table, place, one)
+    return [
+        (heading, [{"name": person.name, "note": note} for person, note in people])
+        for heading, people in groups.items()
+    ]
+
+
+def _differing(table: PresenceTable, place: int, question: str) -> list[tuple[Attendee, str]]:
     """Return who serves in one question of a § and not in the rest of it, and the other way."""
     usual, here = table.serving(place), table.serving(place, question)
     leader = table.chair(place, question)
-    there = {service.person.id for service in here}
-    leads = leader is not None and leader != table.chair(place)
+    out = [one.person for one in usual if one.person not in table.servers(place, question)]
     return [
-        *([{"name": leader.name, "note": "leder frågan"}] if leader and leads else []),
-        *(
-            {"name": one.person.name, "note": _serves(one, None, place)}
-            for one in here
-            if one not in usual
-        ),
-    ] + [
-        {
-            "name": one.person.name,
-            "note": "jäv" if recused(one.person, place, question) else "deltar inte",
-        }
-        for one in usual
-        if one.person.id not in there
+        *([(leader, "leder frågan")] if leader and leader != table.chair(place) else []),
+        *((one.person, _serves(one, None, place)) for one in here if one not in usual),
+        *((one, "jäv" if recused(one, place, question) else "deltar inte") for one in out),
     ]
 
 
@@ -350,8 +308,8 @@ def _away(person: Attendee, place: int) -> str:
     return f"{word}, jäv" if recused(person, place) else word
 
 
-def _note(person: Any, table: PresenceTable, place: int) -> str:
-    word = person.title or CAPACITY_WORDS[person.capacity]
+def _note(person: Attendee, table: PresenceTable, place: int) -> str:
+    word = person.role
     if person == table.secretary(place) and not person.takes_minutes:
         word = f"{word}, för protokollet"
     partly = table.of(person, place) is Presence.PARTLY
@@ -368,12 +326,11 @@ def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     return agenda_clause(added, facts.paragraphs)
 
 
-@pages.route(f"{_PAGE}/ny", methods=["GET", "POST"])
+@pages.route(f"{_PAGE}/ny", methods=BOTH)
 @requires(WRITE_MINUTES)
 def add_paragraph(day: date) -> Answer:
     """Add a § for something that came up at the meeting."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    facts = _facts(meeting)
+    meeting, facts = opened(day)
     after = request.args.get("efter", type=int) or len(facts.paragraphs)
     form = NewParagraphForm.of(facts, after)
     if form.validate_on_submit() and (
@@ -395,46 +352,34 @@ def add_paragraph(day: date) -> Answer:
 def name_additions(day: date) -> Answer:
     """Let the decision on the agenda name what was added at the meeting."""
     meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    with db.transaction() as session:
-        row = services.name_additions(session, actor=acting(), meeting=meeting)
-    return see_done(
-        "Tilläggen är inskrivna i beslutet om dagordningen.",
-        "minutes.edit",
-        day=day,
-        place=row.position,
+    row = do(
+        services.name_additions,
+        meeting,
     )
+    sentence = "Tilläggen är inskrivna i beslutet om dagordningen."
+    return see_done(sentence, "minutes.edit", day=day, place=row.position)
 
 
-@pages.post(f"{_ONE}/flytta")
+@pages.post(f"{ONE}/flytta")
 @requires(WRITE_MINUTES)
 def move_paragraph(day: date, place: int) -> Answer:
     """Move a § one place up or down."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    paragraph = _at(_facts(meeting), place)
+    meeting, facts = opened(day)
+    paragraph = paragraph_at(facts, place)
     step = -1 if request.form.get("do") == "up" else 1
-    with db.transaction() as session:
-        services.move_paragraph(
-            session, actor=acting(), meeting=meeting, paragraph_id=paragraph.id, step=step
-        )
-    now = _facts(meeting).paragraph(paragraph.id)
+    do(services.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
+    now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)
     return see_other("minutes.edit", day=day, place=now.place if now else place)
 
 
-@pages.route(f"{_ONE}/ta-bort", methods=["GET", "POST"])
+@pages.route(f"{ONE}/ta-bort", methods=BOTH)
 @requires(WRITE_MINUTES)
 def remove_paragraph(day: date, place: int) -> Answer:
     """Ask, then remove a § that has no number yet."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    paragraph = _at(_facts(meeting), place)
+    meeting, facts = opened(day)
+    paragraph = paragraph_at(facts, place)
     if request.method == "POST":
-        with db.transaction() as session:
-            services.remove_paragraph(
-                session, actor=acting(), meeting=meeting, paragraph_id=paragraph.id
-            )
-        return see_done(
-            f"Paragrafen ”{paragraph.heading}” är borttagen.",
-            "minutes.edit",
-            day=day,
-            place=max(1, place - 1),
-        )
+        do(services.remove_paragraph, meeting, paragraph_id=paragraph.id)
+        sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."
+        return see_done(sentence, "minutes.edit", day=day, place=max(1, place - 1))
     return render_template("minutes/editor_remove.html", meeting=meeting, paragraph=paragraph)

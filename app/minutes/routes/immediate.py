@@ -16,6 +16,7 @@ from app.kernel import db
 from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
+from app.kernel.forms import Form
 from app.kernel.hooks import PanelLink, Task
 from app.kernel.ui import long_date, short_date
 from app.kernel.web import Answer, download, see_done
@@ -53,7 +54,7 @@ class ImmediatePanel:
     @property
     def row(self) -> dict[str, Any]:
         """Return the § as it was frozen."""
-        rows = (self.version.file_version.data or {})["paragrafer"] if self.version else [{}]
+        rows = self.version.data["paragrafer"] if self.version else [{}]
         return dict(rows[0])
 
     @property
@@ -64,7 +65,7 @@ class ImmediatePanel:
     @property
     def done(self) -> bool:
         """Say whether everybody has signed."""
-        return self.version is not None and services.all_have_signed(self.version)
+        return self.version is not None and not self.version.waiting
 
 
 def immediate_panel(
@@ -73,32 +74,25 @@ def immediate_panel(
     """Return the panel of a § that has been declared attested at once, else None."""
     if not paragraph.at_once:
         return None
-    held = (
-        queries.current_version(session, meeting.id, paragraph.id)
-        if paragraph.immediate_version
-        else None
-    )
+    frozen = paragraph.immediate_version
     return ImmediatePanel(
         label=paragraph.label,
         href=url_for("minutes.immediate", day=meeting.day, number=paragraph.number),
-        version=held,
+        version=queries.version(session, frozen.version_id) if frozen else None,
         may_freeze=acting().may(policies.FREEZE_MINUTES, meeting),
     )
 
 
 def signing_people(version: MinutesVersion) -> list[dict[str, str]]:
     """Return who signs a version, and when they did."""
-    days = {one.person_id: one.attested_on for one in version.attestations}
     return [
         {
             "name": one.name,
             "note": SIGNER_WORDS[one.role],
-            "state": f"Justerat {short_date(day)}"
-            if (day := days.get(one.person_id))
-            else "Väntar",
-            "kind": "done" if day else "coming",
+            "state": f"Justerat {short_date(given.attested_on)}" if given else "Väntar",
+            "kind": "done" if given else "coming",
         }
-        for one in version.signers
+        for one, given in zip(version.signers, version.signatures, strict=True)
     ]
 
 
@@ -128,8 +122,8 @@ def immediate_links(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 
 
 def _link(meeting: Meeting, version: MinutesVersion) -> PanelLink:
-    frozen = (version.file_version.data or {})["paragrafer"][0]
-    done = services.all_have_signed(version)
+    frozen = version.data["paragrafer"][0]
+    done = not version.waiting
     return PanelLink(
         f"{frozen['nummer']} {frozen['rubrik']}",
         url_for("minutes.immediate", day=meeting.day, number=frozen["tal"]),
@@ -162,8 +156,7 @@ def _found(
 @requires(policies.READ_IMMEDIATE)
 def immediate(day: date, number: int) -> Answer:
     """Show the § as its own document, what is missing or who has signed."""
-    meeting, facts, one, version = _found(day, number)
-    return _page(meeting, facts, one, version)
+    return _page(*_found(day, number))
 
 
 @pages.get(f"{_PAGE}.docx")
@@ -171,9 +164,7 @@ def immediate(day: date, number: int) -> Answer:
 def immediate_word(day: date, number: int) -> Answer:
     """Give the Word document: signed, or as it was frozen."""
     *_, version = _found(day, number)
-    if version is None:
-        raise NotFound
-    return _file(services.file_to_read(db.session(), version))
+    return _file(services.file_to_read(db.session(), db.required(version)))
 
 
 @pages.post(_PAGE)
@@ -203,19 +194,9 @@ def unlock_at_once(day: date, number: int) -> Answer:
     meeting, facts, one, version = _found(day, number)
     authorize(policies.FREEZE_MINUTES, meeting)
     form = UnlockParagraphForm(prefix="las-upp-")
-    if form.validate_on_submit() and form.does(
-        services.unlock_immediate,
-        actor=acting(),
-        meeting=meeting,
-        paragraph_id=one.id,
-        reason=form.reason.data or "",
-    ):
-        return see_done(
-            f"{one.label} är upplåst. Lås den igen när den är ändrad.",
-            "minutes.edit",
-            day=day,
-            place=one.place,
-        )
+    if form.submits(services.unlock_immediate, meeting=meeting, paragraph_id=one.id):
+        sentence = f"{one.label} är upplåst. Lås den igen när den är ändrad."
+        return see_done(sentence, "minutes.edit", day=day, place=one.place)
     return _page(meeting, facts, one, version, wrong=form)
 
 
@@ -224,47 +205,46 @@ def _page(
     facts: MinutesFacts,
     one: ParagraphFacts,
     version: MinutesVersion | None,
-    wrong: FreezeForm | UnlockParagraphForm | None = None,
+    wrong: Form | None = None,
 ) -> Answer:
     actor = acting()
     office = actor.may(policies.FREEZE_MINUTES, meeting)
-    done = version is not None and services.all_have_signed(version)
+    done = version is not None and not version.waiting
+    if version is None:
+        text = _draft(meeting, facts, one, wrong)
+    else:
+        text = {
+            "d": signed_context(version),
+            "people": signing_people(version),
+            "errors": [],
+            "form": None,
+        }
     shown = render_template(
         "minutes/immediate.html",
         meeting=meeting,
         paragraph=one,
         version=version,
         done=done,
-        **(_frozen(version) if version else _draft(meeting, facts, one, wrong)),
+        **text,
         may_freeze=office and version is None and facts.writable,
         may_write=facts.writable and actor.may(policies.WRITE_MINUTES, meeting),
         may_extract=done and actor.may(policies.TAKE_EXTRACTS, meeting),
-        again=_again(wrong) if office and version is not None and not done else None,
-        signs=version is not None and _waits_for(version, actor.person_id),
-        earlier=_earlier(meeting, one) if office else [],
+        again=UnlockParagraphForm.or_empty(wrong, "las-upp-")
+        if office and version is not None and not done
+        else None,
+        signs=version is not None and version.waits_for(actor.person_id),
+        earlier=queries.voided_versions(db.session(), meeting.id, one.id) if office else [],
         wrong=wrong if wrong and wrong.summary_errors else None,
     )
     return shown, 422 if wrong is not None and wrong.summary_errors else 200
 
 
-def _frozen(version: MinutesVersion) -> dict[str, Any]:
-    return {
-        "d": signed_context(version.file_version.data or {}, version),
-        "people": signing_people(version),
-        "errors": [],
-        "form": None,
-    }
-
-
 def _draft(
-    meeting: Meeting,
-    facts: MinutesFacts,
-    one: ParagraphFacts,
-    wrong: FreezeForm | UnlockParagraphForm | None,
+    meeting: Meeting, facts: MinutesFacts, one: ParagraphFacts, wrong: Form | None
 ) -> dict[str, Any]:
     """Return the § as it would be frozen now, with what stops it."""
     context = services.immediate_context(db.session(), facts, one)
-    form = wrong if isinstance(wrong, FreezeForm) else FreezeForm(formdata=None)
+    form = FreezeForm.or_empty(wrong)
     form.version.data = services.fingerprint_of(context)
     found = stops(immediate_problems(facts, one))
     return {
@@ -286,22 +266,6 @@ def _listed(meeting: Meeting, one: ParagraphFacts, problem: Problem) -> dict[str
     return {"text": problem.sentence, "href": href, "kind": "missing"}
 
 
-def _again(wrong: FreezeForm | UnlockParagraphForm | None) -> UnlockParagraphForm:
-    if isinstance(wrong, UnlockParagraphForm):
-        return wrong
-    return UnlockParagraphForm(formdata=None, prefix="las-upp-")
-
-
-def _waits_for(version: MinutesVersion, person_id: int) -> bool:
-    signed = {one.person_id for one in version.attestations}
-    return any(one.person_id == person_id and person_id not in signed for one in version.signers)
-
-
-def _earlier(meeting: Meeting, one: ParagraphFacts) -> list[MinutesVersion]:
-    rows = queries.versions(db.session(), meeting.id, one.id)
-    return [row for row in reversed(rows) if row.voided_at is not None]
-
-
 @pages.get("/<day:day>/lydelse/<int:version_id>")
 @requires(policies.READ_VOIDED)
 def voided(day: date, version_id: int) -> Answer:
@@ -311,10 +275,7 @@ def voided(day: date, version_id: int) -> Answer:
     if version.paragraph_id is not None:
         template = "minutes/voided_paragraph.html"
     return render_template(
-        template,
-        meeting=version.meeting,
-        version=version,
-        d=signed_context(version.file_version.data or {}, version),
+        template, meeting=version.meeting, version=version, d=signed_context(version)
     )
 
 
@@ -327,11 +288,9 @@ def voided_word(day: date, version_id: int) -> Answer:
 
 def _voided(day: date, version_id: int) -> MinutesVersion:
     """Return a voided version of this very meeting; 404 for any other."""
-    session = db.session()
-    version = queries.version(session, version_id)
-    if version.meeting.day != day or version.voided_at is None:
-        raise NotFound
-    if not acting().may(policies.READ_VOIDED, version):
+    version = queries.version(db.session(), version_id)
+    own = version.meeting.day == day and acting().may(policies.READ_VOIDED, version)
+    if not own or version.voided_at is None:
         raise NotFound
     return version
 

@@ -13,12 +13,12 @@ from app.kernel.errors import DomainError, sentence
 from app.kernel.web import Answer, see_other
 from app.meetings.domain import MeetingState, Standing
 from app.meetings.services import own_notes
-from app.minutes import queries, services
+from app.minutes import services
 from app.minutes.domain.leading import Consequence, Side, may_undo, to_say, unwritten_amendment
 from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import undecided, wall_of
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import FROM_LEADING, meeting_with_minutes, pages
+from app.minutes.routes import FROM_LEADING, meeting_with_minutes, opened, pages, paragraph_sent
 from app.minutes.routes.room import Room, target_of
 from app.minutes.routes.wall import news, seen, tag_of
 from app.minutes.services import leading
@@ -70,8 +70,8 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "say": to_say(facts, paragraph.place) if paragraph.proposal else None,
         "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
         "others": [one for one in facts.paragraphs if one.id != paragraph.id],
-        "previous": here.beside(-1),
-        "following": here.beside(1),
+        "previous": facts.beside(paragraph, -1),
+        "following": facts.beside(paragraph, 1),
     }
 
 
@@ -79,9 +79,8 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
 @requires(WRITE_MINUTES)
 def lead_on(day: date) -> Answer:
     """Write in what the chair found, or go to another §."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    facts = queries.minutes_whole(db.session(), meeting.id)
-    paragraph = facts.paragraph(request.form.get("paragraph", 0, type=int))
+    meeting, facts = opened(day)
+    paragraph = paragraph_sent(facts)
     if paragraph is None:
         return see_other("minutes.lead", day=day)
     act, follows = request.form.get("do", ""), Consequence()
@@ -102,13 +101,8 @@ def lead_on(day: date) -> Answer:
         return see_other("minutes.lead", day=day)
     if follows.outcome is Outcome.REFERRED_BACK:
         flash("Skriv varför ärendet återremitteras.", "info")
-        return see_other(
-            "minutes.outcome",
-            day=day,
-            place=paragraph.place,
-            utfall=follows.outcome,
-            **FROM_LEADING,
-        )
+        asked = {"utfall": follows.outcome, **FROM_LEADING}
+        return see_other("minutes.outcome", day=day, place=paragraph.place, **asked)
     if act == Side.NO:  # an amendment won: the page points it out, and may have more to ask
         return see_other("minutes.lead", day=day)
     flash("Skriv in hur beslutet lyder.", "info")

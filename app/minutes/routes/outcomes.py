@@ -10,8 +10,7 @@ from flask import flash, render_template, request, url_for
 
 from app.kernel import db
 from app.kernel.authz import acting, requires
-from app.kernel.errors import NotFound
-from app.kernel.web import Answer, see_other
+from app.kernel.web import BOTH, Answer
 from app.meetings import queries as meetings
 from app.meetings.domain import ItemKind, Standing
 from app.minutes import queries, services
@@ -20,20 +19,28 @@ from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.motions import election_clause
 from app.minutes.domain.outcomes import break_words, course_words
 from app.minutes.domain.presence import Attendee, Change, PresenceTable, broke_off, offered
-from app.minutes.domain.roster import ground_words
+from app.minutes.domain.roster import ground_words, recusals_at
 from app.minutes.domain.sentences import change_words
-from app.minutes.domain.terms import ChangeKind, Ruling
-from app.minutes.forms.attendance import RecusalForm
+from app.minutes.domain.terms import Ruling
+from app.minutes.forms.attendance import LONG_GROUND, RecusalForm
 from app.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import back_to_paragraph, meeting_with_minutes, pages, paragraph_address
+from app.minutes.routes import (
+    ONE,
+    back_to_paragraph,
+    being_written,
+    do,
+    opened,
+    pages,
+    paragraph_address,
+    paragraph_at,
+    paragraph_sent,
+)
 from app.registry import services as registry
 from app.registry.domain import RecusalHint
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
-
-_ONE = "/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>"
 
 
 def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
@@ -44,52 +51,30 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
         "breaks": [
             (one.id, break_words(one)) for one in facts.breaks if one.place == paragraph.place
         ],
-        "form": AdjournmentForm.of(paragraph),
+        "form": AdjournmentForm(paragraph=paragraph.id),
         "quorum": facts.table.quorum(paragraph.place).reached,
         "election": election,
         "panels": services.paragraph_panels(db.session(), facts, paragraph, acting()),
     }
 
 
-def _writing(day: date) -> tuple[Meeting, MinutesFacts]:
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    facts = queries.minutes_whole(db.session(), meeting.id)
-    return meeting, facts
-
-
 def _chosen(facts: MinutesFacts, place: int) -> ParagraphFacts:
     """Return the § that the form says, or the one at the place of the address."""
-    sent = facts.paragraph(request.form.get("paragraph", 0, type=int))
-    if sent is not None:
-        return sent
-    if not 1 <= place <= len(facts.paragraphs):
-        raise NotFound
-    return facts.at(place)
+    return paragraph_sent(facts) or paragraph_at(facts, place)
 
 
-def _back(facts: MinutesFacts, paragraph: ParagraphFacts) -> Answer:
-    return back_to_paragraph(facts.held_on, paragraph.place)
-
-
-@pages.route(f"{_ONE}/utfall", methods=["GET", "POST"])
+@pages.route(f"{ONE}/utfall", methods=BOTH)
 @requires(WRITE_MINUTES)
 def outcome(day: date, place: int) -> Answer:
     """Say what becomes of the matter; its att-sats is written into the decision."""
-    meeting, facts = _writing(day)
-    if not facts.writable:
-        return see_other("minutes.read", day=day)
+    meeting, facts = being_written(day)
     one = _chosen(facts, place)
     quorum = facts.table.quorum(one.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
     form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
-    if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            services.set_outcome(
-                session, actor=acting(), meeting=meeting, paragraph_id=one.id, **form.to_values()
-            )
-        if not form.summary_errors:
-            flash(f"Utfallet av {one.label} är angivet. Läs igenom beslutet.", "success")
-            return _back(facts, one)
+    if form.submits(services.set_outcome, meeting=meeting, paragraph_id=one.id):
+        sentence = f"Utfallet av {one.label} är angivet. Läs igenom beslutet."
+        return back_to_paragraph(sentence, day, one.place)
     return form.rendered(
         "minutes/outcome.html",
         meeting=meeting,
@@ -110,130 +95,95 @@ def _coming(meeting: Meeting) -> Sequence[date]:
     ]
 
 
-@pages.route(f"{_ONE}/ajournering", methods=["GET", "POST"])
+@pages.route(f"{ONE}/ajournering", methods=BOTH)
 @requires(WRITE_MINUTES)
 def adjourn(day: date, place: int) -> Answer:
     """Tell when the meeting was adjourned at a §."""
-    meeting, facts = _writing(day)
-    if not facts.writable:
-        return see_other("minutes.read", day=day)
+    meeting, facts = being_written(day)
     one = _chosen(facts, place)
-    form = AdjournmentForm.of(one)
-    if form.validate_on_submit() and form.does(
-        services.adjourn,
-        actor=acting(),
-        meeting=meeting,
-        paragraph_id=one.id,
-        starts_at=form.starts_at.data,
-        ends_at=form.ends_at.data,
-    ):
-        flash("Ajourneringen är antecknad.", "success")
-        return _back(facts, one)
+    form = AdjournmentForm(paragraph=one.id)
+    if form.submits(services.adjourn, meeting=meeting, paragraph_id=one.id):
+        return back_to_paragraph("Ajourneringen är antecknad.", day, one.place)
     back = paragraph_address(day, one.place)
     return form.rendered("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
 
 
-@pages.post(f"{_ONE}/ajournering/<int:adjournment_id>/ta-bort")
+@pages.post(f"{ONE}/ajournering/<int:adjournment_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     """Take an adjournment out of the minutes."""
-    meeting, facts = _writing(day)
-    with db.transaction() as session:
-        services.remove_adjournment(
-            session, actor=acting(), meeting=meeting, adjournment_id=adjournment_id
-        )
-    flash("Ajourneringen är borttagen.", "success")
-    return _back(facts, _chosen(facts, place))
+    meeting, facts = opened(day)
+    do(services.remove_adjournment, meeting, adjournment_id=adjournment_id)
+    return back_to_paragraph("Ajourneringen är borttagen.", day, _chosen(facts, place).place)
 
 
-@pages.post(f"{_ONE}/dorrar")
+@pages.post(f"{ONE}/dorrar")
 @requires(WRITE_MINUTES)
 def closed_doors(day: date, place: int) -> Answer:
     """Say whether the matter was dealt with behind closed doors."""
-    meeting, facts = _writing(day)
+    meeting, facts = opened(day)
     one = _chosen(facts, place)
     closed = request.form.get("do") == "close"
-    with db.transaction() as session:
-        services.set_closed_doors(
-            session, actor=acting(), meeting=meeting, paragraph_id=one.id, closed=closed
-        )
-    flash(f"{one.label} behandlas inom {'stängda' if closed else 'öppna'} dörrar.", "success")
-    return _back(facts, one)
+    do(services.set_closed_doors, meeting, paragraph_id=one.id, closed=closed)
+    return back_to_paragraph(
+        f"{one.label} behandlas inom {'stängda' if closed else 'öppna'} dörrar.", day, one.place
+    )
 
 
-@pages.route(f"{_ONE}/omedelbart", methods=["GET", "POST"])
+@pages.route(f"{ONE}/omedelbart", methods=BOTH)
 @requires(WRITE_MINUTES)
 def at_once(day: date, place: int) -> Answer:
     """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
-    meeting, facts = _writing(day)
-    if not facts.writable:
-        return see_other("minutes.read", day=day)
+    meeting, facts = being_written(day)
     one = _chosen(facts, place)
     if request.method == "POST":
         act = services.declare_immediate if not one.at_once else services.revoke_immediate
-        with db.transaction() as session:
-            act(session, actor=acting(), meeting=meeting, paragraph_id=one.id)
+        do(act, meeting, paragraph_id=one.id)
         word = "med de andra" if one.at_once else "omedelbart"
-        flash(f"{one.label} justeras {word}.", "success")
-        return _back(facts, one)
+        return back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
     numbered = [p for p in facts.paragraphs if p.place <= one.place and not p.numbered]
     span = facts.span_of(numbered[0].place, one.place) if numbered else ""
     return render_template("minutes/at_once.html", meeting=meeting, paragraph=one, span=span)
 
 
-@pages.route(f"{_ONE}/val", methods=["GET", "POST"])
+@pages.route(f"{ONE}/val", methods=BOTH)
 @requires(WRITE_MINUTES)
 def election(day: date, place: int) -> Answer:
     """Compose the att-sats of an election and add it to the decision."""
-    meeting, facts = _writing(day)
-    if not facts.writable:
-        return see_other("minutes.read", day=day)
+    meeting, facts = being_written(day)
     one = _chosen(facts, place)
-    form = ElectionForm.of(one, *queries.election_asked(db.session(), one.agenda_item_id))
+    item = queries.paragraph(db.session(), one.id).agenda_item
+    asked = {"office": item.election_of, "term": item.election_term} if item else {}
+    form = ElectionForm(data=asked, paragraph=one.id)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
-            clause = election_clause(
-                form.names,
-                office=form.office.data or "",
-                first=form.first.data,
-                last=form.last.data,
-                term=form.term.data or "",
-            )
+            names = (form.people.data or "").splitlines()
+            clause = election_clause(names, **form.given_but("paragraph", "people"))
             services.add_clause(
                 session, actor=acting(), meeting=meeting, paragraph_id=one.id, clause=clause
             )
         if not form.summary_errors:
-            flash("Valet är inskrivet i beslutet.", "success")
-            return _back(facts, one)
+            return back_to_paragraph("Valet är inskrivet i beslutet.", day, one.place)
     return form.rendered("minutes/election.html", meeting=meeting, paragraph=one)
 
 
-_LONG_GROUND = 200  # characters; as long as the form takes
-
-
-@pages.route("/<day:day>/narvaro/jav", methods=["GET", "POST"])
+@pages.route("/<day:day>/narvaro/jav", methods=BOTH)
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> Answer:
     """Write down a matter of recusal with who serves instead; links fill in person and ground."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    facts = queries.minutes_whole(db.session(), meeting.id)
-    if not facts.writable:
-        return see_other("minutes.read", day=day)
+    meeting, facts = being_written(day)
     person, paragraph = _asked(facts)
     form = RecusalForm.of(
         facts,
         _substitutes(facts.table, paragraph, person),
         person=person.id if person else 0,
         from_paragraph=paragraph.id if paragraph else 0,
-        ground=request.args.get("grund", "")[:_LONG_GROUND],
+        ground=request.args.get("grund", "")[:LONG_GROUND],
     )
-    if form.validate_on_submit():
-        question = ""
-        with form.refusals(), db.transaction() as session:
-            made = services.recuse(session, actor=acting(), meeting=meeting, **form.to_values())
-            question = made.question
-        if not form.summary_errors:
-            return _recused(meeting, form, question)
+    if form.validate_on_submit() and (
+        made := form.makes(services.recuse, actor=acting(), meeting=meeting, **form.given)
+    ):
+        return _recused(meeting, form, made.question)
     return _page(meeting, facts, paragraph, form)
 
 
@@ -260,10 +210,9 @@ def _substitutes(
 
 def substitute_words(table: PresenceTable, person: Attendee, place: int, *, first: bool) -> str:
     """Return "Ulla Marklén (Arbetsförmedlingen), närmast i tur", with a warning (rule SUB)."""
-    name = f"{person.name} ({person.where})" if person.where else person.name
     turn = ", närmast i tur" if first else ""
     left = ", har lämnat sammanträdet tidigare" if broke_off(table, person, place) else ""
-    return f"{name}{turn}{left}"
+    return f"{person.with_where}{turn}{left}"
 
 
 def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
@@ -272,7 +221,8 @@ def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
     paragraph = facts.by_id(form.from_paragraph.data)
     table = facts.table
     leader = table.chair(paragraph.place, question)
-    flash(f"Frågan om jäv är antecknad vid {paragraph.label}.", "success")
+    sentence = f"Frågan om jäv är antecknad vid {paragraph.label}."
+    back = back_to_paragraph(sentence, meeting.day, paragraph.place)
     if leader is None:
         flash(f"Ingen leder {paragraph.label}. Ange i närvaron vem som leder.", "warning")
     elif not leader.chairs:
@@ -281,7 +231,7 @@ def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
         flash(SILENT, "warning")
     if facts.secretary is not None and table.secretary(paragraph.place) is None:
         flash(f"Ingen för protokollet vid {paragraph.label}. Ange i närvaron vem.", "warning")
-    return back_to_paragraph(meeting.day, paragraph.place)
+    return back
 
 
 def _page(
@@ -300,13 +250,6 @@ def _page(
     )
 
 
-def _at(facts: MinutesFacts, place: int) -> Iterable[tuple[Attendee, Change]]:
-    for person in facts.attendees:
-        for change in person.changes:
-            if change.kind is ChangeKind.RECUSED and change.covers(place, change.question):
-                yield person, change
-
-
 def _written(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
     return [
         {
@@ -315,7 +258,7 @@ def _written(facts: MinutesFacts, place: int) -> list[dict[str, Any]]:
             "attendance_id": person.id,
             "change_id": change.id,
         }
-        for person, change in _at(facts, place)
+        for person, change in recusals_at(facts, place)
     ]
 
 
@@ -323,7 +266,7 @@ def recusal_panel(
     facts: MinutesFacts, place: int, hints: Iterable[RecusalHint]
 ) -> list[dict[str, str]]:
     """Return what stands beside a §: who is recused or was tried, then whom the case points to."""
-    found = list(_at(facts, place))
+    found = recusals_at(facts, place)
     known = {person.person_id for person, _ in found}
     rows = [_row(facts, person, change) for person, change in found]
     return rows + [_hint(facts, place, hint) for hint in hints if hint.person_id not in known]

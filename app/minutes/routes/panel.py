@@ -13,16 +13,14 @@ from app.association import queries as association
 from app.association.domain import Charter
 from app.kernel import clock, ui
 from app.kernel.actor import Actor
-from app.kernel.hooks import PanelLink as CaseLink
 from app.kernel.hooks import Task
 from app.meetings.domain import MeetingState, Panel, PanelLack, PanelLink
 from app.meetings.policies import READ_AGENDA
 from app.minutes import policies, queries
 from app.minutes.domain.freezing import AttestationDates, attestation_dates
-from app.minutes.domain.terms import ATTESTED, label
-from app.minutes.queries import SigningRow, TreatmentRow, VersionBehind, WaitingRow
+from app.minutes.domain.terms import ATTESTED, anchor, label
+from app.minutes.queries import SigningRow, TreatmentRow, VersionBehind
 from app.minutes.routes.immediate import immediate_tasks
-from app.minutes.routes.reading import anchor
 from app.registry.domain import CasePanel, DecisionCited
 
 if TYPE_CHECKING:
@@ -63,12 +61,9 @@ def _in_session(meeting: Meeting, *, writes: bool) -> Panel:
 
 def _writing(meeting: Meeting) -> list[PanelLink]:
     day = meeting.day
+    leads = [PanelLink("Led mötet", url_for("minutes.lead", day=day))]
     return [
-        *(
-            (PanelLink("Led mötet", url_for("minutes.lead", day=day)),)
-            if meeting.state is MeetingState.IN_SESSION
-            else ()
-        ),
+        *(leads if meeting.state is MeetingState.IN_SESSION else ()),
         PanelLink("Mötesläge", url_for("minutes.room", day=day)),
         PanelLink("Närvaro", url_for("minutes.attendance", day=day)),
         PanelLink("Skriv protokollet", url_for("minutes.edit", day=day)),
@@ -88,13 +83,12 @@ def _links(meeting: Meeting, actor: Actor) -> list[PanelLink]:
         PanelLink("Läs protokollet", url_for("minutes.read", day=day), state=word, kind=kind),
         PanelLink("Protokollet som Word", url_for("minutes.word", day=day)),
     ]
-    if meeting.state is not MeetingState.MINUTES_DRAFTING:
+    draft = meeting.state is MeetingState.MINUTES_DRAFTING
+    if not draft:
         found.append(PanelLink("Justering", url_for("signing.attestation", day=day)))
     elif actor.may(policies.WRITE_MINUTES, meeting):
         found = [*_writing(meeting), *found]
-    if meeting.state is MeetingState.MINUTES_DRAFTING and actor.may(
-        policies.FREEZE_MINUTES, meeting
-    ):
+    if draft and actor.may(policies.FREEZE_MINUTES, meeting):
         found.append(PanelLink("Lås protokollet", url_for("minutes.freeze", day=day)))
     if meeting.state in ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting):
         found.append(PanelLink("Protokollsutdrag", url_for("minutes.extracts", day=day)))
@@ -132,12 +126,14 @@ def minutes_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     found = [_write(day, attestation_dates(over, charter)) for day, over in days.items()]
     for row in rows:
         dates = attestation_dates(row.over_on, charter)
+        what = f"protokollet från den {ui.long_date(row.held_on)}"
+        due = url_for("signing.attestation", day=row.held_on), dates.last_day, _RULE
         if row.number is not None:
             found += immediate_tasks(row, actor, charter)
         elif row.person_id == actor.person_id:
-            found.append(_sign(row, dates))
-        elif actor.may(policies.FREEZE_MINUTES) and today >= dates.remind_on:
-            found.append(_remind(row, dates))
+            found.append(Task(f"Justera {what}", *due, mine=True, act=_ACT))
+        elif office and today >= dates.remind_on:
+            found.append(Task(f"{row.name} har inte justerat {what}", *due, others=True))
     return found
 
 
@@ -147,27 +143,6 @@ def _write(held_on: date, dates: AttestationDates) -> Task:
         url_for("minutes.edit", day=held_on),
         dates.last_day,
         f"ska vara justerat {_RULE}",
-    )
-
-
-def _sign(row: WaitingRow, dates: AttestationDates) -> Task:
-    return Task(
-        f"Justera protokollet från den {ui.long_date(row.held_on)}",
-        url_for("signing.attestation", day=row.held_on),
-        dates.last_day,
-        _RULE,
-        mine=True,
-        act=_ACT,
-    )
-
-
-def _remind(row: WaitingRow, dates: AttestationDates) -> Task:
-    return Task(
-        f"{row.name} har inte justerat protokollet från den {ui.long_date(row.held_on)}",
-        url_for("signing.attestation", day=row.held_on),
-        dates.last_day,
-        _RULE,
-        others=True,
     )
 
 
@@ -236,9 +211,7 @@ def _immediate(
         if row.number is not None and row.meeting.state not in _NUMBERED
     }
     return {
-        (meeting_id, (one.file_version.data or {})["paragrafer"][0]["tal"]): policies.signed_by_all(
-            None, one
-        )
+        (meeting_id, one.paragraph_number or 0): not one.waiting
         for meeting_id in waiting
         for one in queries.immediate_versions(session, meeting_id)
         if actor.may(policies.READ_IMMEDIATE, one)
@@ -247,7 +220,7 @@ def _immediate(
 
 def _link(
     row: TreatmentRow, actor: Actor, charter: Charter, alone: Mapping[tuple[int, int], bool]
-) -> CaseLink:
+) -> PanelLink:
     meeting, number = row.meeting, row.number or 0
     text = f"{meeting.body.name} {ui.short_date(meeting.day)}"
     href = url_for("meetings.workspace", day=meeting.day)
@@ -264,4 +237,4 @@ def _link(
         word, kind = (
             ("Justerat", "done") if alone[meeting.id, number] else ("Inte justerat", "locked")
         )
-    return CaseLink(text, href, note=row.heading, state=word, kind=kind)
+    return PanelLink(text, href, note=row.heading, state=word, kind=kind)

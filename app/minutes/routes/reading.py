@@ -23,18 +23,17 @@ from app.kernel.web import Answer, download, download_stored, see_done, see_othe
 from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import policies, queries, services
-from app.minutes.documents import Context, dates_of, minutes_context, signed_context
+from app.minutes.documents import Context, dates_of, signed_context
 from app.minutes.domain import outcomes, terms
 from app.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.minutes.domain.terms import ParagraphNote, Weight, label
 from app.minutes.forms import ExtractForm, FreezeForm
 from app.minutes.queries import DecisionRow
-from app.minutes.routes import meeting_with_minutes, pages
+from app.minutes.routes import do, meeting_with_minutes, pages
 from app.minutes.routes.editor import listed
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
-    from app.minutes.models import MinutesVersion
 
 _IMMEDIATE = "omedelbart_justerad"
 _CLAUSE = 160  # letters of a decision in the list
@@ -49,10 +48,9 @@ def read(day: date) -> Answer:
     session, actor = db.session(), acting()
     version = queries.current_version(session, meeting.id)
     if version is None:
-        facts = queries.minutes_whole(session, meeting.id)
-        context = minutes_context(facts, association.get_association(session))
+        context = services.whole_context(session, queries.minutes_whole(session, meeting.id))
     else:
-        context = signed_context(version.file_version.data or {}, version)
+        context = signed_context(version)
     return render_template(
         "minutes/read.html",
         meeting=meeting,
@@ -61,18 +59,13 @@ def read(day: date) -> Answer:
         may_freeze=version is None and actor.may(policies.FREEZE_MINUTES, meeting),
         may_extract=meeting.state in terms.ATTESTED and actor.may(policies.TAKE_EXTRACTS, meeting),
         attested=meeting.state in terms.ATTESTED,
-        signs=version is not None and _waits_for(version, actor.person_id),
+        signs=version is not None and version.waits_for(actor.person_id),
         notes=_notes(meeting) if version else {},
         alone=_attested_immediately(meeting, context),
         earlier=queries.voided_versions(session, meeting.id)
         if actor.may(policies.FREEZE_MINUTES, meeting)
         else [],
     )
-
-
-def _waits_for(version: MinutesVersion, person_id: int) -> bool:
-    given = {one.person_id for one in version.attestations}
-    return person_id in {one.person_id for one in version.signers} - given
 
 
 def _notes(meeting: Meeting) -> dict[int, tuple[ParagraphNote, ...]]:
@@ -90,9 +83,7 @@ def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
     rows = cast("list[dict[str, Any]]", context["paragrafer"])
     said = {row["tal"] for row in rows if outcomes.OWN_DOCUMENT in row[_IMMEDIATE]}
     kept = queries.immediate_versions(db.session(), meeting.id) if said else ()
-    return [
-        n for one in kept if (n := (one.file_version.data or {})["paragrafer"][0]["tal"]) in said
-    ]
+    return [number for one in kept if (number := one.paragraph_number) and number in said]
 
 
 @pages.get("/<day:day>/protokoll.docx")
@@ -150,24 +141,12 @@ def _listed(
     """Return the rows of the list with the gaps among them, each where its number would stand."""
     notes = services.notes_of(db.session(), [row.paragraph_id for row in rows])
     several = len({row.body_id for row in rows} | {row.body_id for row in before}) > 1
-    register = bool(way("registry.index"))
-    places = [
-        (
-            (row.body_id, row.number),
-            _decision_part(
-                row,
-                charter.pattern_of(row.body_id, year),
-                notes.get(row.paragraph_id, ()),
-                several=several,
-                register=register,
-            ),
-        )
-        for row in rows
-    ]
-    places += [
-        ((row.body_id, row.number), _earlier_part(row, several=several, register=register))
-        for row in before
-    ]
+    how = {"several": several, "register": bool(way("registry.index"))}
+    places = []
+    for row in rows:
+        pattern, noted = charter.pattern_of(row.body_id, year), notes.get(row.paragraph_id, ())
+        places.append(((row.body_id, row.number), _decision_part(row, pattern, noted, **how)))
+    places += [((one.body_id, one.number), _earlier_part(one, **how)) for one in before]
     for gap in gaps([place for place, _ in places], missing):
         name = terms.span_label(charter.pattern_of(gap.body_id, year), gap.first, gap.last, year)
         places.append(((gap.body_id, gap.first), _gap_part(name, gap.reason)))
@@ -196,7 +175,7 @@ def _decision_part(
         "minutes/_decision_row.html",
         row=row,
         label=name,
-        place=anchor(name),
+        place=terms.anchor(name),
         earlier="",
         register=register,
         clauses=[shorten(clause) for clause in row.clauses],
@@ -227,11 +206,6 @@ def _attested_only() -> bool:
     return not acting().may(policies.READ_UNATTESTED_DECISIONS)
 
 
-def anchor(label: str) -> str:
-    """Return the id of a § on the page of the minutes: "p57"."""
-    return "p" + label.replace("§", "").strip().replace(" ", "-").replace("/", "-")
-
-
 def shorten(text: str) -> str:
     """Return the beginning of a long att-sats, cut between words."""
     if len(text) <= _CLAUSE:
@@ -255,14 +229,7 @@ def do_freeze(day: date) -> Answer:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
     meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
     form = FreezeForm()
-    if form.validate_on_submit() and form.does(
-        services.freeze,
-        actor=acting(),
-        meeting=meeting,
-        version=form.version.data or "",
-        without_unsaved=form.without_unsaved.data,
-        without_left_out=form.without_left_out.data,
-    ):
+    if form.submits(services.freeze, meeting=meeting):
         return see_done("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
     return _page(meeting, form)
 
@@ -272,8 +239,7 @@ def do_freeze(day: date) -> Answer:
 def dismiss_unsaved(day: date, number: int) -> Answer:
     """Take away a text that was never saved and that nobody needs."""
     meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
-    with db.transaction() as session:
-        services.dismiss(session, actor=acting(), meeting=meeting, unsaved_id=number)
+    do(services.dismiss, meeting, unsaved_id=number)
     return see_done("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
 
 
@@ -303,7 +269,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
 def extracts(day: date) -> Answer:
     """Show the §§ to choose from and the extracts that have been taken."""
     meeting = _attested(day)
-    return _extracts_page(meeting, _form(meeting, ExtractForm(formdata=None)))
+    return _extracts_page(meeting, _extract_form(meeting))
 
 
 @pages.get(f"{_EXTRACTS}/<int:number>")
@@ -324,17 +290,14 @@ def extract(day: date, number: int) -> Answer:
 def make_extract(day: date) -> Answer:
     """Make the extract as a Word document and register it."""
     meeting = _attested(day)
-    form = _form(meeting, ExtractForm())
+    form = _extract_form(meeting)
     if form.validate_on_submit() and (
         made := form.makes(
             services.make_extract, actor=acting(), meeting=meeting, numbers=form.numbers.data or []
         )
     ):
-        return see_done(
-            f"Utdraget av {made.paragraphs} är klart och registrerat i diariet.",
-            "minutes.extracts",
-            day=day,
-        )
+        sentence = f"Utdraget av {made.paragraphs} är klart och registrerat i diariet."
+        return see_done(sentence, "minutes.extracts", day=day)
     return _extracts_page(meeting, form)
 
 
@@ -343,9 +306,8 @@ def make_extract(day: date) -> Answer:
 def extract_file(day: date, extract_id: int) -> Answer:
     """Give an extract that has been taken."""
     meeting = _attested(day)
-    made = queries.extract(db.session(), meeting_id=meeting.id, extract_id=extract_id)
-    file = made.file_version
-    return download_stored(file)
+    taken = {one.id: one.file_version for one in queries.extracts(db.session(), meeting.id)}
+    return download_stored(db.required(taken.get(extract_id)))
 
 
 def _attested(day: date) -> Meeting:
@@ -358,12 +320,12 @@ def _attested(day: date) -> Meeting:
 
 def _paragraphs(meeting: Meeting) -> list[dict[str, Any]]:
     versions = services.extractable(db.session(), meeting)
-    return [row for one in versions for row in (one.file_version.data or {})["paragrafer"]]
+    return [row for one in versions for row in one.data["paragrafer"]]
 
 
-def _form(meeting: Meeting, form: ExtractForm) -> ExtractForm:
-    rows = _paragraphs(meeting)
-    form.choose_from([(row["tal"], f"{row['nummer']} {row['rubrik']}") for row in rows])
+def _extract_form(meeting: Meeting) -> ExtractForm:
+    form, rows = ExtractForm(), _paragraphs(meeting)
+    form.numbers.choices = [(row["tal"], f"{row['nummer']} {row['rubrik']}") for row in rows]
     return form
 
 

@@ -15,13 +15,11 @@ from app.meetings.domain import MeetingState
 from app.minutes import documents, queries, services
 from app.minutes.domain.acts import acts
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.roster import recusal_sentences
-from app.minutes.domain.sentences import leaving_sentences
 from app.minutes.domain.wall import mark_of, recused_at
 from app.minutes.forms import ParagraphForm
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.queries.writing import RoomRow, planned_minutes, room_of
-from app.minutes.routes import FROM_ROOM, meeting_with_minutes, pages
+from app.minutes.queries.writing import planned_minutes, room_of
+from app.minutes.routes import FROM_ROOM, do, meeting_with_minutes, opened, pages
 from app.minutes.routes.editor import gone, save_typed
 from app.minutes.routes.immediate import immediate_panel
 
@@ -40,7 +38,7 @@ class Room:
     def __init__(self, meeting: Meeting) -> None:
         self.meeting = meeting
         self.facts: MinutesFacts = queries.minutes_whole(db.session(), meeting.id)
-        self.at: RoomRow | None = room_of(db.session(), meeting.id)
+        self.at = room_of(db.session(), meeting.id)
         self.planned = planned_minutes(db.session(), meeting.id)
 
     @property
@@ -56,7 +54,7 @@ class Room:
         return {
             "meeting": self.meeting,
             "facts": facts,
-            "form": form or _stored(paragraph),
+            "form": form or ParagraphForm.of(paragraph, formdata=None),
             "paragraph": paragraph,
             "room": self.at,
             "here": here,
@@ -64,25 +62,18 @@ class Room:
             if self.at and here
             else 0,
             "planned": self.planned.get(paragraph.id),
-            "told": documents.opening_sentences(facts, place)
-            + leaving_sentences(facts, place)
-            + recusal_sentences(facts, place),
+            "told": documents.composed_sentences(facts, place),
             "happened": acts(facts, place),
             "immediate": immediate_panel(db.session(), self.meeting, paragraph),
             "recused": recused_at(facts, place),
             "quorum": facts.table.quorum(place),
             "services": facts.table.serving(place),
             "chair": facts.table.chair(place),
-            "previous": facts.at(place - 1) if place > 1 else None,
-            "following": facts.at(place + 1) if place < len(facts.paragraphs) else None,
+            "previous": facts.beside(paragraph, -1),
+            "following": facts.beside(paragraph, 1),
             "links": _links(self.meeting, paragraph),
             "in_session": self.meeting.state is MeetingState.IN_SESSION,
         }
-
-    def beside(self, step: int) -> ParagraphFacts | None:
-        """Return the § before or after the one that is dealt with."""
-        place = self.paragraph.place + step
-        return self.facts.at(place) if 1 <= place <= len(self.facts.paragraphs) else None
 
     def rows(self, current: ParagraphFacts) -> list[dict[str, Any]]:
         """Return the list of §§ with their marks."""
@@ -121,11 +112,6 @@ def _links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[str, str]]
     ]
 
 
-def _stored(paragraph: ParagraphFacts) -> ParagraphForm:
-    """Return a form with what is stored, whatever this request has posted."""
-    return ParagraphForm(formdata=None, obj=paragraph, data={"paragraph": paragraph.id})
-
-
 @pages.get(_PAGE)
 @requires(WRITE_MINUTES)
 def room(day: date) -> Answer:
@@ -142,34 +128,33 @@ def room(day: date) -> Answer:
 
 
 def _page(here: Room, paragraph: ParagraphFacts, form: ParagraphForm | None = None) -> Answer:
-    errors = form.summary_errors if form else []
     page = render_template(
-        "minutes/room.html",
-        rows=here.rows(paragraph),
-        **here.sheet(paragraph, form),
+        "minutes/room.html", rows=here.rows(paragraph), **here.sheet(paragraph, form)
     )
-    return page, 422 if errors else 200
+    return page, 422 if form and form.summary_errors else 200
 
 
 @pages.post(_PAGE)
 @requires(WRITE_MINUTES)
 def room_save(day: date) -> Answer:
     """Save the § and go where the button says; autosave only saves."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting, facts = opened(day)
     form = ParagraphForm()
-    facts = queries.minutes_whole(db.session(), meeting.id)
     paragraph = facts.paragraph(form.paragraph.data or 0)
     if paragraph is None:
         return gone(meeting, form)
     form = ParagraphForm.of(paragraph)
     act = request.form.get("do", "")
-    if paragraph.immediate_version is not None and not wants_json():
-        return _go_on(meeting, facts, paragraph, act)
+    target = None if wants_json() else target_of(facts, paragraph, act)
 
     def go(session: Session) -> None:
-        if (target := target_of(facts, paragraph, act)) and not wants_json():
+        if target:
             services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
 
+    if paragraph.immediate_version is not None and not wants_json():  # nothing to save (rule IMM)
+        with db.transaction() as session:
+            go(session)
+        return see_other("minutes.room", day=day)
     if not form.act_on_rows(act):
         row = save_typed(meeting, paragraph, form, confirmed=act in _BY_HAND, also=go)
         if row is not None:
@@ -180,23 +165,15 @@ def room_save(day: date) -> Answer:
     return _page(Room(meeting), paragraph, form)
 
 
-def _go_on(meeting: Meeting, facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> Answer:
-    """Go where the button says from a § that is frozen by itself; it has nothing to save (IMM)."""
-    if target := target_of(facts, paragraph, act):
-        with db.transaction() as session:
-            services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
-    return see_other("minutes.room", day=meeting.day)
-
-
 def target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int | None:
     """Return the id of the § that a button leads to; None to stay."""
     what, _, number = act.partition(":")
+    found = None
     if what == "go" and number.isdecimal():
         found = facts.paragraph(int(number))
-        return found.id if found else None
-    step = {"next": 1, "previous": -1}.get(what, 0)
-    place = paragraph.place + step
-    return facts.at(place).id if step and 1 <= place <= len(facts.paragraphs) else None
+    elif step := {"next": 1, "previous": -1}.get(what):
+        found = facts.beside(paragraph, step)
+    return found.id if found else None
 
 
 @pages.post(f"{_PAGE}/ga")
@@ -205,14 +182,12 @@ def room_go(day: date) -> Answer:
     """Take up a §; a script gets it back as it stands now, with the list of §§."""
     meeting = meeting_with_minutes(day, WRITE_MINUTES)
     wanted = request.form.get("paragraph", 0, type=int)
-    with db.transaction() as session:
-        services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=wanted)
+    do(services.go_to, meeting, paragraph_id=wanted)
     if not wants_json():
         return see_other("minutes.room", day=day)
     here = Room(meeting)
-    paragraphs = [here.paragraph]
     rows = render_template("minutes/_room_list.html", rows=here.rows(here.paragraph))
-    return jsonify(sheets=_sheets(here, paragraphs), rows=rows)
+    return jsonify(sheets=_sheets(here, [here.paragraph]), rows=rows)
 
 
 @pages.get(f"{_PAGE}/paragrafer.json")

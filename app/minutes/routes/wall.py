@@ -14,7 +14,7 @@ from app.kernel.authz import acting, authorize, requires
 from app.kernel.web import Answer
 from app.kernel.words import clock_words
 from app.meetings import queries as meetings
-from app.meetings.domain import MeetingState
+from app.meetings.domain import AGENDA_OPEN, MeetingState
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries
 from app.minutes.domain.wall import Wall, wall_of
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
 
 _WALL_PAGE = "/<day:day>/motet/vagg"
 _FRESH = 20  # seconds that an answer may at most be given as unchanged, whatever the stamp says
-_BEFORE = frozenset({MeetingState.PLANNED, MeetingState.DRAFTING, MeetingState.SUMMONED})
 
 
 def _meeting(day: date) -> Meeting:
@@ -81,7 +80,7 @@ def tag_of(meeting: Meeting) -> str:
 
 def _shown(meeting: Meeting) -> dict[str, Any]:
     """Return what the template of the screen needs."""
-    if meeting.state in _BEFORE:
+    if meeting.state in AGENDA_OPEN:
         return {"meeting": meeting, "wall": None, "message": "Sammanträdet har inte öppnats"}
     if meeting.state is not MeetingState.IN_SESSION:
         return {"meeting": meeting, "wall": None, "message": _ended(meeting)}

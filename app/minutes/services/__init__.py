@@ -1,6 +1,5 @@
 """Every thing that can be done with minutes; each function is one of them."""
 
-from app.minutes.documents import signed_context
 from app.minutes.services.access import (
     file_to_read,
     frozen,
@@ -12,6 +11,7 @@ from app.minutes.services.access import (
     paragraph_panels,
     signed_files,
     unlocked,
+    whole_context,
 )
 from app.minutes.services.attendance import (
     OUTSIDE,
@@ -27,15 +27,14 @@ from app.minutes.services.attendance import (
 )
 from app.minutes.services.attestation import (
     Proof,
-    all_have_signed,
     attested,
     attested_immediately,
-    attested_minutes,
     attested_version,
     extract_data,
     extractable,
     make_extract,
     notice_sentence,
+    open_version,
     own_signer,
     render_extract,
     sign,

@@ -8,9 +8,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.accounts import queries as accounts_queries
 from app.association import queries as association
-from app.kernel import clock
+from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.hooks import Hook, PanelLink
@@ -24,6 +23,9 @@ from app.minutes.models import Attendance, Minutes, MinutesVersion, Paragraph, R
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
     from app.meetings.models import Meeting
+
+
+note = history.Noting("minutes")
 
 
 def writable(session: Session, meeting: Meeting) -> Minutes:
@@ -42,6 +44,19 @@ def writable(session: Session, meeting: Meeting) -> Minutes:
     return minutes
 
 
+def locked_meeting(session: Session, meeting_id: int) -> Meeting:
+    """Return a meeting as it stands now; nobody else freezes or signs it until the commit."""
+    meetings.lock_meeting(session, meeting_id)
+    found = meetings.meeting(session, meeting_id)
+    session.refresh(found)
+    return found
+
+
+def whole_context(session: Session, facts: MinutesFacts) -> documents.Context:
+    """Return the data of the whole minutes, as they would be frozen now."""
+    return documents.minutes_context(facts, association.get_association(session))
+
+
 def own_attendance(session: Session, meeting: Meeting, attendance_id: int) -> Attendance:
     """Return one row of this meeting's roster; raises NotFound for another meeting's."""
     found = session.get(Attendance, attendance_id)
@@ -56,11 +71,6 @@ def own_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> Para
     if found is None or found.meeting_id != meeting.id:
         raise NotFound
     return found
-
-
-def name_of(session: Session, row: Attendance) -> str:
-    """Return the name of somebody on the roster."""
-    return accounts_queries.person_entity(session, row.person_id).name
 
 
 def go_to(session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int) -> Room:
@@ -159,28 +169,24 @@ def differing(session: Session, facts: MinutesFacts) -> dict[int, list[str]]:
     if all(one.immediate_version is None for one in facts.paragraphs):
         return {}
     versions = queries.immediate_versions(session, facts.meeting_id)
-    now = documents.minutes_context(facts, association.get_association(session))
-    places = {one.id: one.place for one in facts.paragraphs}
-    return {
-        version.paragraph_id: differences(
-            version.file_version.data or {}, now, places[version.paragraph_id]
-        )
-        for version in versions
-        if version.paragraph_id is not None
-    }
+    now = whole_context(session, facts)
+    alone = [(facts.by_id(version.paragraph_id or 0), version) for version in versions]
+    return {one.id: differences(version.data, now, one.place) for one, version in alone}
 
 
-def protect_immediate(session: Session, meeting: Meeting) -> None:
-    """Refuse a change of the attendance that would reach a § that is frozen by itself (rule IMM).
+def note_roster(
+    session: Session, actor: Actor | None, meeting: Meeting, action: str, sentence: str
+) -> None:
+    """Log a change of the attendance, unless it reaches a § that is frozen by itself (rule IMM).
 
     Raises:
         DomainError: ``immediate.would_change``.
     """
-    if not queries.immediate_facts(session, meeting.id):
-        return
-    facts = queries.minutes_whole(session, meeting.id)
-    changed = differing(session, facts)
-    for one in facts.paragraphs:
-        if words := changed.get(one.id):
-            what = " och ".join(words)
-            raise DomainError("immediate.would_change", label=one.label, what=what)
+    session.flush()
+    if queries.immediate_facts(session, meeting.id):
+        facts = queries.minutes_whole(session, meeting.id)
+        for key, words in differing(session, facts).items():
+            if words:
+                label, what = facts.by_id(key).label, " och ".join(words)
+                raise DomainError("immediate.would_change", label=label, what=what)
+    note(session, actor, meeting, action, sentence)

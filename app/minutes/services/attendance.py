@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts_queries
 from app.accounts import services as accounts
-from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import counted
@@ -19,11 +18,10 @@ from app.meetings.queries import ReplyRow
 from app.minutes import queries
 from app.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
 from app.minutes.models import Attendance
-from app.minutes.services.access import name_of, own_attendance, protect_immediate, writable
+from app.minutes.services.access import note_roster, own_attendance, writable
 from app.minutes.services.changes import new_change
 
 if TYPE_CHECKING:
-    from app.accounts.models import Person
     from app.meetings.models import Meeting
 
 
@@ -53,17 +51,12 @@ def set_distance(
     """
     minutes = writable(session, meeting)
     rows = {row.id: row for row in queries.attendances_of(session, meeting.id)}
-    changed = [mark for mark in marks if mark.attendance_id in rows and _distance_apply(rows, mark)]
+    known = [mark for mark in marks if mark.attendance_id in rows]
+    changed = [one for one in known if set_mode(rows[one.attendance_id], one.mode, one.reason)]
     if minutes.distance_basis == basis.strip() and not changed:
         return
     minutes.distance_basis = basis.strip()
-    session.flush()
-    protect_immediate(session, meeting)
-    _note(session, actor, meeting, "distance", "ändrade vilka som deltar på distans")
-
-
-def _distance_apply(rows: dict[int, Attendance], mark: ModeMark) -> bool:
-    return set_mode(rows[mark.attendance_id], mark.mode, mark.reason)
+    note_roster(session, actor, meeting, "distance", "ändrade vilka som deltar på distans")
 
 
 def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
@@ -74,7 +67,6 @@ def set_mode(row: Attendance, mode: Mode, reason: str = "") -> bool:
 
 
 OUTSIDE = frozenset({Capacity.OFFICIAL, Capacity.CO_OPTED, Capacity.PRESENTER, Capacity.GUEST})
-_note = history.Noting("minutes")
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,12 +90,11 @@ def set_attendance(
     writable(session, meeting)
     rows = {row.id: row for row in queries.attendances_of(session, meeting.id)}
     known = [mark for mark in marks if mark.attendance_id in rows]
-    _check_seats(session, rows, _all_marks(rows, known))
+    _check_seats(rows, _all_marks(rows, known))
     changed = [mark for mark in known if _apply(rows[mark.attendance_id], mark)]
     if changed:
-        session.flush()
-        protect_immediate(session, meeting)
-        _note(session, actor, meeting, "attendance", _attendance_sentence(len(changed)))
+        who = counted(len(changed), "en person", "personer")
+        note_roster(session, actor, meeting, "attendance", f"ändrade närvaron för {who}")
 
 
 def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list[RosterMark]:
@@ -117,40 +108,30 @@ def _all_marks(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> list
     return [*rest, *marks]
 
 
-def _attendance_sentence(number: int) -> str:
-    who = counted(number, "en person", "personer")
-    return f"ändrade närvaron för {who}"
-
-
 def _apply(row: Attendance, mark: RosterMark) -> bool:
     before = (row.present, row.replaces_id)
     row.present, row.replaces_id = mark.present, mark.replaces_id
     return before != (mark.present, mark.replaces_id)
 
 
-def _check_seats(
-    session: Session, rows: dict[int, Attendance], marks: Sequence[RosterMark]
-) -> None:
+def _check_seats(rows: dict[int, Attendance], marks: Sequence[RosterMark]) -> None:
     """Refuse anybody but a substitute in another's seat, and two substitutes in the same."""
     taken: dict[int, Attendance] = {}
     for mark in marks:
         row, regular = rows[mark.attendance_id], rows.get(mark.replaces_id or 0)
         if mark.replaces_id is None:
             continue
-        if row.capacity is not Capacity.SUBSTITUTE or regular is None or not _seated(regular):
+        if (
+            row.capacity is not Capacity.SUBSTITUTE
+            or regular is None
+            or regular.capacity not in SEATED
+        ):
             raise DomainError("attendance.only_substitutes")
         if regular.id in taken and mark.present:
-            names = {
-                "other": name_of(session, taken[regular.id]),
-                "regular": name_of(session, regular),
-            }
-            raise DomainError("attendance.seat_taken", **names)
+            other = taken[regular.id].person.name
+            raise DomainError("attendance.seat_taken", other=other, regular=regular.person.name)
         if mark.present:
             taken[regular.id] = row
-
-
-def _seated(row: Attendance) -> bool:
-    return row.capacity in SEATED
 
 
 def add_person(
@@ -179,14 +160,25 @@ def add_person(
     writable(session, meeting)
     if capacity not in OUTSIDE:
         raise DomainError("attendance.only_outsiders", field="capacity")
-    person = _person(session, actor, person_id, given_name, family_name, title, organisation)
+    if person_id is not None:
+        person = accounts_queries.person_entity(session, person_id)
+    elif family_name.strip():
+        facts = accounts.PersonFacts(
+            given_name=given_name.strip(),
+            family_name=family_name.strip(),
+            title=title.strip(),
+            organisation=organisation.strip(),
+        )
+        person = accounts.create_person(session, actor=actor, facts=facts)
+    else:
+        raise DomainError("attendance.name_missing", field="family_name")
     rows = queries.attendances_of(session, meeting.id)
     if any(row.person_id == person.id for row in rows):
         raise DomainError("attendance.already_there", field="person", name=person.name)
     made = Attendance(
         meeting_id=meeting.id,
         person_id=person.id,
-        position=queries.last_position(session, meeting.id) + 1,
+        position=max((row.position for row in rows), default=0) + 1,
         capacity=capacity,
         title=(title or person.title).strip(),
         organisation=(organisation or person.organisation).strip(),
@@ -205,32 +197,8 @@ def add_person(
                 partly=partly,
             )
         )
-        session.flush()
-    protect_immediate(session, meeting)
-    _note(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
+    note_roster(session, actor, meeting, "person_added", f"satte upp {person.name} i närvaron")
     return made
-
-
-def _person(
-    session: Session,
-    actor: Actor | None,
-    person_id: int | None,
-    given_name: str,
-    family_name: str,
-    title: str,
-    organisation: str,
-) -> Person:
-    if person_id is not None:
-        return accounts_queries.person_entity(session, person_id)
-    if not family_name.strip():
-        raise DomainError("attendance.name_missing", field="family_name")
-    facts = accounts.PersonFacts(
-        given_name=given_name.strip(),
-        family_name=family_name.strip(),
-        title=title.strip(),
-        organisation=organisation.strip(),
-    )
-    return accounts.create_person(session, actor=actor, facts=facts)
 
 
 def edit_person(
@@ -263,9 +231,7 @@ def edit_person(
     if before == after and not moved:
         return
     row.capacity, row.title, row.organisation = after
-    session.flush()
-    protect_immediate(session, meeting)
-    _note(session, actor, meeting, "person_edited", f"ändrade {name_of(session, row)} i närvaron")
+    note_roster(session, actor, meeting, "person_edited", f"ändrade {row.person.name} i närvaron")
 
 
 def remove_person(
@@ -281,15 +247,13 @@ def remove_person(
     row = own_attendance(session, meeting, attendance_id)
     if row.capacity not in OUTSIDE or row.takes_minutes:
         raise DomainError("attendance.cannot_remove")
-    name = name_of(session, row)
+    name = row.person.name
     if queries.named_in_deliberations(session, row.id):
         raise DomainError("attendance.named_in_paragraphs", name=name)
     if any(change.raised_by_id == row.id for change in queries.changes_of(session, meeting.id)):
         raise DomainError("attendance.raised_recusal", name=name)
     session.delete(row)
-    session.flush()
-    protect_immediate(session, meeting)
-    _note(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
+    note_roster(session, actor, meeting, "person_removed", f"tog bort {name} ur närvaron")
 
 
 def begin_from_replies(people: Sequence[Attendance], replies: Sequence[ReplyRow]) -> None:
@@ -336,17 +300,16 @@ def answer_call(
     """
     writable(session, meeting)
     row = own_attendance(session, meeting, attendance_id)
-    freed = _stand_ins(session, meeting, row) if present else []
+    rows = queries.attendances_of(session, meeting.id)
+    freed = [one for one in rows if present and one.replaces_id == row.id]
     for one in freed:
         one.replaces_id = None
     changed = _set_mode(row, distance=present and distance)
     if row.present == present and not changed and not freed:
         return
     row.present = present
-    session.flush()
-    protect_immediate(session, meeting)
-    name = name_of(session, row)
-    _note(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
+    name = row.person.name
+    note_roster(session, actor, meeting, "called", f"prickade av {name} vid uppropet")
 
 
 def _set_mode(row: Attendance, *, distance: bool) -> bool:
@@ -355,11 +318,6 @@ def _set_mode(row: Attendance, *, distance: bool) -> bool:
     if row.mode is not Mode.IN_ROOM:
         return False
     return set_mode(row, Mode.VIDEO)
-
-
-def _stand_ins(session: Session, meeting: Meeting, row: Attendance) -> list[Attendance]:
-    rows = queries.attendances_of(session, meeting.id)
-    return [one for one in rows if one.replaces_id == row.id]
 
 
 def call_in(
@@ -380,8 +338,8 @@ def call_in(
     absent = own_attendance(session, meeting, absent_id)
     marks = [
         RosterMark(one.id, present=one.present)
-        for one in _stand_ins(session, meeting, absent)
-        if one.id != substitute_id
+        for one in queries.attendances_of(session, meeting.id)
+        if one.replaces_id == absent.id and one.id != substitute_id
     ]
     if substitute_id is not None:
         own_attendance(session, meeting, substitute_id)

@@ -21,7 +21,6 @@ from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
 from app.kernel.hooks import Hook
-from app.kernel.storage import storage
 from app.kernel.words import day_words
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
@@ -32,9 +31,8 @@ from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
 from app.minutes.models import Attestation, Extract, MinutesVersion, Signer
-from app.minutes.queries import frozen as minutes_queries
-from app.minutes.queries.frozen import FrozenRow, LoggedRow, SignedRow
-from app.minutes.services.access import notes_of
+from app.minutes.queries.frozen import frozen_versions, logged
+from app.minutes.services.access import locked_meeting, note, notes_of
 from app.registry import services as registry
 
 if TYPE_CHECKING:
@@ -83,7 +81,9 @@ def sign(
             ``attest.twice``, ``attest.other_bytes``; on ``attested_on``.
         NotFound: when there is no such version.
     """
-    version = _open_version(session, version_id)
+    # Of two last signers one comes second.
+    locked_meeting(session, queries.version(session, version_id).meeting_id)
+    version = open_version(session, version_id)
     signer = own_signer(actor, version, person_id)
     _check_bytes_and_day(version, sha256, proof.attested_on)
     made = Attestation(
@@ -99,24 +99,23 @@ def sign(
         evidence_id=proof.evidence_id,
     )
     session.add(made)
-    _note(session, actor, version, signer, proof)
+    _note_signature(session, actor, version, signer, proof)
     _finish_when_all_have_signed(session, actor, version.id)
     return made
 
 
-def _note(
+def _note_signature(
     session: Session, actor: Actor | None, version: MinutesVersion, signer: Signer, proof: Proof
 ) -> None:
     what = "protokollet" if version.paragraph_id is None else "en omedelbart justerad paragraf"
     own = actor is not None and actor.person_id == signer.person_id
-    history.note(
+    sentence = f"registrerade att {signer.name} har justerat {what} {METHOD_SHORT[proof.method]}"
+    note(
         session,
-        actor=actor,
-        action="minutes.attested",
-        subject=version.meeting,
-        sentence=f"justerade {what}"
-        if own and proof.method is not AttestationMethod.ON_PAPER
-        else f"registrerade att {signer.name} har justerat {what} {METHOD_SHORT[proof.method]}",
+        actor,
+        version.meeting,
+        "attested",
+        f"justerade {what}" if own and proof.method is not AttestationMethod.ON_PAPER else sentence,
         sha256=version.sha256,
         method=proof.method,
         assurance=proof.assurance,
@@ -125,22 +124,18 @@ def _note(
     )
 
 
-def _open_version(session: Session, version_id: int) -> MinutesVersion:
-    """Return the version to sign, with the meeting locked: of two last signers one comes second."""
-    meetings.lock_meeting(session, queries.version(session, version_id).meeting_id)
+def open_version(session: Session, version_id: int) -> MinutesVersion:
+    """Return a version that can be signed.
+
+    Raises:
+        DomainError: ``attest.not_frozen`` when it has been unlocked, ``attest.done``.
+    """
     version = queries.version(session, version_id)
-    held = meetings.meeting(session, version.meeting_id)
-    session.refresh(held)
     if version.voided_at is not None:
         raise DomainError("attest.not_frozen")
-    if all_have_signed(version):
+    if not version.waiting:
         raise DomainError("attest.done")
     return version
-
-
-def all_have_signed(version: MinutesVersion) -> bool:
-    """Say whether every signer has signed this version."""
-    return len(version.attestations) >= len(version.signers)
 
 
 def own_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> Signer:
@@ -153,7 +148,7 @@ def own_signer(actor: Actor | None, version: MinutesVersion, person_id: int) -> 
     if found is None:
         name = actor.name if actor and actor.person_id == person_id else "Personen"
         raise DomainError("attest.not_signer", name=name)
-    if any(one.person_id == person_id for one in version.attestations):
+    if version.signature_of(person_id):
         raise DomainError("attest.twice", name=found.name)
     return found
 
@@ -171,7 +166,7 @@ def _check_bytes_and_day(version: MinutesVersion, sha256: str, attested_on: date
 def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_id: int) -> None:
     session.flush()
     version = queries.version(session, version_id)
-    if not all_have_signed(version):
+    if version.waiting:
         return
     told = attested_version(session, version)
     if version.paragraph_id is not None:
@@ -189,22 +184,10 @@ def _finish_when_all_have_signed(session: Session, actor: Actor | None, version_
     attested(session, actor, told)
 
 
-def attested_minutes(session: Session, meeting_id: int) -> AttestedMinutes:
-    """Return what others need to know about minutes that everybody has signed.
-
-    Raises:
-        DomainError: ``attest.not_done`` before that.
-    """
-    version = queries.current_version(session, meeting_id)
-    if version is None or not all_have_signed(version):
-        raise DomainError("attest.not_done")
-    return attested_version(session, version)
-
-
 def attested_version(session: Session, version: MinutesVersion) -> AttestedMinutes:
-    """Return the same about a version that everybody has signed, whole or one § alone."""
+    """Return what others need to know of what everybody has signed, whole or one § alone."""
     held = meetings.meeting(session, version.meeting_id)
-    frozen = version.file_version.data or {}
+    frozen = version.data
     return AttestedMinutes(
         version_id=version.id,
         meeting_id=held.id,
@@ -266,7 +249,7 @@ def record_decision(
 
 
 def _signed_clauses(version: MinutesVersion) -> dict[int, list[str]]:
-    return {row["tal"]: row["beslut"] for row in (version.file_version.data or {})["paragrafer"]}
+    return {row["tal"]: row["beslut"] for row in version.data["paragrafer"]}
 
 
 def _release_undecided(
@@ -297,21 +280,21 @@ def extract_data(
     version = _version_of(session, held, numbers)
     frozen = _as_minutes(version)
     _check_numbers(numbers, [row["tal"] for row in frozen["paragrafer"]])
+    days = [one.attested_on for one in version.signatures if one]
     town = association.get_association(session).town
     context = extract_context(
         frozen,
         numbers=sorted(set(numbers)),
         pattern=association.charter(session).pattern_of(held.body_id, held.held_on.year),
         year=held.held_on.year,
-        attested=_days(version),
+        attested=days,
         posted=" ".join(filter(None, notice_sentence(session, version.id))),
         certified_by=_certifier(actor),
         town_and_day=f"{town} den {day_words(clock.today())}",
     )
     context["rattelser"] = _notes(session, held, numbers)
     if version.paragraph_id is not None:
-        last = day_words(max(_days(version)))
-        context["justerat"] = f"Paragrafen justerades omedelbart den {last}."
+        context["justerat"] = f"Paragrafen justerades omedelbart den {day_words(max(days))}."
     return version, context
 
 
@@ -327,7 +310,7 @@ def extractable(session: Session, meeting: Meeting) -> Sequence[MinutesVersion]:
     if version is not None and meeting.state in ATTESTED:
         return [version]
     alone = queries.immediate_versions(session, meeting.id)
-    return [one for one in alone if all_have_signed(one)]
+    return [one for one in alone if not one.waiting]
 
 
 def _version_of(session: Session, held: Meeting, numbers: Sequence[int]) -> MinutesVersion:
@@ -338,13 +321,13 @@ def _version_of(session: Session, held: Meeting, numbers: Sequence[int]) -> Minu
         return versions[0]
     if len(set(numbers)) > 1:
         raise DomainError("extract.one_alone", field="numbers")
-    known = {(one.file_version.data or {})["paragrafer"][0]["tal"]: one for one in versions}
+    known = {one.paragraph_number: one for one in versions}
     return known.get(numbers[0], versions[0])
 
 
 def _as_minutes(version: MinutesVersion) -> Mapping[str, Any]:
     """Return the frozen data; that of a § alone with the heading of the minutes it is part of."""
-    frozen = version.file_version.data or {}
+    frozen = version.data
     return {**frozen, "rubrik": frozen.get("protokollets_rubrik", frozen["rubrik"])}
 
 
@@ -376,14 +359,8 @@ def make_extract(
         made_by=actor.name if actor else history.SYSTEM,
     )
     session.add(made)
-    history.note(
-        session,
-        actor=actor,
-        action="minutes.extract",
-        subject=meeting,
-        sentence=f"gjorde ett protokollsutdrag, {span}",
-        sha256=file_version.sha256,
-    )
+    sentence = f"gjorde ett protokollsutdrag, {span}"
+    note(session, actor, meeting, "extract", sentence, sha256=file_version.sha256)
     return made
 
 
@@ -396,7 +373,7 @@ def render_extract(session: Session, day: date, paragraph: int | None) -> Render
     """
     meeting = meetings.meeting_on(session, day)
     versions = extractable(session, meeting)
-    rows = (versions[0].file_version.data or {})["paragrafer"] if versions else []
+    rows = versions[0].data["paragrafer"] if versions else []
     numbers = [paragraph] if paragraph is not None else [row["tal"] for row in rows]
     _, context = extract_data(session, actor=None, meeting=meeting, numbers=numbers)
     rendered = documents.fill(session, kinds.PROTOKOLLSUTDRAG, context)
@@ -418,12 +395,6 @@ def _check_numbers(numbers: Sequence[int], known: Sequence[int]) -> None:
             raise DomainError("extract.unknown", field="numbers", number=number)
 
 
-def _days(version: MinutesVersion) -> list[date]:
-    """Return the day of each signature, in the order of the signers."""
-    days = {one.person_id: one.attested_on for one in version.attestations}
-    return [days[signer.person_id] for signer in version.signers]
-
-
 def _certifier(actor: Actor | None) -> tuple[str, str]:
     if actor is None:
         return "", ""
@@ -433,98 +404,75 @@ def _certifier(actor: Actor | None) -> tuple[str, str]:
 
 def verify_minutes(session: Session) -> list[Verified]:
     """Look whether every frozen version and every signature is what it was (rule ATT)."""
-    versions = minutes_queries.frozen_versions(session)
-    signatures = minutes_queries.signatures(session)
-    signed = minutes_queries.logged(session, "minutes.attested")
+    versions = frozen_versions(session)
+    given = sum(len(one.attestations) for one in versions)
+    wrong = (*_wrong_versions(session, versions), *_without_version(versions))
     return [
-        Verified(
-            f"{len(versions)} låsta protokoll",
-            (*_wrong_versions(session, versions), *_without_version(versions)),
-        ),
-        Verified(f"{len(signatures)} underskrifter", tuple(_wrong_signatures(signatures, signed))),
+        Verified(f"{len(versions)} låsta protokoll", wrong),
+        Verified(f"{given} underskrifter", tuple(_wrong_signatures(session, versions))),
     ]
 
 
-def _logged_checksums(session: Session, action: str) -> dict[int, list[Any]]:
-    found: dict[int, list[Any]] = {}
-    for row in minutes_queries.logged(session, action):
-        found.setdefault(row.subject_id, []).append(row.details.get("sha256"))
-    return found
-
-
-def _wrong_versions(session: Session, versions: Sequence[FrozenRow]) -> Iterator[Finding]:
-    by_version = _logged_checksums(session, "minutes.frozen")
-    by_paragraph = _logged_checksums(session, "minutes.frozen_at_once")
+def _wrong_versions(session: Session, versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
+    by_version, by_paragraph = (
+        {row.subject_id: row.details.get("sha256") for row in logged(session, action)}
+        for action in ("minutes.frozen", "minutes.frozen_at_once")
+    )
     for one in versions:
-        place = f"minutes_version {one.id}"
-        if one.file_sha256 != one.sha256:
-            yield Finding(place, f"{_words(one)} pekar på en annan fil än den som låstes.")
-        logged = by_version.get(one.id)
-        if one.paragraph_id and one.holds:  # a voided one may have come by file, without its log
-            logged = by_paragraph.get(one.paragraph_id)
-        if logged and logged[-1] != one.sha256:
-            yield Finding(place, f"{_words(one)} har en annan kontrollsumma än den som loggen har.")
-        if not _same_bytes(one.sha256):
-            yield Finding(place, f"{_words(one)}: filen är inte längre den som undertecknades.")
-        if one.holds and not one.immediate and one.state in ATTESTED and one.signed < one.signers:
-            lacking = one.signers - one.signed
-            yield Finding(place, f"{_words(one)} är justerat, men {lacking} underskrift saknas.")
+        place, holds = f"minutes_version {one.id}", one.voided_at is None
+        kind = "Den omedelbart justerade paragrafen" if one.paragraph_id else "Protokollet"
+        what = f"{kind} från {one.meeting.day.isoformat()}, version {one.number},"
+        if one.file_version.sha256 != one.sha256:
+            yield Finding(place, f"{what} pekar på en annan fil än den som låstes.")
+        in_log = by_version.get(one.id, one.sha256)
+        if one.paragraph_id and holds:  # a voided one may have come by file, without its log
+            in_log = by_paragraph.get(one.paragraph_id, one.sha256)
+        if in_log != one.sha256:
+            yield Finding(place, f"{what} har en annan kontrollsumma än den som loggen har.")
+        if documents.fault(one.sha256):
+            yield Finding(place, f"{what}: filen är inte längre den som undertecknades.")
+        if holds and not one.paragraph_id and one.meeting.state in ATTESTED and one.waiting:
+            yield Finding(place, f"{what} är justerat, men {len(one.waiting)} underskrift saknas.")
 
 
-def _without_version(versions: Sequence[FrozenRow]) -> Iterator[Finding]:
+def _without_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
     """Name the meetings whose minutes are attested although no version holds (rule UNL)."""
-    whole = [one for one in versions if not one.immediate]
-    held = {one.meeting_id for one in whole if one.holds}
-    lost = {one.meeting_id: one for one in whole if one.state in ATTESTED}
+    whole = [one for one in versions if not one.paragraph_id]
+    held = {one.meeting_id for one in whole if one.voided_at is None}
+    lost = {one.meeting_id: one.meeting for one in whole if one.meeting.state in ATTESTED}
     for meeting_id in sorted(lost.keys() - held):
-        day = lost[meeting_id].held_on.isoformat()
+        day = lost[meeting_id].day.isoformat()
         sentence = f"Protokollet från {day} är justerat, men dess version är upphävd."
         yield Finding(f"meeting {meeting_id}", sentence)
 
 
-def _words(one: FrozenRow) -> str:
-    what = "Den omedelbart justerade paragrafen" if one.immediate else "Protokollet"
-    return f"{what} från {one.held_on.isoformat()}, version {one.number},"
-
-
-def _same_bytes(sha256: str) -> bool:
-    try:
-        storage().open(sha256).close()
-    except (FileNotFoundError, ValueError):
-        return False
-    return True
-
-
-Signature = tuple[int, int | None, str | None]
-
-
-def _wrong_signatures(rows: Sequence[SignedRow], logged: Sequence[LoggedRow]) -> Iterator[Finding]:
-    """Hold the signatures against their versions, and against what the log says was signed."""
-    told: dict[Signature, LoggedRow] = {_key_of(row): row for row in logged}
-    for one in rows:
-        place = f"attestation {one.id}"
-        who = f"{one.name or 'Någon'}s underskrift på protokollet från {one.held_on.isoformat()}"
-        if one.name is None:
-            yield Finding(place, f"{who}: personen är inte bland dem som ska underteckna.")
-        if one.sha256 != one.version_sha256:
-            yield Finding(place, f"{who} gäller andra byte än protokollets.")
-        row = told.pop((one.meeting_id, one.person_id, one.sha256), None)
-        if row is None:
-            yield Finding(place, f"{who} finns inte i loggen.")
-        elif said := _differs(one, row.details):
-            yield Finding(place, f"{who}: loggen säger {said}.")
-    for row in told.values():
-        place = f"audit_entry {row.entry_id}"
+def _wrong_signatures(session: Session, versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
+    """Compare the signatures with their versions, and with what the log says was signed."""
+    in_log = {
+        (row.subject_id, row.details.get("person_id"), row.details.get("sha256")): row
+        for row in logged(session, "minutes.attested")
+    }
+    for version in versions:
+        for one in version.attestations:
+            row = in_log.pop((version.meeting_id, one.person_id, one.sha256), None)
+            for fault in _faults(version, one, row.details if row else None):
+                yield Finding(f"attestation {one.id}", fault)
+    for row in in_log.values():
+        place = f"audit_entry {row.id}"
         yield Finding(place, "Loggen säger att någon undertecknade, men underskriften finns inte.")
 
 
-def _key_of(row: LoggedRow) -> Signature:
-    return (row.subject_id, row.details.get("person_id"), row.details.get("sha256"))
-
-
-def _differs(one: SignedRow, details: dict[str, Any]) -> str:
-    """Return what the log says of method and day where the signature says something else."""
+def _faults(
+    version: MinutesVersion, one: Attestation, log: Mapping[str, Any] | None
+) -> Iterator[str]:
+    name = next((each.name for each in version.signers if each.person_id == one.person_id), "")
+    who = f"{name or 'Någon'}s underskrift på protokollet från {version.meeting.day.isoformat()}"
     given = {"method": one.method, "attested_on": one.attested_on.isoformat()}
-    return ", ".join(
-        str(details[name]) for name, value in given.items() if details.get(name, value) != value
-    )
+    if not name:
+        yield f"{who}: personen är inte bland dem som ska underteckna."
+    if one.sha256 != version.sha256:
+        yield f"{who} gäller andra byte än protokollets."
+    if log is None:
+        yield f"{who} finns inte i loggen."
+    elif other := [str(log[key]) for key, value in given.items() if log.get(key, value) != value]:
+        yield f"{who}: loggen säger {', '.join(other)}."

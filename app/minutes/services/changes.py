@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import time
 from typing import TYPE_CHECKING
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.kernel import history
 from app.kernel.actor import Actor
+from app.kernel.db import required
 from app.kernel.errors import DomainError
 from app.minutes import queries
 from app.minutes.domain import attending, terms
@@ -22,7 +23,6 @@ from app.minutes.services import access
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
-_note = history.Noting("minutes")
 _MOVES = frozenset({ChangeKind.ARRIVED, ChangeKind.LEFT})
 _DUTIES = frozenset({ChangeKind.CHAIRING, ChangeKind.WRITING})
 _DOES = {ChangeKind.CHAIRING: "leder", ChangeKind.WRITING: "för protokollet vid"}
@@ -74,9 +74,7 @@ def add_change(
     if kind in _DUTIES:
         _check_duty(session, meeting, row, made)
     row.changes.append(made)
-    session.flush()
-    access.protect_immediate(session, meeting)
-    note_change(session, actor, meeting, row)
+    _note_change(session, actor, meeting, row, "change_added")
     return made
 
 
@@ -89,8 +87,7 @@ def _check_service(
         return
     regular = access.own_attendance(session, meeting, replaces_id) if replaces_id else None
     if regular is None or regular.capacity not in terms.SEATED:
-        name = access.name_of(session, row)
-        raise DomainError("attendance.replaces_whom", field="replaces", name=name)
+        raise DomainError("attendance.replaces_whom", field="replaces", name=row.person.name)
 
 
 def _check_duty(
@@ -100,36 +97,31 @@ def _check_duty(
     if made.kind is ChangeKind.CHAIRING and row.capacity not in terms.BOARD:
         raise DomainError("minutes.only_board_attests", field="kind")
     facts = queries.minutes_whole(session, meeting.id)
-    person, change = attendee_of(facts, row.id), placed(facts, made)
+    person, change = required(facts.attendee(row.id)), placed(facts, made)
     does = _DOES[made.kind]
     away = attending.places_away(facts.table, person, change)
     if away:
-        span = facts.spans(terms.runs(away))
+        span = facts.spans(away)
         raise DomainError(
             "attendance.duty_while_away", field="kind", name=person.name, does=does, span=span
         )
-    other, common = _already(facts, change)
-    if other is not None:
-        span = facts.spans(terms.runs(common))
-        raise DomainError(
-            "attendance.duty_taken", field="kind", other=other.name, does=does, span=span
-        )
+    for other in facts.attendees:
+        same = [
+            one for one in other.changes if (one.kind, one.question) == (made.kind, made.question)
+        ]
+        for one in same:
+            if span := _common(facts, change, [one]):
+                raise DomainError(
+                    "attendance.duty_taken", field="kind", other=other.name, does=does, span=span
+                )
 
 
-def _already(facts: MinutesFacts, wanted: Change) -> tuple[Attendee | None, list[int]]:
-    """Return who leads or writes some of the places already, and which."""
-    places = covered(facts, wanted)
-    for person in facts.attendees:
-        for change in person.changes:
-            common = [place for place in places if change.covers(place, wanted.question)]
-            if (change.kind, change.question) == (wanted.kind, wanted.question) and common:
-                return person, common
-    return None, []
-
-
-def attendee_of(facts: MinutesFacts, attendance_id: int) -> Attendee:
-    """Return somebody who is known to be on the roster."""
-    return next(person for person in facts.attendees if person.id == attendance_id)
+def _common(facts: MinutesFacts, wanted: Change, others: Sequence[Change]) -> str:
+    """Return the §§ of an exception where some of the others hold as well; nothing for none."""
+    places = facts.table.covered(wanted)
+    return facts.spans(
+        at for at in places if any(one.covers(at, wanted.question) for one in others)
+    )
 
 
 def placed(facts: MinutesFacts, made: AttendanceChange) -> Change:
@@ -138,11 +130,6 @@ def placed(facts: MinutesFacts, made: AttendanceChange) -> Change:
     last = places[made.to_paragraph_id] if made.to_paragraph_id else None
     first = places[made.from_paragraph_id]
     return Change(made.kind, first, last, ruling=made.ruling, question=made.question)
-
-
-def covered(facts: MinutesFacts, change: Change) -> range:
-    """Return the places of an exception."""
-    return range(change.first, (change.last or len(facts.paragraphs)) + 1)
 
 
 def new_change(
@@ -176,7 +163,7 @@ def new_change(
         question=_as_before(session, from_paragraph_id, asked),
         from_paragraph_id=from_paragraph_id,
         to_paragraph_id=to_paragraph_id,
-        **{"partly": False, "clock": None, "replaces_id": None, "ruling": None, **values},
+        **values,
     )
 
 
@@ -200,16 +187,13 @@ def remove_change(
     if found is None:
         return
     row.changes.remove(found)
-    session.flush()
-    access.protect_immediate(session, meeting)
-    name = access.name_of(session, row)
-    _note(session, actor, meeting, "change_removed", f"ändrade närvaron för {name}")
+    _note_change(session, actor, meeting, row, "change_removed")
 
 
-def note_change(session: Session, actor: Actor | None, meeting: Meeting, row: Attendance) -> None:
-    """Write in the log that somebody's presence has changed (rule O4)."""
-    name = access.name_of(session, row)
-    _note(session, actor, meeting, "change_added", f"ändrade närvaron för {name}")
+def _note_change(
+    session: Session, actor: Actor | None, meeting: Meeting, row: Attendance, action: str
+) -> None:
+    access.note_roster(session, actor, meeting, action, f"ändrade närvaron för {row.person.name}")
 
 
 def recuse(
@@ -252,27 +236,19 @@ def recuse(
         question=question,
     )
     facts = queries.minutes_whole(session, meeting.id)
-    person, change = attendee_of(facts, row.id), placed(facts, made)
+    person, change = required(facts.attendee(row.id)), placed(facts, made)
     _check_once(facts, person, change)
     if substitute_id is not None:
         _let_serve(session, meeting, facts, person, change, substitute_id, made)
     row.changes.append(made)
-    session.flush()
-    access.protect_immediate(session, meeting)
-    note_change(session, actor, meeting, row)
+    _note_change(session, actor, meeting, row, "change_added")
     return made
 
 
 def _check_once(facts: MinutesFacts, person: Attendee, wanted: Change) -> None:
     """Refuse a second matter of recusal about the same person at the same §."""
     earlier = [change for change in person.changes if change.kind is ChangeKind.RECUSED]
-    common = [
-        place
-        for place in covered(facts, wanted)
-        if any(one.covers(place, wanted.question) for one in earlier)
-    ]
-    if common:
-        span = facts.spans(terms.runs(common))
+    if span := _common(facts, wanted, earlier):
         raise DomainError("attendance.already_recused", field="person", name=person.name, span=span)
 
 
@@ -289,13 +265,13 @@ def _let_serve(
     substitute = access.own_attendance(session, meeting, substitute_id)
     regular = _seat_of(facts, person, change)
     table = facts.table
-    for place in covered(facts, change):
+    for place in facts.table.covered(change):
         free = [one.id for one in offered(table, place, person, change.question)]
         if substitute.id == person.id or substitute.id not in free:
             raise DomainError(
                 "attendance.substitute_busy",
                 field="substitute",
-                name=attendee_of(facts, substitute.id).name,
+                name=substitute.person.name,
                 span=facts.span_of(place, place),
             )
     substitute.changes.append(

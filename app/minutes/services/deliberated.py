@@ -2,27 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 from zlib import crc32
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import EditConflict
 from app.meetings.domain.agenda import moved
 from app.minutes import queries
-from app.minutes.domain.acts import ACT_WORDS, act_words, kind_of
-from app.minutes.domain.facts import ActKind, MinutesFacts
+from app.minutes.domain.acts import ACT_WORDS, act_words
+from app.minutes.domain.facts import ActKind, Deliberation, MinutesFacts, Thing
 from app.minutes.models import Ballot, Dissent, Motion, Paragraph, Proposition, Statement
-from app.minutes.services.access import open_paragraph, writable
+from app.minutes.services.access import note, open_paragraph, writable
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
+Row = TypeVar("Row")
 _ROWS: dict[ActKind, type[Any]] = {
     ActKind.MOTION: Motion,
     ActKind.PROPOSITION: Proposition,
@@ -37,7 +37,14 @@ _NAMES = {
     ActKind.DISSENT: "en reservation",
     ActKind.STATEMENT: "ett yttrande",
 }
-_note = history.Noting("minutes")
+
+_TEXTS = {  # that two people compare, by their fields
+    ActKind.MOTION: {"text": "Vad som yrkas"},
+    ActKind.PROPOSITION: {"asked": "Frågan", "found": "Vad ordföranden fann"},
+    ActKind.BALLOT: {"yes_means": "Ja-röst innebär", "no_means": "Nej-röst innebär"},
+    ActKind.DISSENT: {"motivation": "Motivering"},
+    ActKind.STATEMENT: {"text": "Texten"},
+}
 
 
 def seen_version(fact: object) -> int:
@@ -53,74 +60,64 @@ class LockedParagraph:
     place: int
     paragraph: Paragraph
 
-    def stored(self, part: ActKind, row_id: int) -> Any:
-        """Return one thing as it stands now, or None."""
-        things = getattr(self.facts.at(self.place).deliberation, part)
-        return next((thing for thing in things if thing.id == row_id), None)
+    @property
+    def happened(self) -> Deliberation:
+        """Return what is written in at the §."""
+        return self.facts.at(self.place).deliberation
 
-    def row(self, session: Session, part: ActKind, row_id: int) -> Any:
-        """Return the row to write in: the stored one of this §, else a new one, last.
+    def save(
+        self,
+        session: Session,
+        actor: Actor | None,
+        mine: Thing,
+        version: int,
+        write: Callable[[Row], None],
+    ) -> Row:
+        """Return the row of something, after ``write`` unless nothing is changed (rule O4).
 
-        What somebody has removed meanwhile is written in anew, so that nothing typed is lost.
-        """
-        kind = _ROWS[part]
-        if self.stored(part, row_id) is not None:
-            return session.get_one(kind, row_id)
-        things = getattr(self.facts.at(self.place).deliberation, part)
-        values = {} if part is ActKind.DISSENT else {"position": len(things) + 1}
-        return kind(paragraph_id=self.paragraph.id, **values)
-
-    def same(
-        self, part: ActKind, mine: Any, version: int, texts: Sequence[tuple[str, str, str]]
-    ) -> bool:
-        """Say whether nothing is changed; ``texts`` are (form field, label, attribute).
+        What is new comes last. So does what somebody has removed meanwhile: nothing typed is lost.
 
         Raises:
             EditConflict: when somebody else changed it since ``version``, with both texts.
         """
-        theirs = self.stored(part, mine.id)
-        if theirs is None or mine == theirs:
-            return theirs is not None
-        now = seen_version(theirs)
-        if version != now:
-            raise EditConflict(self._both(part, mine, theirs, texts), version=now)
-        return False
-
-    def _both(
-        self, part: ActKind, mine: Any, theirs: Any, texts: Sequence[tuple[str, str, str]]
-    ) -> list[tuple[str, str, str, str]]:
-        """Return the texts that differ, or what each says as a whole when no text does."""
-        differing = [
-            (field, label, getattr(mine, name), getattr(theirs, name))
-            for field, label, name in texts
-            if getattr(mine, name) != getattr(theirs, name)
-        ]
-        return differing or [
-            ("shown", *self._label_and_words(part, mine), self._label_and_words(part, theirs)[1])
-        ]
-
-    def saved(
-        self, session: Session, actor: Actor | None, part: ActKind, row: Any, row_id: int
-    ) -> None:
-        """Put the row in its place and tell it in the log, with what it said before (rule O4)."""
-        before = self.stored(part, row_id)
+        part, theirs = mine.part, self.happened.find(mine.part, mine.id)
+        if theirs is None:
+            last = len(getattr(self.happened, part)) + 1
+            place = {} if part is ActKind.DISSENT else {"position": last}
+            row: Row = _ROWS[part](paragraph_id=self.paragraph.id, **place)
+        else:
+            row = session.get_one(_ROWS[part], mine.id)
+            if mine == theirs:
+                return row
+            if version != seen_version(theirs):
+                raise EditConflict(self._both(mine, theirs), version=seen_version(theirs))
+        write(row)
         session.add(row)
         session.flush()
-        said = [] if before is None else [self._label_and_words(part, before)]
-        verb = "skrev in" if before is None else "ändrade"
-        self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=said)
+        verb, before = ("ändrade", [self._worded(theirs)]) if theirs else ("skrev in", [])
+        self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=before)
+        return row
+
+    def _both(self, mine: Thing, theirs: Thing) -> list[tuple[str, str, str, str]]:
+        """Return the texts that differ, or what each says as a whole when no text does."""
+        differing = [
+            (name, label, getattr(mine, name), getattr(theirs, name))
+            for name, label in _TEXTS[mine.part].items()
+            if getattr(mine, name) != getattr(theirs, name)
+        ]
+        return differing or [("shown", *self._worded(mine), self._worded(theirs)[1])]
 
     def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
         """Take the row away and tell what it said in the log (rule O4)."""
-        said = self._label_and_words(part, self.stored(part, row_id))
+        said = self._worded(self.happened.find(part, row_id))
         if part is ActKind.PROPOSITION:
             self.keep_turns(session, row_id)
         session.delete(session.get_one(_ROWS[part], row_id))
         session.flush()
         self.note(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
 
-    def _label_and_words(self, part: ActKind, thing: Any) -> tuple[str, str]:
-        return ACT_WORDS[part], act_words(self.facts, self.place, part, thing)
+    def _worded(self, thing: Thing) -> tuple[str, str]:
+        return ACT_WORDS[thing.part], act_words(self.facts, self.place, thing)
 
     def moved(
         self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int
@@ -129,12 +126,11 @@ class LockedParagraph:
 
         Propositions and ballots have one order together, the others one for each kind.
         """
-        happened = self.facts.at(self.place).deliberation
-        order: list[tuple[ActKind, int]] = [(part, one.id) for one in getattr(happened, part)]
+        order: list[tuple[ActKind, int]] = [(part, one.id) for one in getattr(self.happened, part)]
         if part is ActKind.DISSENT or (part, row_id) not in order:
             return
         if part in {ActKind.PROPOSITION, ActKind.BALLOT}:
-            order = [(kind_of(one), one.id) for one in happened.in_turn]
+            order = [(one.part, one.id) for one in self.happened.in_turn]
         at = order.index((part, row_id))
         wanted = [order[place] for place in moved(range(len(order)), at, step)]
         if wanted == order:
@@ -145,15 +141,14 @@ class LockedParagraph:
             last[kind] = row.position = last[kind] + 1
             if kind is ActKind.BALLOT:
                 before = last[ActKind.PROPOSITION]
-                row.put_before = before if before < len(happened.propositions) else None
+                row.put_before = before if before < len(self.happened.propositions) else None
         self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
 
     def keep_turns(self, session: Session, proposition_id: int = 0) -> None:
         """Keep the ballots in their turn when a new proposition comes last, or one is removed."""
-        happened = self.facts.at(self.place).deliberation
-        put = [one.id for one in happened.propositions]
+        put = [one.id for one in self.happened.propositions]
         gone = put.index(proposition_id) if proposition_id else None
-        for ballot in happened.ballots:
+        for ballot in self.happened.ballots:
             row, before = session.get_one(Ballot, ballot.id), ballot.put_before
             if gone is None and before is None:
                 row.put_before = max(1, len(put))  # a vote is called on something that was put
@@ -165,7 +160,7 @@ class LockedParagraph:
     ) -> None:
         """Write a row about the § in the log."""
         where = f"{sentence} i ”{self.paragraph.heading}”"
-        _note(session, actor, self.paragraph, action, where, **details)
+        note(session, actor, self.paragraph, action, where, **details)
 
 
 def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> LockedParagraph:

@@ -11,7 +11,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from sqlalchemy import delete, select
+from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
@@ -38,6 +38,9 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 
+_STRANGER = "Någon utanför närvaron"
+
+
 def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> BallotFacts:
     """Return the ballot as it is kept (rules K1, K10, K12, F14, F15).
 
@@ -52,9 +55,7 @@ def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
     if kept.majority is not Majority.SIMPLE and not facts.charter.qualified_majorities.strip():
         raise DomainError("ballot.majority_not_in_charter", field="majority")  # rule F15
     if ballots.too_many(facts, place, kept):
-        raise DomainError(
-            "ballot.too_many", number=len(ballots.entitled(facts, place, question=kept.question))
-        )
+        raise DomainError("ballot.too_many", number=ballots.voters(facts, place, kept))
     if ballots.chair_abstains_at_tie(facts, place, kept):
         raise DomainError("ballot.chair_abstains")  # rule K1
     return _decided(facts, place, kept)
@@ -63,7 +64,7 @@ def checked_ballot(facts: MinutesFacts, place: int, ballot: BallotFacts) -> Ball
 def _check_strangers(facts: MinutesFacts, ballot: BallotFacts) -> None:
     """Refuse votes by people of another meeting."""
     if not {key for key, _ in ballot.votes} <= {person.id for person in facts.attendees}:
-        raise DomainError("ballot.not_serving", name="Någon utanför närvaron")
+        raise DomainError("ballot.not_serving", name=_STRANGER)
 
 
 def _question(ballot: BallotFacts) -> BallotFacts:
@@ -140,13 +141,12 @@ def save_motion(
     held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(motion, text=_phrase(motion.text), movers=tuple(sorted(set(motion.movers))))
     _check_motion(held.facts, held.place, mine)
-    row: models.Motion = held.row(session, ActKind.MOTION, motion.id)
-    if held.same(ActKind.MOTION, mine, version, [("text", "Vad som yrkas", "text")]):
-        return row
-    row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
-    row.movers = [own_attendance(session, meeting, key) for key in mine.movers]
-    held.saved(session, actor, ActKind.MOTION, row, motion.id)
-    return row
+
+    def write(row: models.Motion) -> None:
+        row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
+        row.movers = [own_attendance(session, meeting, key) for key in mine.movers]
+
+    return held.save(session, actor, mine, version, write)
 
 
 def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
@@ -166,8 +166,7 @@ def _refuse_outsiders(
     allowed = {person.id for person in may}
     wrong = [key for key in wanted if key not in allowed]
     if wrong:
-        people = [person.name for person in facts.attendees if person.id in wrong]
-        raise DomainError(code, field=field, name=listed(people or ["Någon utanför närvaron"]))
+        raise DomainError(code, field=field, name=listed(facts.names(wrong)) or _STRANGER)
 
 
 def save_proposition(
@@ -194,19 +193,15 @@ def save_proposition(
         raise DomainError("proposition.asked_missing", field="asked")
     if not found:
         raise DomainError("proposition.found_missing", field="found")
-    row: models.Proposition = held.row(session, ActKind.PROPOSITION, proposition.id)
-    mine = PropositionFacts(proposition.id, asked, found)
-    texts = [("asked", "Frågan", "asked"), ("found", "Vad ordföranden fann", "found")]
-    if held.same(ActKind.PROPOSITION, mine, version, texts):
-        return row
-    if held.stored(ActKind.PROPOSITION, proposition.id) is None:
-        earlier = motions.voted_before(held.facts, held.place, asked)
-        held.keep_turns(session)
-        for ballot_id in earlier:
-            session.get_one(models.Ballot, ballot_id).put_before = 0
-    row.asked, row.found = asked, found
-    held.saved(session, actor, ActKind.PROPOSITION, row, proposition.id)
-    return row
+
+    def write(row: models.Proposition) -> None:
+        if held.happened.find(proposition.part, proposition.id) is None:
+            held.keep_turns(session)
+            for ballot_id in motions.voted_before(held.facts, held.place, asked):
+                session.get_one(models.Ballot, ballot_id).put_before = 0
+        row.asked, row.found = asked, found
+
+    return held.save(session, actor, PropositionFacts(proposition.id, asked, found), version, write)
 
 
 def save_ballot(
@@ -232,36 +227,16 @@ def save_ballot(
     """
     held = lock_paragraph(session, meeting, paragraph_id)
     mine = checked_ballot(held.facts, held.place, ballot)
-    row: models.Ballot = held.row(session, ActKind.BALLOT, ballot.id)
-    texts = [
-        ("yes_means", "Ja-röst innebär", "yes_means"),
-        ("no_means", "Nej-röst innebär", "no_means"),
-    ]
-    if held.same(ActKind.BALLOT, mine, version, texts):
-        return row
-    if held.stored(ActKind.BALLOT, ballot.id) is None:
-        row.put_before = motions.put_before(held.facts, held.place, mine)
-    for name in _PLAIN:
-        setattr(row, name, getattr(mine, name))
-    _write_votes(row, mine)
-    _write_candidates(session, row, mine)
-    held.saved(session, actor, ActKind.BALLOT, row, ballot.id)
-    return row
 
+    def write(row: models.Ballot) -> None:
+        if held.happened.find(mine.part, mine.id) is None:
+            row.put_before = motions.put_before(held.facts, held.place, mine)
+        for name in set(mine.__match_args__) - {"id", "put_before", "votes", "candidates"}:
+            setattr(row, name, getattr(mine, name))
+        _write_votes(row, mine)
+        _write_candidates(session, row, mine)
 
-_PLAIN = (
-    "kind",
-    "secret",
-    "yes_means",
-    "no_means",
-    "majority",
-    "yes_count",
-    "no_count",
-    "abstain_count",
-    "casting",
-    "lot_fell_on",
-    "question",
-)
+    return held.save(session, actor, mine, version, write)
 
 
 def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
@@ -303,11 +278,11 @@ def set_not_taking_part(
     """
     held = lock_paragraph(session, meeting, paragraph_id)
     wanted = set(attendance_ids)
-    happened = held.facts.at(held.place).deliberation
+    happened = held.happened
     if wanted == set(happened.not_taking_part):
         return
     new = wanted - set(happened.not_taking_part)
-    serving = [service.person for service in held.facts.table.serving(held.place)]
+    serving = held.facts.table.servers(held.place, "")
     _refuse_outsiders("deliberating.not_serving", "people", held.facts, new, serving)
     voted = {key for ballot in happened.ballots for key, _ in ballot.votes}
     dissented = {dissent.attendee_id for dissent in happened.dissents}
@@ -325,8 +300,7 @@ def set_not_taking_part(
 
 
 def _refuse_those_in(code: str, facts: MinutesFacts, wrong: set[int]) -> None:
-    names = [person.name for person in facts.attendees if person.id in wrong]
-    if names:
+    if names := facts.names(wrong):
         raise DomainError(code, field="people", name=listed(names))
 
 
@@ -352,17 +326,16 @@ def save_dissent(
     held = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(dissent, motivation=dissent.motivation.strip())
     _check_dissent(held, mine)
-    row: models.Dissent = held.row(session, ActKind.DISSENT, dissent.id)
-    if held.same(ActKind.DISSENT, mine, version, [("motivation", "Motivering", "motivation")]):
-        return row
-    row.attendance_id, row.motion_id = mine.attendee_id, mine.motion_id
-    row.notified_at, row.motivation = mine.notified_at, mine.motivation
-    held.saved(session, actor, ActKind.DISSENT, row, dissent.id)
-    return row
+
+    def write(row: models.Dissent) -> None:
+        row.attendance_id, row.motion_id = mine.attendee_id, mine.motion_id
+        row.notified_at, row.motivation = mine.notified_at, mine.motivation
+
+    return held.save(session, actor, mine, version, write)
 
 
 def _check_dissent(held: LockedParagraph, dissent: DissentFacts) -> None:
-    facts, happened = held.facts, held.facts.at(held.place).deliberation
+    facts, happened = held.facts, held.happened
     may = acts.may_dissent(facts, held.place)
     _refuse_outsiders("dissent.not_taking_part", "person", facts, [dissent.attendee_id], may)
     others = [one.attendee_id for one in happened.dissents if one.id != dissent.id]
@@ -398,12 +371,11 @@ def save_statement(
         raise DomainError("statement.text_missing", field="text")
     if mine.attendee_id is not None:
         own_attendance(session, meeting, mine.attendee_id)
-    row: models.Statement = held.row(session, ActKind.STATEMENT, statement.id)
-    if held.same(ActKind.STATEMENT, mine, version, [("text", "Texten", "text")]):
-        return row
-    row.kind, row.text, row.attendance_id = mine.kind, mine.text, mine.attendee_id
-    held.saved(session, actor, ActKind.STATEMENT, row, statement.id)
-    return row
+
+    def write(row: models.Statement) -> None:
+        row.kind, row.text, row.attendance_id = mine.kind, mine.text, mine.attendee_id
+
+    return held.save(session, actor, mine, version, write)
 
 
 def remove_from_paragraph(
@@ -420,14 +392,11 @@ def remove_from_paragraph(
     What it said stays in the log (rule O4). A dissent in favour of a removed motion stands alone.
     """
     held = lock_paragraph(session, meeting, paragraph_id)
-    if held.stored(part, row_id) is None:
+    if held.happened.find(part, row_id) is None:
         return
     if part is ActKind.MOTION:
-        for dissent in session.scalars(
-            select(models.Dissent).where(models.Dissent.motion_id == row_id)
-        ):
-            dissent.motion_id = None
-        session.flush()
+        speaks_for = models.Dissent.motion_id == row_id
+        session.execute(update(models.Dissent).where(speaks_for).values(motion_id=None))
     held.removed(session, actor, part, row_id)
 
 

@@ -29,7 +29,6 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries
-from app.minutes.documents import Context, minutes_context
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.freezing import SignerFacts, freezing_problems, out_of_order, signers, stops
 from app.minutes.domain.immediate import whole_problems
@@ -40,8 +39,6 @@ from app.registry import services as registry
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
-
-_note = history.Noting("minutes")
 
 
 def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
@@ -61,7 +58,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
 
 def fingerprint(session: Session, facts: MinutesFacts) -> str:
     """Return the fingerprint of the whole minutes, as they would be frozen now."""
-    return fingerprint_of(minutes_context(facts, association.get_association(session)))
+    return fingerprint_of(access.whole_context(session, facts))
 
 
 def fingerprint_of(context: Mapping[str, Any]) -> str:
@@ -69,13 +66,9 @@ def fingerprint_of(context: Mapping[str, Any]) -> str:
     return hashlib.sha256(json.dumps(context, sort_keys=True).encode()).hexdigest()
 
 
-def _context(session: Session, facts: MinutesFacts) -> Context:
-    return minutes_context(facts, association.get_association(session))
-
-
 def not_in_word(session: Session, facts: MinutesFacts) -> list[str]:
     """Return what stands in the §§ on the page, and not in the Word document that is signed."""
-    context = _context(session, facts)
+    context = access.whole_context(session, facts)
     return documents.lacking(session, PROTOKOLL, context, among=context["paragrafer"])
 
 
@@ -99,21 +92,20 @@ def freeze(
         DomainError: ``freeze.incomplete`` with every reason (rule K6), ``freeze.changed``,
             ``freeze.not_drafting``, ``freeze.unsaved`` with the names, ``freeze.left_out``.
     """
-    meetings.lock_meeting(session, meeting.id)
-    held = meetings.meeting(session, meeting.id)
-    session.refresh(held)
+    held = access.locked_meeting(session, meeting.id)
     frozen = queries.current_version(session, held.id)
     if frozen is not None:
         return frozen
     if held.state is not MeetingState.MINUTES_DRAFTING:
         raise DomainError("freeze.not_drafting")
-    _check(session, held.id, version)
+    facts = queries.minutes_whole(session, held.id)
+    _check(session, facts, version)
     names = {one.written_by for one in queries.unsaved(session, held.id)}
     if names and not without_unsaved:
         raise DomainError(
             "freeze.unsaved", field="without_unsaved", names=" och ".join(sorted(names))
         )
-    if not without_left_out and not_in_word(session, queries.minutes_whole(session, held.id)):
+    if not without_left_out and not_in_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
     give_numbers(session, held)
     facts = queries.minutes_whole(session, held.id)
@@ -131,8 +123,7 @@ def freeze(
     return made
 
 
-def _check(session: Session, meeting_id: int, version: str | None) -> None:
-    facts = queries.minutes_whole(session, meeting_id)
+def _check(session: Session, facts: MinutesFacts, version: str | None) -> None:
     found = stops(missing(session, facts))
     if found:
         raise DomainError("freeze.incomplete", reasons=[problem.sentence for problem in found])
@@ -145,13 +136,13 @@ def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> Mi
         session,
         actor,
         PROTOKOLL,
-        _context(session, facts),
+        access.whole_context(session, facts),
         filename=f"protokoll-{occasion.address_of(facts.held_on)}.docx",
         signed_by=signers(facts),
         meeting_id=facts.meeting_id,
     )
     sentence = f"låste protokollet {facts.span}, version {made.number}"
-    _note(session, actor, made, "frozen", sentence, sha256=made.sha256)
+    access.note(session, actor, made, "frozen", sentence, sha256=made.sha256)
     return made
 
 
@@ -161,7 +152,9 @@ def give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None =
     ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
     caller.
     """
-    rows = _before(queries.unnumbered(session, meeting.id), upto)
+    rows = queries.unnumbered(session, meeting.id)
+    if upto is not None:
+        rows = [row for row in rows if (row.position, row.id) <= (upto.position, upto.id)]
     if not rows:
         return
     series = series_of(meeting.body_id, meeting.held_on.year)
@@ -172,13 +165,6 @@ def give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None =
             update(Paragraph).where(Paragraph.id == row.id).values(series=series, number=number)
         )
         session.refresh(row, ["series", "number"])
-
-
-def _before(rows: Sequence[Paragraph], upto: Paragraph | None) -> list[Paragraph]:
-    if upto is None:
-        return list(rows)
-    last = (upto.position, upto.id)
-    return [row for row in rows if (row.position, row.id) <= last]
 
 
 def add_version(
@@ -206,7 +192,6 @@ def add_version(
         sha256=file_version.sha256,
         frozen_at=clock.now(),
         frozen_by=actor.name if actor else history.SYSTEM,
-        voided_at=None,
         signers=[
             Signer(person_id=one.person_id, role=one.role, name=one.name) for one in signed_by
         ],
@@ -244,9 +229,7 @@ def unlock(
         DomainError: ``unlock.no_reason`` on ``reason``, ``unlock.not_frozen``,
             ``unlock.attested`` when everybody has signed.
     """
-    meetings.lock_meeting(session, meeting.id)
-    held = meetings.meeting(session, meeting.id)
-    session.refresh(held)
+    held = access.locked_meeting(session, meeting.id)
     frozen = queries.current_version(session, held.id)
     if frozen is None:
         raise DomainError("unlock.not_frozen")
@@ -274,7 +257,7 @@ def render_minutes(session: Session, day: date, _paragraph: int | None) -> Rende
         content = documents.content(frozen.file_version)
         return RenderedFile(filename, Rendered(content, frozen.sha256, ()))
     facts = queries.minutes_whole(session, meeting.id)
-    rendered = documents.fill(session, PROTOKOLL, _context(session, facts))
+    rendered = documents.fill(session, PROTOKOLL, access.whole_context(session, facts))
     return RenderedFile(f"utkast-{filename}", rendered)
 
 

@@ -6,14 +6,13 @@ from typing import TYPE_CHECKING, Any
 
 from sqlalchemy.orm import Session
 
-from app.association import queries as association
 from app.documents.kinds import OMEDELBAR_JUSTERING
-from app.kernel import history, occasion
+from app.kernel import occasion
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import HasIdentity
 from app.meetings import queries as meetings
-from app.minutes import documents, queries
+from app.minutes import queries
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes, stops
 from app.minutes.domain.immediate import immediate_data, immediate_problems, signers_at
@@ -24,13 +23,10 @@ from app.minutes.services import access, attestation, freezing, outcomes
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
-_note = history.Noting("minutes")
-
 
 def immediate_context(session: Session, facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
     """Return the data of the document of a § attested at once, as it would be frozen now."""
-    whole = documents.minutes_context(facts, association.get_association(session))
-    return immediate_data(facts, one, whole)
+    return immediate_data(facts, one, access.whole_context(session, facts))
 
 
 def freeze_immediate(
@@ -71,7 +67,7 @@ def freeze_immediate(
         paragraph_id=one.id,
     )
     sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
-    _note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
+    access.note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
     freezing.register_version(
         session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst"
     )
@@ -104,11 +100,11 @@ def unlock_immediate(
     if frozen is None:
         raise DomainError("immediate.not_frozen")
     one = queries.minutes_whole(session, meeting.id).by_id(paragraph_id)
-    if attestation.all_have_signed(frozen):
+    if not frozen.waiting:
         raise access.locked(one)
     freezing.void(frozen, reason)
     sentence = f"låste upp {one.label}, som skulle justeras omedelbart: {reason.strip()}"
-    _note(session, actor, session.get_one(Paragraph, one.id), "unlocked_at_once", sentence)
+    access.note(session, actor, session.get_one(Paragraph, one.id), "unlocked_at_once", sentence)
     access.unlocked(session, actor, frozen)
     return frozen
 
@@ -123,7 +119,7 @@ def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMi
     paragraph = session.get_one(Paragraph, version.paragraph_id)
     one = facts.by_id(paragraph.id)
     sentence = f"justerade som den sista, och {one.label} är därmed omedelbart justerad"
-    _note(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
+    access.note(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
     content = f"Omedelbart justerad {one.label}, justerad"
     freezing.register_version(session, actor, facts.case_id, version, content)
     attestation.record_decision(session, actor, facts, one, version)
@@ -158,7 +154,7 @@ def declare_immediate(
         session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
     )
     sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
-    _note(session, actor, paragraph, "at_once", sentence)
+    access.note(session, actor, paragraph, "at_once", sentence)
     return paragraph
 
 
@@ -179,5 +175,5 @@ def revoke_immediate(
         session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
     )
     sentence = "angav att paragrafen justeras med de andra"
-    _note(session, actor, paragraph, "with_the_others", sentence)
+    access.note(session, actor, paragraph, "with_the_others", sentence)
     return paragraph

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import day_words
@@ -22,46 +21,12 @@ from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.outcomes import Ending, Returning
 from app.minutes.domain.terms import Outcome
 from app.minutes.models import Paragraph
-from app.minutes.services.access import open_paragraph, writable
-from app.minutes.services.writing import save_paragraph
+from app.minutes.services.access import note, open_paragraph, writable
+from app.minutes.services.writing import decide
 from app.registry import services as registry
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
-
-
-def texts_of(paragraph: Paragraph) -> list[str]:
-    """Return the att-satser of a decision as they are kept."""
-    return [clause.text for clause in paragraph.clauses]
-
-
-def decide(
-    session: Session,
-    *,
-    actor: Actor | None,
-    meeting: Meeting,
-    paragraph: Paragraph,
-    clauses: Sequence[str],
-) -> Paragraph:
-    """Let the decision be these att-satser; the rest of the § stays as it is.
-
-    Raises:
-        DomainError: ``minutes.not_open``.
-    """
-    session.flush()  # what has been set on the row gives it its version now
-    return save_paragraph(
-        session,
-        actor=actor,
-        meeting=meeting,
-        paragraph_id=paragraph.id,
-        version=paragraph.version_id,
-        heading=paragraph.heading,
-        background=paragraph.background,
-        clauses=clauses,
-        notes=paragraph.notes,
-        dispatch_to=paragraph.dispatch_to,
-        confirmed=True,
-    )
 
 
 def write_decision(
@@ -78,14 +43,8 @@ def write_decision(
         DomainError: ``minutes.not_open``.
     """
     paragraph = open_paragraph(session, meeting, paragraph_id)
-    kept = [
-        text
-        for text in texts_of(paragraph)
-        if text == outcomes.IMMEDIATE_CLAUSE and text not in clauses
-    ]
-    return decide(
-        session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=[*clauses, *kept]
-    )
+    kept = {outcomes.IMMEDIATE_CLAUSE} & set(paragraph.texts) - set(clauses)
+    return decide(session, actor, paragraph, [*clauses, *kept])
 
 
 def add_clause(
@@ -99,14 +58,9 @@ def add_clause(
         DomainError: ``minutes.not_open``.
     """
     paragraph = open_paragraph(session, meeting, paragraph_id)
-    texts = texts_of(paragraph)
-    if clause in texts:
+    if clause in paragraph.texts:
         return paragraph
-    at = (
-        texts.index(outcomes.IMMEDIATE_CLAUSE) if outcomes.IMMEDIATE_CLAUSE in texts else len(texts)
-    )
-    wanted = [*texts[:at], clause, *texts[at:]]
-    return decide(session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=wanted)
+    return decide(session, actor, paragraph, outcomes.with_clause(paragraph.texts, clause))
 
 
 def remove_clause(
@@ -118,11 +72,10 @@ def remove_clause(
         DomainError: ``minutes.not_open``.
     """
     paragraph = open_paragraph(session, meeting, paragraph_id)
-    wanted = [text for text in texts_of(paragraph) if text != clause]
-    return decide(session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=wanted)
+    wanted = [text for text in paragraph.texts if text != clause]
+    return decide(session, actor, paragraph, wanted)
 
 
-_note = history.Noting("minutes")
 _REASONS = {
     Outcome.TABLED: WaitingReason.TABLED,
     Outcome.REFERRED_BACK: WaitingReason.REFERRED_BACK,
@@ -158,12 +111,12 @@ def set_outcome(
     here = facts.by_id(paragraph.id)
     ending = _ending(session, meeting, outcome, reason, until)
     _check(facts, here, ending)
-    clauses = outcomes.clauses_after(ending, texts_of(paragraph), here.proposal, part)
-    decide(session, actor=actor, meeting=meeting, paragraph=paragraph, clauses=clauses)
+    clauses = outcomes.clauses_after(ending, paragraph.texts, here.proposal, part)
+    decide(session, actor, paragraph, clauses)
     write_ending(paragraph, ending)
     session.flush()
     word = outcomes.ending_words(ending) or outcomes.OUTCOME_WORDS[outcome]
-    _note(session, actor, paragraph, "outcome", f"angav utfallet: {word.rstrip('.')}")
+    note(session, actor, paragraph, "outcome", f"angav utfallet: {word.rstrip('.')}")
     return paragraph
 
 
@@ -203,17 +156,10 @@ def follow_words(session: Session, actor: Actor | None, paragraph: Paragraph) ->
 
     A § that is attested at once keeps the att-sats that says so (rule IMM).
     """
-    said = outcomes.ending_said(texts_of(paragraph))
+    said = outcomes.ending_said(paragraph.texts)
     write_ending(paragraph, said or Ending(Outcome.DECIDED))
-    if paragraph.at_once:
-        meeting = meetings.meeting(session, paragraph.meeting_id)
-        add_clause(
-            session,
-            actor=actor,
-            meeting=meeting,
-            paragraph_id=paragraph.id,
-            clause=outcomes.IMMEDIATE_CLAUSE,
-        )
+    if paragraph.at_once and outcomes.IMMEDIATE_CLAUSE not in paragraph.texts:
+        decide(session, actor, paragraph, [*paragraph.texts, outcomes.IMMEDIATE_CLAUSE])
     session.flush()
 
 
@@ -231,7 +177,7 @@ def set_closed_doors(
         return paragraph
     paragraph.behind_closed_doors = closed
     words = "inom stängda dörrar" if closed else "inom öppna dörrar"
-    _note(session, actor, paragraph, "doors", f"angav att ärendet behandlas {words}")
+    note(session, actor, paragraph, "doors", f"angav att ärendet behandlas {words}")
     return paragraph
 
 
@@ -300,18 +246,6 @@ def word_decision(session: Session, actor: Actor, case_id: int, clauses: Sequenc
         one = facts.by_id(row.id)
         if leading.restores_what_fell(facts, one.place, clauses):
             raise DomainError("minutes.proposal_fell", paragraph=one.label)
-        save_paragraph(
-            session,
-            actor=actor,
-            meeting=meetings.meeting(session, row.meeting_id),
-            paragraph_id=row.id,
-            version=row.version_id,
-            heading=row.heading,
-            background=row.background,
-            clauses=clauses,
-            notes=row.notes,
-            dispatch_to=row.dispatch_to,
-            confirmed=True,
-        )
+        decide(session, actor, row, clauses)
         follow_words(session, actor, row)
     return len(rows)

@@ -11,7 +11,7 @@ from sqlalchemy.orm.attributes import flag_modified
 
 from app.association import queries as association_queries
 from app.association.queries import SeatRow
-from app.kernel import clock, history
+from app.kernel import clock
 from app.kernel.actor import Actor, Role
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.words import clock_words
@@ -23,7 +23,7 @@ from app.minutes.domain import outcomes, sentences
 from app.minutes.domain.facts import Break
 from app.minutes.domain.terms import BOARD, Capacity, ChangeKind
 from app.minutes.models import Adjournment, Attendance, DecisionClause, Minutes, Paragraph
-from app.minutes.services.access import name_of, open_paragraph, protect_immediate, writable
+from app.minutes.services.access import note, note_roster, open_paragraph, writable
 from app.minutes.services.attendance import begin_from_replies
 from app.minutes.services.writing import write_clauses
 
@@ -52,22 +52,14 @@ def open_meeting(
     Raises:
         DomainError: ``transition.not_allowed`` unless the summons has been sent.
     """
-    day = meeting.day.text
     meetings.step(
         session,
         actor=actor,
         meeting=meeting,
         event=MeetingEvent.OPEN,
-        sentence=f"öppnade sammanträdet {day}",
+        sentence=f"öppnade sammanträdet {meeting.day.text}",
     )
-    minutes = Minutes(
-        meeting_id=meeting.id,
-        opened_at=opened_at or meeting.starts_at,
-        closed_at=None,
-        closed_on=None,
-        attestation_on=None,
-        attestation_time=None,
-    )
+    minutes = Minutes(meeting_id=meeting.id, opened_at=opened_at or meeting.starts_at)
     session.add(minutes)
     session.add_all(_roster(session, meeting))
     session.add_all(_paragraphs(session, meeting))
@@ -155,8 +147,6 @@ def _paragraph(item: AgendaItem, position: int) -> Paragraph:
         position=position,
         kind=item.kind,
         standing=item.standing,
-        series=None,
-        number=None,
         heading=item.heading,
         case_id=item.case_id,
         background=sentences.OPENING if opening else item.background,
@@ -285,16 +275,8 @@ def set_times(
     minutes.opened_at, minutes.closed_at, minutes.closed_on, minutes.place = after
     if told:
         _rewrite_closing(session, meeting, told, _closing(meeting, minutes))
-    history.note(
-        session,
-        actor=actor,
-        action="minutes.set_times",
-        subject=meeting,
-        sentence="ändrade sammanträdets tid eller plats i protokollet",
-    )
-
-
-_note = history.Noting("minutes")
+    sentence = "ändrade sammanträdets tid eller plats i protokollet"
+    note(session, actor, meeting, "set_times", sentence)
 
 
 def adjourn(
@@ -319,7 +301,7 @@ def adjourn(
     )
     _check(session, meeting, minutes, made)
     session.add(made)
-    _note(session, actor, paragraph, "adjourned", f"antecknade ajourneringen {_words(made)}")
+    note(session, actor, paragraph, "adjourned", f"antecknade ajourneringen {_words(made)}")
     return made
 
 
@@ -363,7 +345,7 @@ def remove_adjournment(
         raise NotFound
     paragraph = open_paragraph(session, meeting, found.paragraph_id)
     session.delete(found)
-    _note(session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_words(found)}")
+    note(session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_words(found)}")
 
 
 (_PROPOSED,) = agenda.usual_proposal(Standing.ATTESTERS, "")
@@ -393,31 +375,21 @@ def set_duties(
     rows = {row.id: row for row in queries.attendances_of(session, meeting.id)}
     attesters = [rows[key] for key in dict.fromkeys(attester_ids) if key in rows]
     chair, secretary = rows.get(chair_id or 0), rows.get(secretary_id or 0)
-    _check_duties(session, chair, secretary, attesters)
-    told = _Attesting.of(session, minutes, [row for row in rows.values() if row.attests])
+    _check_duties(chair, secretary, attesters)
+    told = _Attesting.of(minutes, [row for row in rows.values() if row.attests])
     for row in rows.values():
         row.chairs, row.takes_minutes = row is chair, row is secretary
         row.attests = row in attesters
     minutes.attestation_place = attestation_place.strip()
     minutes.attestation_on, minutes.attestation_time = attestation_on, attestation_time
     if attesters:
-        _write_attesters(session, meeting, told, _Attesting.of(session, minutes, attesters))
-    session.flush()
-    protect_immediate(session, meeting)
-    history.note(
-        session,
-        actor=actor,
-        action="minutes.duties",
-        subject=meeting,
-        sentence="angav ordförande, sekreterare och justerare",
-    )
+        _write_attesters(session, meeting, told, _Attesting.of(minutes, attesters))
+    sentence = "angav ordförande, sekreterare och justerare"
+    note_roster(session, actor, meeting, "duties", sentence)
 
 
 def _check_duties(
-    session: Session,
-    chair: Attendance | None,
-    secretary: Attendance | None,
-    attesters: Sequence[Attendance],
+    chair: Attendance | None, secretary: Attendance | None, attesters: Sequence[Attendance]
 ) -> None:
     if chair is not None and chair.capacity not in BOARD:
         raise DomainError("minutes.only_board_attests", field="chair")
@@ -425,14 +397,11 @@ def _check_duties(
         if row.capacity not in BOARD:
             raise DomainError("minutes.only_board_attests", field="attesters")
         if row is chair:
-            name = name_of(session, row)
-            raise DomainError("minutes.chair_attests", field="attesters", name=name)
+            raise DomainError("minutes.chair_attests", field="attesters", name=row.person.name)
         if row is secretary:
-            name = name_of(session, row)
-            raise DomainError("minutes.secretary_attests", field="attesters", name=name)
+            raise DomainError("minutes.secretary_attests", field="attesters", name=row.person.name)
         if not row.present and not _comes_later(row):
-            name = name_of(session, row)
-            raise DomainError("minutes.attester_absent", field="attesters", name=name)
+            raise DomainError("minutes.attester_absent", field="attesters", name=row.person.name)
 
 
 def _comes_later(row: Attendance) -> bool:
@@ -446,9 +415,9 @@ class _Attesting(NamedTuple):
     background: str
 
     @classmethod
-    def of(cls, session: Session, minutes: Minutes, attesters: Sequence[Attendance]) -> _Attesting:
+    def of(cls, minutes: Minutes, attesters: Sequence[Attendance]) -> _Attesting:
         """Return the words for these people, and for the time and place of the minutes."""
-        names = [name_of(session, row) for row in attesters]
+        names = [row.person.name for row in attesters]
         return cls(
             sentences.attesters_clause(names) if names else _PROPOSED,
             sentences.attestation_sentence(

@@ -18,20 +18,19 @@ from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.history import AuditEntry
 from app.kernel.texts import att_clauses
+from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, Standing
 from app.meetings.domain.agenda import clean_heading, moved
 from app.minutes import queries
-from app.minutes.domain.sentences import additions, agenda_clause
+from app.minutes.domain.sentences import APPROVE_AGENDA, additions, agenda_clause
 from app.minutes.models import DecisionClause, Paragraph, UnsavedText
-from app.minutes.services.access import open_paragraph, paragraph_leaving, writable
+from app.minutes.services.access import note, open_paragraph, paragraph_leaving, writable
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
-_note = history.Noting("minutes")
 _SAME_SITTING = timedelta(minutes=15)
-_AGENDA_APPROVED = "godkänna dagordningen"
 
 
 def save_paragraph(
@@ -85,6 +84,28 @@ def save_paragraph(
     return paragraph
 
 
+def decide(
+    session: Session,
+    actor: Actor | None,
+    paragraph: Paragraph,
+    clauses: Iterable[str],
+    *,
+    confirmed: bool = True,
+) -> Paragraph:
+    """Let the decision be these att-satser; the rest of the § stays as it is."""
+    session.flush()  # what has been set on the row gives it its version now
+    return save_paragraph(
+        session,
+        actor=actor,
+        meeting=meeting_queries.meeting(session, paragraph.meeting_id),
+        paragraph_id=paragraph.id,
+        version=paragraph.version_id,
+        clauses=clauses,
+        confirmed=confirmed,
+        **{name: getattr(paragraph, name) for name in _LABELS},
+    )
+
+
 _LABELS = {
     "heading": "Rubrik",
     "background": "Bakgrund",
@@ -108,8 +129,7 @@ class _Text:
     def of(cls, paragraph: Paragraph) -> _Text:
         """Read what is stored."""
         fields = {name: getattr(paragraph, name) for name in _LABELS}
-        clauses = tuple(clause.text for clause in paragraph.clauses)
-        return cls(**fields, clauses=clauses, kind=paragraph.kind)
+        return cls(**fields, clauses=paragraph.texts, kind=paragraph.kind)
 
     @property
     def fields(self) -> dict[str, str]:
@@ -160,13 +180,12 @@ def _note_once(
     The row keeps what somebody else wrote before, so that no text is gone when another takes its
     place.
     """
-    latest = next(iter(history.events(session, paragraph, limit=1)), None)
-    fresh = latest is not None and clock.now() - latest.at < _SAME_SITTING
-    fresh = fresh and latest is not None and latest.action == "minutes.saved"
-    if fresh and latest is not None and latest.user_id == (actor.user_id if actor else None):
-        return
+    own = ("minutes.saved", actor.user_id if actor else None)
+    for latest in history.events(session, paragraph, limit=1):
+        if (latest.action, latest.user_id) == own and clock.now() - latest.at < _SAME_SITTING:
+            return
     sentence = f"skrev i paragrafen ”{paragraph.heading}”"
-    _note(session, actor, paragraph, "saved", sentence, replaced=replaced)
+    note(session, actor, paragraph, "saved", sentence, replaced=replaced)
 
 
 def add_paragraph(
@@ -194,20 +213,15 @@ def add_paragraph(
     at = max(at, sum(row.number is not None for row in rows))
     made = Paragraph(
         meeting_id=meeting.id,
-        agenda_item_id=None,
         position=at + 1,
         kind=kind,
-        standing=Standing.NONE,
-        series=None,
-        number=None,
         heading=clean_heading(heading),
-        case_id=None,
         from_proposal=False,
     )
     session.add(made)
     session.flush()
     _write_order(session, [*ids[:at], made.id, *ids[at:]])
-    _note(session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{made.heading}”")
+    note(session, actor, meeting, "paragraph_added", f"lade till paragrafen ”{made.heading}”")
     return made
 
 
@@ -231,7 +245,7 @@ def move_paragraph(
         return
     _check_spans(session, meeting, order)
     _write_order(session, order)
-    _note(session, actor, meeting, "paragraph_moved", f"flyttade ”{paragraph.heading}”")
+    note(session, actor, meeting, "paragraph_moved", f"flyttade ”{paragraph.heading}”")
 
 
 def _write_order(session: Session, order: Sequence[int]) -> None:
@@ -332,19 +346,9 @@ def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -
     if not added:
         raise DomainError("minutes.no_additions")
     clause = agenda_clause(added, facts.paragraphs)
-    kept = [text for text in agenda.clauses if not text.startswith(_AGENDA_APPROVED)]
-    return save_paragraph(
-        session,
-        actor=actor,
-        meeting=meeting,
-        paragraph_id=agenda.id,
-        version=agenda.version,
-        heading=agenda.heading,
-        background=agenda.background,
-        clauses=[clause, *kept],
-        notes=agenda.notes,
-        dispatch_to=agenda.dispatch_to,
-    )
+    kept = [text for text in agenda.clauses if not text.startswith(APPROVE_AGENDA)]
+    row = queries.paragraph(session, agenda.id)
+    return decide(session, actor, row, [clause, *kept], confirmed=False)
 
 
 def keep_unsaved(session: Session, *, actor: Actor, paragraph_id: int, text: str) -> None:
@@ -375,12 +379,13 @@ def dismiss(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int
     for one in queries.unsaved(session, meeting.id):
         if one.id == unsaved_id:
             session.delete(one)
-            history.note(
+            sentence = f"tog bort osparad text av {one.written_by}"
+            note(
                 session,
-                actor=actor,
-                action="minutes.unsaved_dismissed",
-                subject=session.get_one(Paragraph, one.paragraph_id),
-                sentence=f"tog bort osparad text av {one.written_by}",
+                actor,
+                session.get_one(Paragraph, one.paragraph_id),
+                "unsaved_dismissed",
+                sentence,
                 text=one.text,
             )
 

@@ -6,36 +6,45 @@ from datetime import date
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from flask import Blueprint, abort, flash, render_template, request
+from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.documents import queries as files
 from app.kernel import clock, db
+from app.kernel.actor import Actor, office, permission
 from app.kernel.authz import acting, authorize, current_actor, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
-from app.kernel.web import Answer, View, download_stored, see_done, see_other
+from app.kernel.web import BOTH, Answer, View, download_stored, see_done, see_other
+from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.policies import READ_MEETINGS
 from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
+from app.minutes.documents import signed_context
 from app.minutes.domain.terms import SIGNER_WORDS, AttestationMethod, signed_for
-from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_MINUTES
+from app.minutes.policies import ATTEST_MINUTES, FREEZE_MINUTES, READ_IMMEDIATE, READ_MINUTES
 from app.sealing import queries as sealing
 from app.signing import domain, queries, services
 from app.signing.forms import ApproveForm, PaperForm, ReplaceForm, SignedForm, UnlockForm
-from app.signing.policies import HANDLE_SIGNING, READ_SIGNING, is_signer
 from app.signing.services import ways
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from app.meetings.models import Meeting
-    from app.minutes.models import MinutesVersion, Signer
+    from app.minutes.models import MinutesVersion
+    from app.sealing.models import PdfExport
 
 pages = Blueprint("signing", __name__, url_prefix="/sammantraden")
 
 WHOLE = "/<day:day>/justering"
 IMMEDIATE = "/<day:day>/justering/paragraf/<int:number>"
+
+# See a frozen version, who has signed it, how and when; its signers always.
+READ_SIGNING = permission("signing.read", *READ_IMMEDIATE.grants)
+# Register what was signed on paper, send the document to a service and take it back.
+HANDLE_SIGNING = permission("signing.handle", office)
 
 
 def both(below: str = "", *, methods: Sequence[str] = ("GET",)) -> Callable[[View], View]:
@@ -58,12 +67,13 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
             _lead_to_the_review(meeting)
         # Asked of the version's own meeting, which is this one: it need not be loaded again.
         allowed = found is not None and READ_MINUTES.allows(actor, found.meeting)
-        if not allowed and found is not None and is_signer(actor, found):
+        if not allowed and found is not None and found.is_signer(acting().person_id):
             authorize(READ_SIGNING, found)
             return found
         authorize(READ_MEETINGS, meeting)
     else:
-        found = queries.version_of_paragraph(session, meeting.id, number)
+        alone = minutes.immediate_versions(session, meeting.id)
+        found = next((one for one in alone if one.paragraph_number == number), None)
         authorize(READ_SIGNING, found)
         allowed = READ_SIGNING.allows(actor, found)
     if found is None or not allowed:
@@ -71,11 +81,20 @@ def frozen_version(day: date, number: int | None) -> MinutesVersion:
     return found
 
 
+def handled_version(day: date, number: int | None) -> MinutesVersion:
+    """Return the same to the office, which registers signatures."""
+    version = frozen_version(day, number)
+    authorize(HANDLE_SIGNING, version)
+    return version
+
+
 def _lead_to_the_review(meeting: Meeting) -> None:
     """Send those who were to sign what is unlocked to the page that says why (rule UNL)."""
     before = minutes.voided_versions(db.session(), meeting.id)
     actor = current_actor()
-    if before and (HANDLE_SIGNING.allows(actor, before[0]) or is_signer(actor, before[0])):
+    if before and (
+        HANDLE_SIGNING.allows(actor, before[0]) or before[0].is_signer(acting().person_id)
+    ):
         authorize(READ_SIGNING, before[0])
         if request.method == "POST":
             flash("Inget är sparat, för protokollet har låsts upp.", "warning")
@@ -87,18 +106,16 @@ def where(day: date, number: int | None) -> dict[str, Any]:
     return {"day": day} if number is None else {"day": day, "number": number}
 
 
-F = TypeVar("F", bound=Form)
+def back(sentence: str, day: date, number: int | None, kind: str = "success") -> Answer:
+    """Go back to the page of signing, where the sentence stands above."""
+    flash(sentence, kind)
+    return see_other("signing.attestation", **where(day, number))
 
 
-def _form(kind: type[F], refused: Form | None, prefix: str = "") -> F:
-    """Return the form that was refused, with what was written in it, or an empty one."""
-    return refused if isinstance(refused, kind) else kind(formdata=None, prefix=prefix)
-
-
-def page(version: MinutesVersion, number: int | None, refused: Form | None = None) -> Answer:
+def page(version: MinutesVersion, refused: Form | None = None) -> Answer:
     """Return the page, with 422 when a form was refused."""
     session, actor = db.session(), acting()
-    meeting, waiting = version.meeting, services.waiting(version)
+    meeting, waiting, number = version.meeting, version.waiting, version.paragraph_number
     office, whole = actor.may(HANDLE_SIGNING, version), number is None
     asks = bool(waiting) and office
     document = queries.attested_document(session, version.id) if not waiting else None
@@ -111,24 +128,24 @@ def page(version: MinutesVersion, number: int | None, refused: Form | None = Non
         version=version,
         number=number,
         at=where(meeting.day, number),
-        span=(version.file_version.data or {}).get("paragrafspann", ""),
+        span=version.data.get("paragrafspann", ""),
         rows=(rows := _rows(version)),
         own=next((row["spans"] for row in rows if row["person_id"] == actor.person_id), ""),
         waiting=waiting,
         dates=minutes.attestation(session, meeting.id),
         today=clock.today(),
         **_outside(version, office=office),
-        signed=any(one.person_id == actor.person_id for one in version.attestations),
-        paper=_paper(refused, version, waiting) if asks else None,
+        signed=version.signature_of(actor.person_id) is not None,
+        paper=_paper(refused, version) if asks else None,
         printed=sealing.export_of(session, version.file_version_id, sealed=False) if asks else None,
-        returned=_form(SignedForm, refused, "undertecknad-"),
-        again=_form(UnlockForm, refused, "las-upp-") if asks and whole else None,
+        returned=SignedForm.or_empty(refused, "undertecknad-"),
+        again=UnlockForm.or_empty(refused, "las-upp-") if asks and whole else None,
         document=document,
         sealed=sealing.export_of(session, document.id, sealed=True) if document else None,
         wrong=wrong,
         unsaved=minutes.unsaved(session, meeting.id) if office and whole else [],
         voided=minutes.voided_versions(session, meeting.id) if office and whole else [],
-        **_own(version, waiting, refused),
+        **_own(version, refused),
     )
     return shown, 422 if wrong else 200
 
@@ -154,25 +171,24 @@ def _outside(version: MinutesVersion, *, office: bool) -> dict[str, Any]:
     }
 
 
-def _own(version: MinutesVersion, waiting: list[Signer], refused: Form | None) -> dict[str, Any]:
+def _own(version: MinutesVersion, refused: Form | None) -> dict[str, Any]:
     """Return what only somebody whose signature is waited for sees."""
     session, actor = db.session(), acting()
-    if all(one.person_id != actor.person_id for one in waiting):
+    if not version.waits_for(actor.person_id):
         return {"sign": None}
-    form = _form(ApproveForm, refused)
+    form = ApproveForm.or_empty(refused)
     form.sha256.data = version.sha256  # the bytes that this page shows
     said = [row for rows in minutes_services.own_comments(session, version, actor) for row in rows]
     return {
         "sign": form,
         "has": accounts.second_factors(session, actor.user_id),
         "said": said,
-        "d": minutes_services.signed_context(version.file_version.data or {}, version),
+        "d": signed_context(version),
     }
 
 
-def _paper(refused: Form | None, version: MinutesVersion, waiting: list[Signer]) -> PaperForm:
-    form = _form(PaperForm, refused, "papper-")
-    form.choose_from(waiting)
+def _paper(refused: Form | None, version: MinutesVersion) -> PaperForm:
+    form = PaperForm.or_empty(refused, "papper-").choose_from(version)
     if form is not refused:
         form.attested_on.data = clock.today()
     form.sha256.data = version.sha256
@@ -180,15 +196,14 @@ def _paper(refused: Form | None, version: MinutesVersion, waiting: list[Signer])
 
 
 def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
-    given = {one.person_id: one for one in version.attestations}
-    spans = signed_for(version.file_version.data or {})
+    spans = signed_for(version.data)
     return [
         {
             "name": signer.name,
             "role": SIGNER_WORDS[signer.role],
             "spans": span,
             "person_id": signer.person_id,
-            "given": (one := given.get(signer.person_id)),
+            "given": one,
             "how": domain.how_signed(one) if one else "",
             "on_paper": one is not None and one.method is AttestationMethod.ON_PAPER,
             # What a service has shown itself says how; what a person has read does not.
@@ -196,7 +211,7 @@ def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
             and one.method is AttestationMethod.UPLOADED
             and not one.assurance,
         }
-        for signer, span in zip(version.signers, spans, strict=True)
+        for signer, one, span in zip(version.signers, version.signatures, spans, strict=True)
     ]
 
 
@@ -204,7 +219,7 @@ def _rows(version: MinutesVersion) -> list[dict[str, Any]]:
 @requires(READ_SIGNING)
 def attestation(day: date, number: int | None = None) -> Answer:
     """Show who has signed, and the form to the one who is to sign."""
-    return page(frozen_version(day, number), number)
+    return page(frozen_version(day, number))
 
 
 @both(methods=["POST"])
@@ -214,16 +229,10 @@ def approve(day: date, number: int | None = None) -> Answer:
     version = frozen_version(day, number)
     authorize(ATTEST_MINUTES, version)
     form = ApproveForm()
-    if form.validate_on_submit() and form.does(
-        services.sign_in_tool,
-        actor=acting(),
-        version_id=version.id,
-        sha256=form.sha256.data or "",
-        **form.strong,
-    ):
+    if form.submits(services.sign_in_tool, version_id=version.id):
         what = "protokollet" if number is None else "paragrafen"
         return see_done(f"Du har justerat {what}.", _signed_text(version), **where(day, number))
-    return page(frozen_version(day, number), number, form)
+    return page(frozen_version(day, number), form)
 
 
 def _signed_text(version: MinutesVersion) -> str:
@@ -237,47 +246,38 @@ def _signed_text(version: MinutesVersion) -> str:
 @requires(HANDLE_SIGNING)
 def register_paper(day: date, number: int | None = None) -> Answer:
     """Register what one or several have signed on paper."""
-    version = frozen_version(day, number)
-    authorize(HANDLE_SIGNING, version)
-    form = PaperForm(prefix="papper-")
-    form.choose_from(services.waiting(version))
+    version = handled_version(day, number)
+    form = PaperForm(prefix="papper-").choose_from(version)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
             _ask_before_the_last(form, version, number)
             made = services.register_paper(
-                session,
-                actor=acting(),
-                version_id=version.id,
-                person_ids=form.person_ids.data or (),
-                attested_on=form.attested_on.data or clock.today(),
-                filename=form.file.data.filename or "",
-                content=form.file.data.read(),
-                sha256=form.sha256.data or "",
+                session, actor=acting(), version_id=version.id, **form.given
             )
         if not form.summary_errors:
-            return see_done(_registered(len(made)), "signing.attestation", **where(day, number))
-    return page(frozen_version(day, number), number, form)
+            return back(
+                counted(
+                    len(made), "Underskriften är registrerad.", "underskrifter är registrerade."
+                ),
+                day,
+                number,
+            )
+    return page(frozen_version(day, number), form)
 
 
 def _ask_before_the_last(form: PaperForm, version: MinutesVersion, number: int | None) -> None:
     """Refuse, once, what would make the minutes final without a look at the pages."""
-    left = {one.person_id for one in services.waiting(version)} - set(form.person_ids.data or ())
+    left = {one.person_id for one in version.waiting} - set(form.person_ids.data or ())
     if not left and not form.checked.data:
         what = "protokollet" if number is None else "beslutet"
         raise DomainError("signing.last_on_paper", field="checked", what=what)
-
-
-def _registered(count: int) -> str:
-    many = f"{count} underskrifter är registrerade."
-    return "Underskriften är registrerad." if count == 1 else many
 
 
 @both("/pdf", methods=["POST"])
 @requires(HANDLE_SIGNING)
 def ask_for_pdf(day: date, number: int | None = None) -> Answer:
     """Have a PDF made of the frozen document, to print and sign."""
-    version = frozen_version(day, number)
-    authorize(HANDLE_SIGNING, version)
+    version = handled_version(day, number)
     with db.transaction() as session:
         services.ask_for_print(session, version_id=version.id)
     anchor = "signeringstjanst" if request.form.get("till") == "signeringstjanst" else "papper"
@@ -291,16 +291,11 @@ def unlock(day: date) -> Answer:
     version = frozen_version(day, None)
     authorize(FREEZE_MINUTES, version.meeting)
     form = UnlockForm(prefix="las-upp-")
-    if form.validate_on_submit() and form.does(
-        minutes_services.unlock,
-        actor=acting(),
-        meeting=version.meeting,
-        reason=form.reason.data or "",
-    ):
+    if form.submits(minutes_services.unlock, meeting=version.meeting):
         return see_done(
             "Protokollet är upplåst. Lås det igen när det är ändrat.", "meetings.workspace", day=day
         )
-    return page(version, None, form)
+    return page(version, form)
 
 
 @both("/underskrift/<int:person_id>")
@@ -308,7 +303,7 @@ def unlock(day: date) -> Answer:
 def scan(day: date, person_id: int, number: int | None = None) -> Answer:
     """Give the file that shows a signature: the scanned page, or what a service returned."""
     version = frozen_version(day, number)
-    given = next((one for one in version.attestations if one.person_id == person_id), None)
+    given = version.signature_of(person_id)
     if given is not None and given.scan_id:
         kept = services.scans(db.session(), version, person_id)
         wanted = request.args.get("fil", len(kept), type=int)
@@ -320,25 +315,14 @@ def scan(day: date, person_id: int, number: int | None = None) -> Answer:
     return download_stored(file)
 
 
-@both("/underskrift/<int:person_id>/byt", methods=["GET", "POST"])
+@both("/underskrift/<int:person_id>/byt", methods=BOTH)
 @requires(HANDLE_SIGNING)
 def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer:
     """Ask for another scan of what was signed on paper, and keep it beside the first."""
-    version = frozen_version(day, number)
-    authorize(HANDLE_SIGNING, version)
+    version = handled_version(day, number)
     kept, form = services.scans(db.session(), version, person_id), ReplaceForm()
-    if form.validate_on_submit() and form.does(
-        services.replace_scan,
-        actor=acting(),
-        version_id=version.id,
-        person_id=person_id,
-        filename=form.file.data.filename or "",
-        content=form.file.data.read(),
-        reason=form.reason.data or "",
-    ):
-        return see_done(
-            "Filen är bytt. Den förra finns kvar.", "signing.attestation", **where(day, number)
-        )
+    if form.submits(services.replace_scan, version_id=version.id, person_id=person_id):
+        return back("Filen är bytt. Den förra finns kvar.", day, number)
     return form.rendered(
         "signing/replace_scan.html",
         kept=kept,
@@ -352,8 +336,7 @@ def replace_scan(day: date, person_id: int, number: int | None = None) -> Answer
 @requires(READ_SIGNING)
 def frozen_word(day: date, number: int | None = None) -> Answer:
     """Give the very file that everybody signs."""
-    file = frozen_version(day, number).file_version
-    return download_stored(file)
+    return download_stored(frozen_version(day, number).file_version)
 
 
 @both("/justerat.docx")
@@ -361,7 +344,10 @@ def frozen_word(day: date, number: int | None = None) -> Answer:
 def word(day: date, number: int | None = None) -> Answer:
     """Give the Word document with the signatures filled in."""
     version = frozen_version(day, number)
-    file = queries.attested_document(db.session(), version.id)
-    if file is None:
-        raise NotFound
-    return download_stored(file)
+    return download_stored(db.required(queries.attested_document(db.session(), version.id)))
+
+
+def may_read_pdf(session: Session, actor: Actor | None, export: PdfExport) -> bool:
+    """Say whether somebody may read a PDF: when they may see the signing of what it is made of."""
+    version = queries.version_behind(session, export.source_id)
+    return version is not None and READ_SIGNING.allows(actor, version)

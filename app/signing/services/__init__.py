@@ -27,7 +27,6 @@ from app.signing import queries
 from app.signing.documents import attested_context, attested_properties
 from app.signing.domain import OPEN, Evidence, Proven, SigningState
 from app.signing.models import AttestedDocument, SigningRequest
-from app.signing.policies import READ_SIGNING
 from app.signing.services.ways import check_scan
 
 if TYPE_CHECKING:
@@ -56,13 +55,6 @@ def cancel(
     return found
 
 
-def cancel_of_person(session: Session, version_id: int, person_id: int) -> None:
-    """Close what a service was asked of somebody who has signed in another way."""
-    for one in queries.open_requests(session, version_id):
-        if one.person_id == person_id:
-            end(session, one, SigningState.CANCELLED)
-
-
 def cancel_all(session: Session, _actor: Actor | None, version: MinutesVersion) -> None:
     """Close everything that services were asked about a version that is unlocked (rule UNL)."""
     for one in queries.open_requests(session, version.id):
@@ -83,12 +75,6 @@ TITLES = {
     AttestationMethod.REMOTE: "Underskrift från underskriftstjänst",
     AttestationMethod.UPLOADED: "Undertecknat protokoll från signeringstjänst",
 }
-
-
-def waiting(version: MinutesVersion) -> list[Signer]:
-    """Return those who have not signed yet."""
-    signed = {one.person_id for one in version.attestations}
-    return [one for one in version.signers if one.person_id not in signed]
 
 
 def refuse_while_sent(session: Session, version_id: int) -> None:
@@ -120,7 +106,7 @@ def record(
     Raises:
         DomainError: what :func:`minutes_services.sign` raises; then nothing is kept.
     """
-    evidence = kept or keep_evidence(session, actor, method, proven)
+    evidence = kept or _keep_evidence(session, actor, method, proven)
     if request is not None and evidence is not None:
         request.evidence_id = evidence.id
         end(session, request, SigningState.DONE)
@@ -144,11 +130,13 @@ def record(
                 proof=proof,
             )
         )
-        cancel_of_person(session, version_id, person_id)
+        for asked in queries.open_requests(session, version_id):
+            if asked.person_id == person_id:  # who has signed in another way
+                end(session, asked, SigningState.CANCELLED)
     return made
 
 
-def keep_evidence(
+def _keep_evidence(
     session: Session, actor: Actor | None, method: AttestationMethod, proven: Proven
 ) -> FileVersion | None:
     """Store the file that shows a signature; None when the way leaves no file."""
@@ -165,20 +153,6 @@ def keep_evidence(
     )
 
 
-def open_version(session: Session, version_id: int) -> MinutesVersion:
-    """Return a version that can be signed.
-
-    Raises:
-        DomainError: ``attest.not_frozen`` when it has been unlocked, ``attest.done``.
-    """
-    version = minutes.version(session, version_id)
-    if version.voided_at is not None:
-        raise DomainError("attest.not_frozen")
-    if not waiting(version):
-        raise DomainError("attest.done")
-    return version
-
-
 def sign_in_tool(
     session: Session, /, *, actor: Actor, version_id: int, sha256: str, **strong: str
 ) -> Attestation:
@@ -191,7 +165,7 @@ def sign_in_tool(
             ``signing.sent_to_service``.
         NotFound: when there is no such version.
     """
-    version = open_version(session, version_id)
+    version = minutes_services.open_version(session, version_id)
     refuse_while_sent(session, version.id)
     # Before the code is looked at: a second tab is told of the signature, not of a used code.
     minutes_services.own_signer(actor, version, actor.person_id)
@@ -225,7 +199,7 @@ def register_paper(
         DomainError: on ``file``, ``person_ids`` or ``attested_on``, and every ``attest.…``.
         NotFound: when there is no such version.
     """
-    version = open_version(session, version_id)
+    version = minutes_services.open_version(session, version_id)
     refuse_while_sent(session, version.id)
     scan = Evidence(filename, check_scan(filename, content), content)
     if not person_ids:
@@ -246,7 +220,7 @@ def scans(session: Session, version: MinutesVersion, person_id: int) -> list[Fil
     Raises:
         NotFound: the person has not signed on paper.
     """
-    given = next((one for one in version.attestations if one.person_id == person_id), None)
+    given = version.signature_of(person_id)
     if given is None or given.scan_id is None:
         raise NotFound
     return list(files.versions(session, files.file_version(session, given.scan_id).document_id))
@@ -294,13 +268,6 @@ def replace_scan(
     return kept
 
 
-def sealed_pdf(session: Session, version_id: int) -> FileVersion | None:
-    """Return the sealed PDF of the attested document; None while it is not ready."""
-    source = queries.attested_document(session, version_id)
-    export = sealing_queries.export_of(session, source.id, sealed=True) if source else None
-    return export.file_version if export else None
-
-
 def make_attested_document(
     session: Session, actor: Actor | None, attested: AttestedMinutes
 ) -> None:
@@ -317,18 +284,12 @@ def _make(session: Session, actor: Actor | None, version_id: int) -> FileVersion
     version = minutes.version(session, version_id)
     source = version.file_version
     kind = KINDS[source.document.kind]
-    context = attested_context(source.data or {}, version)
+    context = attested_context(version)
     last = max(one.registered_at for one in version.attestations)
     properties = attested_properties(context, title=source.document.title, created=last)
     name = PurePosixPath(source.filename)
-    made = documents.make(
-        session,
-        kind,
-        context,
-        properties,
-        actor=actor,
-        filename=f"{name.stem}-justerat{name.suffix}",
-    )
+    filename = f"{name.stem}-justerat{name.suffix}"
+    made = documents.make(session, kind, context, properties, actor=actor, filename=filename)
     session.add(AttestedDocument(minutes_version_id=version.id, file_version_id=made.id))
     sentence = "fyllde i underskrifterna i protokollet"
     note(session, None, version, "attested_document", sentence, sha256=made.sha256)
@@ -339,9 +300,3 @@ def ask_for_print(session: Session, *, version_id: int) -> None:
     """Have a PDF made of the frozen file, to print and sign on paper; safe to ask again."""
     version = minutes.version(session, version_id)
     sealing.ask(session, source=version.file_version, sealed=False)
-
-
-def may_read(session: Session, actor: Actor | None, export: PdfExport) -> bool:
-    """Say whether somebody may read a PDF: when they may see the signing of what it is made of."""
-    version = queries.version_behind(session, export.source_id)
-    return version is not None and READ_SIGNING.allows(actor, version)

@@ -24,12 +24,13 @@ from app.kernel.machine import JobState
 from app.kernel.making import TakenOver, Turn, Turns
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
+from app.minutes.services import open_version
 from app.sealing import queries as sealing_queries
 from app.sealing import services as sealing
 from app.signing import domain, queries
 from app.signing.domain import Begun, Order, Proven, RemoteSettings, SigningState, ToSign
 from app.signing.models import SigningRequest
-from app.signing.services import end, open_version, record, waiting
+from app.signing.services import end, record
 from app.signing.services.ways import Remote, ServiceDown, Upload, configured
 
 if TYPE_CHECKING:
@@ -98,7 +99,7 @@ def _order_of(
     ``sent`` is the PDF for a service that is sent the document; otherwise it is the frozen file.
     """
     file = sent or version.file_version
-    wanted = [one for one in waiting(version) if one.person_id in request.people]
+    wanted = [one for one in version.waiting if one.person_id in request.people]
     return Order(
         reference=request.reference,
         title=version.file_version.document.title,

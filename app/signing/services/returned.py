@@ -19,13 +19,15 @@ from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError, NotFound
 from app.minutes.domain.terms import AttestationMethod
+from app.minutes.models import MinutesVersion
+from app.minutes.services import open_version
 from app.sealing import queries as sealing
 from app.signing import queries, services
 from app.signing.domain import Checked, Proven, Returned, Unreadable, as_returned, in_words
 
 if TYPE_CHECKING:
     from app.documents.models import FileVersion
-    from app.minutes.models import Attestation
+    from app.minutes.models import Attestation, MinutesVersion
     from app.signing.queries import Evidenced
 
 
@@ -40,7 +42,7 @@ def receive_signed(
         DomainError: on ``file`` when a page that was sent is not whole in it, or when it is no
             such PDF; ``signing.no_pdf``, ``signing.sent_to_service``, ``attest.…``.
     """
-    version = services.open_version(session, version_id)
+    version = open_version(session, version_id)
     services.refuse_while_sent(session, version.id)
     made = sealing.export_of(session, version.file_version_id, sealed=False)
     if made is None or made.file_version is None:
@@ -48,7 +50,7 @@ def receive_signed(
     if documents.check_upload(filename, content) != PDF:
         raise DomainError("signing.returned_kind", field="file")
     compared = _compared(documents.content(made.file_version), content)
-    people = {one.person_id: one.name for one in services.waiting(version)}
+    people = {one.person_id: one.name for one in version.waiting}
     found = as_returned(compared.pages, compared.added, _seals(content), people)
     kept = documents.store(
         session,
@@ -137,18 +139,14 @@ def verify(session: Session) -> Iterable[Verified]:
     evidence = queries.evidence(session)
     yield Verified(
         f"{len(versions)} låsta filer som har justerats",
-        tuple(
-            finding
-            for version in versions
-            for finding in _frozen(version.id, version.sha256, version.file_version)
-        ),
+        tuple(finding for version in versions for finding in _frozen(version)),
     )
     yield Verified(
         f"{len(attested)} dokument med underskrifterna ifyllda",
         tuple(
             Finding(f"attested_document {one.id}", fault)
             for one in attested
-            for fault in _bytes(one.file_version)
+            for fault in _changed(one.file_version)
         ),
     )
     yield Verified(
@@ -161,34 +159,25 @@ def verify(session: Session) -> Iterable[Verified]:
     )
 
 
-def _frozen(version_id: int, sha256: str, file: FileVersion) -> Iterator[Finding]:
-    place = f"minutes_version {version_id}"
-    if file.sha256 != sha256:
+def _frozen(version: MinutesVersion) -> Iterator[Finding]:
+    place = f"minutes_version {version.id}"
+    if version.file_version.sha256 != version.sha256:
         yield Finding(place, "Kontrollsumman är en annan än den låsta filens.")
-    yield from (Finding(place, fault) for fault in _bytes(file))
+    yield from (Finding(place, fault) for fault in _changed(version.file_version))
 
 
-def _bytes(file: FileVersion) -> Iterator[str]:
-    if _content(file) is None:
-        yield f"Filen {file.filename} är ändrad eller borta."
-
-
-def _content(file: FileVersion) -> bytes | None:
-    try:
-        return documents.content(file)
-    except (OSError, ValueError):
-        return None
+def _changed(file: FileVersion) -> list[str]:
+    return [f"Filen {file.filename} är ändrad eller borta."] if documents.fault(file.sha256) else []
 
 
 def _evidence(one: Evidenced) -> Iterator[str]:
-    content = _content(one.file)
-    if content is None:
-        yield f"Filen {one.file.filename} är ändrad eller borta."
+    if faults := _changed(one.file):
+        yield from faults
     elif one.sent is not None:
-        begun = hashlib.sha256(content[: one.sent.size]).hexdigest()
+        begun = hashlib.sha256(documents.content(one.file)[: one.sent.size]).hexdigest()
         if begun != one.sent.sha256:
             yield "Den undertecknade filen är inte det protokoll som skickades till tjänsten."
-    elif one.by_digest and _digest(content) != one.sha256:
+    elif one.by_digest and _digest(documents.content(one.file)) != one.sha256:
         yield "Underskriften gäller en annan fil än den låsta."
 
 

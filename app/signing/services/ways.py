@@ -21,22 +21,8 @@ from app.documents.domain import JPEG, PDF, PNG
 from app.kernel import clock
 from app.kernel.errors import DomainError
 from app.kernel.settings import settings
-from app.signing.domain import (
-    Begun,
-    Checked,
-    Evidence,
-    Offered,
-    Order,
-    Proven,
-    RemoteSettings,
-    SigningState,
-    ToSign,
-    Unreadable,
-    UploadSettings,
-    offered_from,
-    refuse_faulty,
-    same_person,
-)
+from app.signing import domain
+from app.signing.domain import Checked, Evidence, Offered, Order, Proven, SigningState, Unreadable
 
 SCANS = frozenset({PDF, JPEG, PNG})
 
@@ -58,9 +44,9 @@ _ATTRIBUTES = ("name", "personIdentifier")
 class Remote:
     """The service is asked by form and answers by form; there is nothing to poll."""
 
-    settings: RemoteSettings
+    settings: domain.RemoteSettings
 
-    def start(self, order: Order) -> Begun:
+    def start(self, order: Order) -> domain.Begun:
         """Return the form that the browser takes to the service; the same order, the same request.
 
         The digest is hexadecimal, the moment ISO 8601 in UTC.
@@ -87,7 +73,7 @@ class Remote:
             "request": b64encode(request).decode(),
             "signature": b64encode(cms.sign_detached(request, **own)).decode(),
         }
-        return Begun(self.settings.address, form)
+        return domain.Begun(self.settings.address, form)
 
     def callback(self, order: Order, answer: Mapping[str, Any]) -> Proven:
         """Verify what the service sent back (rule ATT).
@@ -113,7 +99,7 @@ class Remote:
         except Unreadable as error:
             raise self._no("unreadable") from error
         [signer] = order.signers
-        refuse_faulty(checked, wanted=signer.name, service=self.settings.name)
+        domain.refuse_faulty(checked, wanted=signer.name, service=self.settings.name)
         evidence = Evidence(f"underskrift-{order.reference[:8]}.p7s", CMS, signature)
         return Proven({signer.person_id: clock.today()}, "certificate", evidence)
 
@@ -163,7 +149,7 @@ class ServiceDown(DomainError):  # noqa: N818 -- an answer, like NotFound
 class Upload:
     """The service is called by its interface; every call may be made again."""
 
-    settings: UploadSettings
+    settings: domain.UploadSettings
     token: str
 
     def start(self, order: Order) -> dict[int, str]:
@@ -230,15 +216,15 @@ class Upload:
         evidence = Evidence(_signed_name(order.filename), PDF, content)
         return Proven(days, "certificate", evidence)
 
-    def _matched(self, wanted: ToSign, found: list[Checked]) -> tuple[int, date]:
+    def _matched(self, wanted: domain.ToSign, found: list[Checked]) -> tuple[int, date]:
         """Return the person with the day of the one signature that is theirs."""
-        own = [one for one in found if same_person(wanted.name, one.name)]
+        own = [one for one in found if domain.same_person(wanted.name, one.name)]
         if len(own) != 1:
             raise self._no("missing_person", wanted=wanted.name)
         [checked] = own
         if not checked.whole:
             raise self._no("changed_after")
-        refuse_faulty(checked, wanted=wanted.name, service=self.settings.name)
+        domain.refuse_faulty(checked, wanted=wanted.name, service=self.settings.name)
         return wanted.person_id, _day(checked)
 
     def _path(self, order: Order) -> str:
@@ -318,7 +304,7 @@ def _from_file(path: Path | None) -> Offered:
     if path is None:
         return Offered()
     try:
-        offered = offered_from(tomllib.loads(path.read_text("utf-8")))
+        offered = domain.offered_from(tomllib.loads(path.read_text("utf-8")))
     except (OSError, ValueError) as error:
         raise SettingsError(
             f"KLUBBA_SIGNING={path}: filen går inte att läsa som TOML ({error}). Rätta den."
@@ -332,7 +318,7 @@ def _from_file(path: Path | None) -> Offered:
     )
 
 
-S = TypeVar("S", RemoteSettings, UploadSettings)
+S = TypeVar("S", domain.RemoteSettings, domain.UploadSettings)
 
 
 def _with_files(section: S, folder: Path) -> S:

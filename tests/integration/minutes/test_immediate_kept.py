@@ -310,5 +310,5 @@ def test_rule_unl_unlocking_while_the_last_one_signs_lets_one_of_them_come_secon
     db_session.expire_all()
     kept = queries.version(db_session, version_id)
     assert len(faults) == 1
-    assert services.all_have_signed(kept) is (kept.voided_at is None)
+    assert (not kept.waiting) is (kept.voided_at is None)
     assert faults[0] in {"attest.not_frozen", "unlock.attested", "immediate.attested"}

@@ -14,7 +14,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
 from app.meetings.models import WaitingMatter
-from app.minutes import services
+from app.minutes import queries, services
 from app.minutes.domain.facts import MotionFacts, PropositionFacts
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import MotionKind, Outcome
@@ -121,7 +121,8 @@ def test_what_was_tabled_waits_for_a_meeting_once_when_the_minutes_are_attested(
     assert (matter.not_before, matter.source) == (NEXT, f"paragraph:{one.id}")
     assert matter.told == f"{one.label}, 18 november 2016"
 
-    minutes = services.attested_minutes(held.session, held.meeting.id)
+    version = queries.current_version(held.session, held.meeting.id)
+    minutes = services.attested_version(held.session, version)
     outcomes.bring_back(held.session, None, minutes)
     assert waiting(held.session) == [matter]
 

@@ -7,7 +7,7 @@ from datetime import UTC, datetime
 import pytest
 
 from app.minutes import services as minutes_services
-from app.review import queries, services
+from app.review import queries
 from tests.factories import cycle
 from tests.integration.review.test_round import acting, change, refused, said
 
@@ -351,7 +351,7 @@ def test_a_paragraph_attested_at_once_has_a_round_of_its_own(db_session, world, 
     sent = chair.post(f"{page}/skicka-tillbaka", data={"reason": "Fel insats."})
     assert sent.status_code == 303
     assert "Bo Almqvist har skickat tillbaka" in as_user(world.director).get(page).text
-    assert services.signs(version, acting(world.chair).person_id)
+    assert version.is_signer(acting(world.chair).person_id)
 
 
 def test_the_office_has_a_task_until_what_signers_wrote_has_been_seen_to(

@@ -230,16 +230,11 @@ def test_a_scan_that_is_no_scan_is_refused(db_session, world, filename, content,
     assert (refused.value.code, refused.value.field) == (code, "file")
 
 
-def test_the_facts_of_attested_minutes_are_given_to_others_and_not_before(db_session, world):
-    meeting, version = cycle.frozen(db_session, world)
-    with pytest.raises(DomainError) as early:
-        services.attested_minutes(db_session, meeting.id)
-    for user in cycle.signers(world):
-        cycle.sign(db_session, meeting, version, user)
+def test_the_facts_of_attested_minutes_are_given_to_others(db_session, world):
+    _, version = cycle.attested(db_session, world)
 
-    found = services.attested_minutes(db_session, meeting.id)
+    found = services.attested_version(db_session, version)
 
-    assert early.value.code == "attest.not_done"
     assert (found.paragraphs, found.attested_on) == ("§§ 1–8", date(2016, 11, 21))
     assert found.signers == (
         "Bo Almqvist, ordförande",

@@ -32,7 +32,6 @@ def test_rule_att_nothing_is_made_before_the_last_one_has_signed(db_session, wor
         cycle.sign(db_session, meeting, version, user)
 
     assert attested_document(db_session, version.id) is None
-    assert services.sealed_pdf(db_session, version.id) is None
 
 
 def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_session, world):
@@ -51,15 +50,14 @@ def test_rule_att_the_document_tells_who_signed_when_how_and_which_bytes(db_sess
 
 
 def test_the_sealed_pdf_of_the_document_is_asked_for_once(db_session, world):
-    meeting, version = cycle.attested(db_session, world)
+    _, version = cycle.attested(db_session, world)
     made = attested_document(db_session, version.id)
-    told = minutes_services.attested_minutes(db_session, meeting.id)
+    told = minutes_services.attested_version(db_session, version)
 
     services.make_attested_document(db_session, None, told)
 
     asked = sealing.export_of(db_session, made.id, sealed=True)
     assert asked.file_version_id is None
-    assert services.sealed_pdf(db_session, version.id) is None
     assert db_session.scalar(select(func.count(AttestedDocument.id))) == 1
 
 

@@ -11,12 +11,10 @@ from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption,
 from sqlalchemy import func, select
 
 from app.kernel import clock as kernel_clock
-from app.kernel.actor import Actor
 from app.minutes import services as minutes_services
 from app.minutes.domain.terms import AttestationMethod
 from app.minutes.models import Attestation
 from app.signing.domain import Order, SigningState, ToSign, Unreadable
-from app.signing.policies import all_have_signed, is_signer
 from app.signing.services import cms, outside
 from app.signing.services.ways import ServiceDown, Upload, configured
 from tests.factories import asked, cycle
@@ -143,10 +141,3 @@ def test_keys_beside_the_certificates_in_a_file_are_passed_over(tmp_path, world,
     found = cms.check_detached(b"x", made, trust=tmp_path / "trust.pem", moment=kernel_clock.now())
 
     assert (found.trusted, found.whole, found.name) == (True, True, "Bo Almqvist")
-
-
-def test_nobody_and_everybody_at_the_door():
-    assert not is_signer(None, None)
-    assert is_signer(Actor(1, 1, "Bo Almqvist"), None)
-    assert all_have_signed(None, None)
-    assert not is_signer(Actor(1, 1, "Bo Almqvist"), object())

@@ -10,7 +10,6 @@ from reportlab.pdfgen.canvas import Canvas
 from app.documents.pdf.comparing import UnreadablePdf, compare
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
-from app.signing import services
 from tests.factories import cycle
 from tests.support.signing_services import small_pdf
 
@@ -121,7 +120,7 @@ def test_only_those_who_are_chosen_sign_and_another_version_has_no_such_file(
     assert [one.person_id for one in version.attestations] == [world.chair.person_id]
     assert office.get(f"{PAGE}/undertecknad/{version.file_version_id}").status_code == 404
     current = minutes.current_version(db_session, version.meeting_id)
-    assert services.waiting(current)
+    assert current.waiting
 
 
 def test_what_covers_a_word_is_seen_although_the_text_is_there():

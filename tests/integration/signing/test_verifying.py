@@ -9,9 +9,10 @@ from app.documents import services as documents
 from app.kernel import clock as kernel_clock
 from app.kernel.storage import storage
 from app.sealing import queries as sealing
-from app.signing import queries, services
+from app.signing import queries
 from app.signing.domain import SigningState
 from app.signing.queries import attested_document
+from app.signing.routes import may_read_pdf
 from app.signing.services import outside, returned
 from tests.factories import asked, cycle
 from tests.integration.signing.test_upload import NAMES, ask, look
@@ -67,9 +68,7 @@ def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
 
     from app.signing.services.returned import _frozen
 
-    assert [f.sentence for f in _frozen(row.id, version.sha256, made)] == [
-        "Kontrollsumman är en annan än den låsta filens."
-    ]
+    assert [f.sentence for f in _frozen(row)] == ["Kontrollsumman är en annan än den låsta filens."]
 
 
 @pytest.fixture
@@ -128,10 +127,10 @@ def test_who_may_see_the_signing_may_read_its_pdfs(db_session, world):
     assert files.file_version(db_session, export.source_id).id == made.id
     assert documents.content(made)[:2] == b"PK"
 
-    assert services.may_read(db_session, cycle.office(world), export)
-    assert not services.may_read(db_session, None, export)
+    assert may_read_pdf(db_session, cycle.office(world), export)
+    assert not may_read_pdf(db_session, None, export)
     export.source_id = 999999
     with db_session.no_autoflush:
-        assert not services.may_read(db_session, cycle.office(world), export)
+        assert not may_read_pdf(db_session, cycle.office(world), export)
     db_session.expire(export)
     assert meeting.id

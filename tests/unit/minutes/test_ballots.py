@@ -79,7 +79,7 @@ def of(ballot, **values):
 
 def test_rule_f15_the_simple_majority_of_the_votes_cast_decides():
     found = of(voted(YES, YES, NO, ABSTAINS, ABSTAINS))
-    assert (found.yes, found.no, found.abstains, found.cast, found.given) == (2, 1, 2, 3, 5)
+    assert (found.yes, found.no, found.abstains, found.given) == (2, 1, 2, 5)
     assert found.passed
     assert found.winner == "bifall till förslaget"
     assert found.sentence == (

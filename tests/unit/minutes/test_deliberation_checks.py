@@ -205,10 +205,9 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
         None,
     )
     other = PropositionFacts(9, "bifall", "styrelsen bifaller förslaget")
-    assert act_words(facts, 1, ActKind.PROPOSITION, other) == (
+    assert act_words(facts, 1, other) == (
         "Ordföranden ställer proposition på bifall och finner att styrelsen bifaller förslaget."
     )
-    assert Deliberation().empty
     assert not facts.at(2).deliberation.empty
 
 

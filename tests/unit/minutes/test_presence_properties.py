@@ -22,7 +22,7 @@ from app.minutes.domain.presence import (
 )
 from app.minutes.domain.roster import quorum_runs, recusal_sentences, roster, roster_at, spans_of
 from app.minutes.domain.sentences import change_words, presence_sentences
-from app.minutes.domain.terms import ChangeKind, Mode, RecusalGround, Ruling, SignerRole, runs
+from app.minutes.domain.terms import ChangeKind, Mode, RecusalGround, Ruling, SignerRole
 from tests.unit.minutes.people import (
     AKE,
     ANNELI,
@@ -157,7 +157,7 @@ def test_rule_k14_quorum_is_the_number_who_serve_of_all_the_seats_whoever_is_rec
         quorum = table.quorum(place)
         assert quorum.serving == len(serving_ids(table, place)) <= quorum.seats == table.seats
         assert quorum.reached == (quorum.serving > table.seats / 2)
-    counted = [facts.spans([(place, place)]) for place in EVERY]
+    counted = [facts.spans([place]) for place in EVERY]
     shown = quorum_runs(facts)
     assert all(quorum in [table.quorum(place) for place in EVERY] for _, quorum, _ in shown)
     assert len(shown) <= len(counted)
@@ -234,7 +234,7 @@ def test_rule_att_everybody_signs_once_what_they_led_or_wrote_and_never_where_re
         places = EVERY if signer.role is SignerRole.ATTESTER else own
         expected = [place for place in places if not recused(one, place)]
         whole = len(expected) == PLACES
-        assert signed_spans(facts, signer) == ("" if whole else facts.spans(runs(expected)))
+        assert signed_spans(facts, signer) == ("" if whole else facts.spans(expected))
     signed = {one.person_id for one in found}
     for place in EVERY:
         for one in (table.chair(place), table.secretary(place)):
@@ -253,7 +253,7 @@ def test_rule_k10_the_printed_lists_agree_with_presence_for_any_sequence(
     for entry in lists.deciding:
         served = [place for place, _ in table.places_served(entry.person)]
         assert entry.person.seated or entry.person.substitute
-        assert entry.spans == ("" if len(served) == PLACES else facts.spans(runs(served)))
+        assert entry.spans == ("" if len(served) == PLACES else facts.spans(served))
         assert bool(entry.replaces) <= entry.person.substitute
     for entry in (*lists.not_serving, *lists.others):
         assert not table.places_served(entry.person)

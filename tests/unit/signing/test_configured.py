@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from app.config import Settings, SettingsError
-from app.signing.services import read
+from app.signing.services.ways import read
 
 UPLOAD = """
 [uploaded]
