@@ -15,9 +15,8 @@ from app.correction import queries
 from app.correction.documents import correction_context, correction_filename, correction_properties
 from app.correction.domain import Wanted, check, sentence, title
 from app.correction.models import Correction
+from app.documents import domain, kinds
 from app.documents import services as documents
-from app.documents.domain import DOCX
-from app.documents.kinds import RATTELSE
 from app.kernel import clock, db, history
 from app.kernel.actor import Actor, Role
 from app.kernel.audit import Finding, Verified
@@ -87,7 +86,7 @@ def prepare(
         name=actor.name,
         role=ROLE_WORDS[Role.CHAIR if chairs else Role.DIRECTOR],
     )
-    made = documents.fill(session, RATTELSE, context, correction_properties(context, today))
+    made = documents.fill(session, kinds.RATTELSE, context, correction_properties(context, today))
     return Prepared(following, context, made.content, made.sha256, paragraph, version)
 
 
@@ -118,10 +117,10 @@ def correct(
     file_version = documents.store(
         session,
         actor=actor,
-        kind=RATTELSE.name,
+        kind=kinds.RATTELSE.name,
         title=str(made.context["rubrik"]),
         filename=correction_filename(made.context, made.number),
-        media_type=DOCX,
+        media_type=domain.DOCX,
         content=made.content,
         data=made.context,
     )

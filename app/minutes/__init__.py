@@ -10,9 +10,9 @@ from app.meetings.services import may_read_annex, previous_changed, put_back_oth
 from app.minutes import cli, queries, routes, services
 from app.minutes.domain import SENTENCES
 from app.minutes.policies import READ_DECISIONS
-from app.minutes.routes import attendance, leading, panel, reading  # they bring the others along
+from app.minutes.routes import attendance, panel, reading, room  # they bring the others along
 from app.minutes.routes.immediate import immediate_links
-from app.minutes.services import access, attestation, freezing, immediate, outcomes, writing
+from app.minutes.services import access, attestation, freezing, outcomes, writing
 from app.registry.services import case_panels, decision_worded, decisions_read
 
 
@@ -33,7 +33,7 @@ def init_app(app: Flask) -> None:
     decision_worded.subscribe(outcomes.word_decision)
     decisions_read.subscribe(panel.decision_places)
     services.attested.subscribe(outcomes.bring_back)
-    services.attested_immediately.subscribe(immediate.bring_back_immediate)
+    services.attested_immediately.subscribe(freezing.bring_back_immediate)
     services.attested_immediately.subscribe(outcomes.bring_back)
     services.paragraph_leaving.subscribe(access.leave)
     numbers_given.subscribe(queries.numbers_given)

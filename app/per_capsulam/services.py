@@ -13,9 +13,8 @@ from app.association import services as association
 from app.association.domain.numbers import Numbered, NumberSeries
 from app.association.queries import SeatRow
 from app.delegation import services as outside
-from app.documents import engine
+from app.documents import engine, kinds
 from app.documents import services as documents
-from app.documents.kinds import PER_CAPSULAM
 from app.kernel import clock, counters, history, texts
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
@@ -391,7 +390,7 @@ def _decide(session: Session, actor: Actor | None, found: PerCapsulamDecision) -
     won, roles = domain.carried(answers), {seat.person_id: seat.role_word for seat in seats}
     head = outside.head(session, found.body, found.case, found.heading, name, today)
     context = head | papers.decision_context(session, found, won=won, roles=roles)
-    stored = outside.write(session, actor, PER_CAPSULAM, context)
+    stored = outside.write(session, actor, kinds.PER_CAPSULAM, context)
     found.year, found.number, found.decided_on = today.year, number, today
     found.carried, found.file_version = won, stored
     sentence = f"{'svarade sist; ' if actor else ''}{name} är beslutat"

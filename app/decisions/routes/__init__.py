@@ -12,8 +12,7 @@ from app.association.domain import PartyType
 from app.decisions import domain, queries
 from app.decisions.queries import AwardRow
 from app.disclosure import queries as disclosure
-from app.disclosure.domain import anchor, matters
-from app.disclosure.domain.masking import reasons_for_masks
+from app.disclosure.domain import anchor, masking, matters
 from app.disclosure.queries import NewestRow
 from app.kernel import clock, db, ui
 from app.kernel.authz import PUBLIC, current_actor, requires
@@ -168,7 +167,7 @@ def _page(
         label=label,
         awards=awards,
         paragraph=paragraph,
-        reasons=reasons_for_masks({"paragrafer": [paragraph]}) if paragraph else (),
+        reasons=masking.reasons_for_masks({"paragrafer": [paragraph]}) if paragraph else (),
         corrected=corrected,
         minutes=whole if paragraph else "",
         appeal=appeal_of(ends, met.meeting_id, number, today),

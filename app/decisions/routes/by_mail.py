@@ -6,8 +6,7 @@ from http import HTTPStatus
 from flask import render_template, request
 
 from app.association import queries as association
-from app.decisions import queries, services
-from app.decisions.routes import pages
+from app.decisions import queries, routes, services
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import DomainError, NotFound
@@ -21,7 +20,7 @@ class AskForm(Form):
     email = EmailAddress("Din e-postadress", "Skriv din e-postadress.")
 
 
-@pages.route("/med-e-post", methods=BOTH)
+@routes.pages.route("/med-e-post", methods=BOTH)
 @requires(PUBLIC)
 def ask() -> Answer:
     """Take an address; the answer is the same whoever has asked before."""
@@ -42,14 +41,14 @@ def ask() -> Answer:
     return page, refused if form.summary_errors else HTTPStatus.OK
 
 
-@pages.get("/med-e-post/brevet")
+@routes.pages.get("/med-e-post/brevet")
 @requires(PUBLIC)
 def asked() -> Answer:
     """Say that a letter is on its way."""
     return render_template("decisions/asked.html")
 
 
-@pages.get("/med-e-post/<key>")
+@routes.pages.get("/med-e-post/<key>")
 @requires(PUBLIC)
 def answer(key: str) -> Answer:
     """Ask before anything happens: mail scanners open the link too."""
@@ -58,7 +57,7 @@ def answer(key: str) -> Answer:
     return page, HTTPStatus.OK if found else HTTPStatus.GONE
 
 
-@pages.post("/med-e-post/<key>/bekrafta")
+@routes.pages.post("/med-e-post/<key>/bekrafta")
 @requires(PUBLIC)
 def confirm(key: str) -> Answer:
     """Begin to send the letters."""
@@ -67,7 +66,7 @@ def confirm(key: str) -> Answer:
     )
 
 
-@pages.post("/med-e-post/<key>/sluta")
+@routes.pages.post("/med-e-post/<key>/sluta")
 @requires(PUBLIC)
 def leave(key: str) -> Answer:
     """Forget the address."""

@@ -10,17 +10,6 @@ from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.kernel import forms
-from app.kernel.forms import (
-    ClauseForm,
-    Form,
-    LongText,
-    OneOf,
-    RunningText,
-    Text,
-    Ticks,
-    Version,
-    Whole,
-)
 from app.meetings.domain import KIND_WORDS, ItemKind
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee
@@ -34,21 +23,23 @@ def named(people: Iterable[Attendee], nobody: str = "") -> dict[str, str]:
     return first | {str(person.id): person.name for person in people}
 
 
-class ParagraphForm(ClauseForm):
+class ParagraphForm(forms.ClauseForm):
     """One § as it is written; ``paragraph`` says which, should the order change meanwhile."""
 
     autosaved = True
-    heading = Text("Rubrik", "Skriv en rubrik för paragrafen.")
-    background = RunningText("Bakgrund")
+    heading = forms.Text("Rubrik", "Skriv en rubrik för paragrafen.")
+    background = forms.RunningText("Bakgrund")
     clauses = forms.clause_rows()
-    notes = RunningText(
+    notes = forms.RunningText(
         "Anteckningar efter beslutet",
         description="Yttranden och reservationer skrivs in längre ned.",
     )
-    dispatch_to = LongText("Expedieras till", limit=2000, description="En mottagare på varje rad.")
-    kind = OneOf("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
-    paragraph = Whole("Paragraf", widget=HiddenInput())
-    version = Version()
+    dispatch_to = forms.LongText(
+        "Expedieras till", limit=2000, description="En mottagare på varje rad."
+    )
+    kind = forms.OneOf("Vad paragrafen gäller", KIND_WORDS, "Välj vad paragrafen gäller.")
+    paragraph = forms.Whole("Paragraf", widget=HiddenInput())
+    version = forms.Version()
 
     @classmethod
     def of(cls, paragraph: ParagraphFacts, **how: Any) -> ParagraphForm:
@@ -68,11 +59,11 @@ class ParagraphForm(ClauseForm):
         return {**self.given_but("paragraph"), "clauses": self.clause_texts}
 
 
-class NewParagraphForm(Form):
+class NewParagraphForm(forms.Form):
     """A § for something that came up at the meeting."""
 
-    heading = Text("Rubrik", "Skriv en rubrik för paragrafen.")
-    kind = OneOf(
+    heading = forms.Text("Rubrik", "Skriv en rubrik för paragrafen.")
+    kind = forms.OneOf(
         "Vad paragrafen gäller",
         KIND_WORDS,
         "Välj vad paragrafen gäller.",
@@ -90,7 +81,7 @@ class NewParagraphForm(Form):
         return form
 
 
-class FreezeForm(Form):
+class FreezeForm(forms.Form):
     """Freeze the minutes in the very text that was read."""
 
     version = HiddenField()
@@ -98,17 +89,19 @@ class FreezeForm(Form):
     without_left_out = BooleanField("Lås utan den text som Word-mallen utelämnar")
 
 
-class UnlockParagraphForm(Form):
+class UnlockParagraphForm(forms.Form):
     """Open again a § that was frozen by itself."""
 
-    reason = LongText(
+    reason = forms.LongText(
         "Varför behöver paragrafen låsas upp?",
         "Skriv varför paragrafen låses upp. Skälet sparas i historiken.",
         limit=1000,
     )
 
 
-class ExtractForm(Form):
+class ExtractForm(forms.Form):
     """Which §§ an extract holds."""
 
-    numbers = Ticks("Paragrafer i utdraget", [InputRequired("Välj minst en paragraf.")], coerce=int)
+    numbers = forms.Ticks(
+        "Paragrafer i utdraget", [InputRequired("Välj minst en paragraf.")], coerce=int
+    )

@@ -13,20 +13,8 @@ from wtforms import Form as PlainForm
 from wtforms.validators import InputRequired, NumberRange, Optional
 from wtforms.widgets import HiddenInput
 
-from app.kernel import clock
-from app.kernel.forms import (
-    Clock,
-    Day,
-    Form,
-    LongText,
-    OneOf,
-    Text,
-    Ticks,
-    Version,
-    Whole,
-    chosen_id,
-)
-from app.kernel.ui import long_date
+from app.kernel import clock, forms, ui
+from app.kernel.forms import Clock, Day, Form, LongText, OneOf, Text, Ticks, Version, Whole
 from app.meetings.domain import MeetingState
 from app.minutes.domain import acts, ballots, outcomes, terms
 from app.minutes.domain.facts import (
@@ -73,7 +61,7 @@ class ActForm(AtParagraphForm):
 class MotionForm(ActForm):
     """Who moves what."""
 
-    movers = Ticks("Vem yrkar", coerce=chosen_id)
+    movers = Ticks("Vem yrkar", coerce=forms.chosen_id)
     kind = OneOf("Vad som yrkas", MOTION_WORDS, "Välj vad som yrkas.")
     text = LongText(
         "Yrkar att",
@@ -146,9 +134,11 @@ class DissentForm(ActForm):
     """Who dissents, when it was notified, and why."""
 
     person = RadioField(
-        "Vem reserverar sig", [InputRequired("Välj vem som reserverar sig.")], coerce=chosen_id
+        "Vem reserverar sig",
+        [InputRequired("Välj vem som reserverar sig.")],
+        coerce=forms.chosen_id,
     )
-    motion = SelectField("Till förmån för", [Optional()], coerce=chosen_id)
+    motion = SelectField("Till förmån för", [Optional()], coerce=forms.chosen_id)
     notified_at = Clock(
         "Anmäldes kl.",
         "Skriv när reservationen anmäldes.",
@@ -191,7 +181,7 @@ class StatementForm(ActForm):
         "Välj vad det är.",
         default=terms.StatementKind.PARTICULAR,
     )
-    person = SelectField("Av", [Optional()], coerce=chosen_id)
+    person = SelectField("Av", [Optional()], coerce=forms.chosen_id)
     text = LongText(
         "Text", description="Skriv texten, eller till exempel bilaga 7 när den är bilagd."
     )
@@ -213,7 +203,7 @@ class StatementForm(ActForm):
 class NotTakingPartForm(ActForm):
     """Who takes no part in the decision of a §."""
 
-    people = Ticks("Deltar inte i beslutet", coerce=chosen_id)
+    people = Ticks("Deltar inte i beslutet", coerce=forms.chosen_id)
 
     @classmethod
     def of(cls, facts: MinutesFacts, one: ParagraphFacts) -> Self:
@@ -434,7 +424,7 @@ class OutcomeForm(AtParagraphForm):
         }
         form.part.choices = {_on_one_line(text): f"att {text}" for text in about}
         form.meeting.choices = {_NEXT: "Nästa sammanträde"} | {
-            day.isoformat(): f"Sammanträdet {long_date(day)}" for day in planned
+            day.isoformat(): f"Sammanträdet {ui.long_date(day)}" for day in planned
         }
         form.meeting.process_data(form.meeting.data)
         return form

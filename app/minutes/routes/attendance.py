@@ -13,7 +13,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.kernel.words import listed
 from app.meetings.domain import MeetingState
-from app.minutes import queries, services
+from app.minutes import queries, routes, services
 from app.minutes.domain.attending import roster_problems
 from app.minutes.domain.facts import MinutesFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, offered, returned
@@ -23,15 +23,6 @@ from app.minutes.domain.terms import CAPACITY_WORDS, ChangeKind, Mode
 from app.minutes.domain.wall import undecided
 from app.minutes.forms import attendance as forms
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import (
-    FROM_LEADING,
-    being_written,
-    do,
-    meeting_with_minutes,
-    opened,
-    origin,
-    pages,
-)
 from app.minutes.routes.outcomes import substitute_words
 
 if TYPE_CHECKING:
@@ -43,14 +34,14 @@ _ROLL_CALL_PAGE = "/<day:day>/narvaro/upprop"
 _ONE = f"{_ROLL_CALL_PAGE}/<int:attendance_id>"
 
 
-@pages.route(_PAGE, methods=BOTH)
+@routes.pages.route(_PAGE, methods=BOTH)
 @requires(WRITE_MINUTES)
 def attendance(day: date) -> Answer:
     """Show the roster and save it; before the opening, show the button that opens the meeting."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return _opening(meeting, forms.OpenForm(data={"opened_at": meeting.starts_at}))
-    _, facts = being_written(day)
+    _, facts = routes.being_written(day)
     form = forms.RosterForm.of(facts)
     if form.submits(services.set_attendance, meeting=meeting):
         return see_done("Närvaron är sparad.", "minutes.attendance", day=day)
@@ -126,27 +117,27 @@ def _is_empty(table: PresenceTable, person: Attendee, place: int) -> bool:
     return all(s.replaces is None or s.replaces.id != person.id for s in table.serving(place))
 
 
-@pages.post(f"{_PAGE}/oppna")
+@routes.pages.post(f"{_PAGE}/oppna")
 @requires(WRITE_MINUTES)
 def open_meeting(day: date) -> Answer:
     """Open the meeting; a second click finds it open and changes nothing."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is not MeetingState.SUMMONED:
         return see_other("minutes.attendance", day=day)
     form = forms.OpenForm()
     if not form.validate_on_submit():
         return _opening(meeting, form)
-    do(services.open_meeting, meeting, opened_at=form.opened_at.data)
+    routes.do(services.open_meeting, meeting, opened_at=form.opened_at.data)
     return see_done(
         "Sammanträdet är öppnat. Pricka av vilka som är här.", "minutes.attendance", day=day
     )
 
 
-@pages.route(f"{_PAGE}/avsluta", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/avsluta", methods=BOTH)
 @requires(WRITE_MINUTES)
 def close_meeting(day: date) -> Answer:
     """Ask when the meeting ended, and close it."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     if meeting.state is not MeetingState.IN_SESSION:
         return see_other("minutes.edit", day=day)
     hours = facts.hours.until(clock.local())
@@ -165,11 +156,11 @@ def close_meeting(day: date) -> Answer:
     )
 
 
-@pages.route(f"{_PAGE}/ny", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/ny", methods=BOTH)
 @requires(WRITE_MINUTES)
 def add_person(day: date) -> Answer:
     """Put somebody from outside the board on the roster."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     form = forms.GuestForm.of(facts, accounts_queries.people(db.session()))
     asked = facts.paragraph(request.args.get("paragraf", type=int) or 0)
     if asked is not None and not form.is_submitted():
@@ -179,11 +170,11 @@ def add_person(day: date) -> Answer:
     return form.rendered("minutes/attendance_guest.html", meeting=meeting)
 
 
-@pages.route(f"{_PAGE}/uppdrag", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/uppdrag", methods=BOTH)
 @requires(WRITE_MINUTES)
 def duties(day: date) -> Answer:
     """Say who leads, takes the minutes and attests, and when the meeting really was."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     form = forms.DutiesForm.of(facts)
     if form.validate_on_submit():
         with form.refusals(), db.transaction() as session:
@@ -191,16 +182,18 @@ def duties(day: date) -> Answer:
             services.set_times(session, actor=acting(), meeting=meeting, **form.times())
             services.refuse_ahead(session, meeting=meeting)
         if not form.summary_errors:
-            back = "minutes.lead" if origin() == FROM_LEADING else "minutes.attendance"
+            back = (
+                "minutes.lead" if routes.origin() == routes.FROM_LEADING else "minutes.attendance"
+            )
             return see_done("Uppdrag och tider är sparade.", back, day=day)
     return form.rendered("minutes/attendance_duties.html", meeting=meeting, facts=facts)
 
 
-@pages.route(_PERSON, methods=BOTH)
+@routes.pages.route(_PERSON, methods=BOTH)
 @requires(WRITE_MINUTES)
 def exceptions(day: date, attendance_id: int) -> Answer:
     """Show one person's exceptions and add one."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     person = db.required(facts.attendee(attendance_id))
     form = _exception_form(facts, person)
     if form.submits(services.add_change, meeting=meeting, attendance_id=attendance_id):
@@ -240,11 +233,11 @@ def _person_page(
     return page, 422 if form.summary_errors or about.summary_errors else 200
 
 
-@pages.post(f"{_PERSON}/uppgifter")
+@routes.pages.post(f"{_PERSON}/uppgifter")
 @requires(WRITE_MINUTES)
 def details(day: date, attendance_id: int) -> Answer:
     """Save what is printed after a person's name."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     person = db.required(facts.attendee(attendance_id))
     form = forms.DetailsForm.of(person)
     if form.submits(services.edit_person, meeting=meeting, attendance_id=attendance_id):
@@ -252,21 +245,21 @@ def details(day: date, attendance_id: int) -> Answer:
     return _person_page(meeting, facts, person, _exception_form(facts, person), form)
 
 
-@pages.post(f"{_PERSON}/ta-bort")
+@routes.pages.post(f"{_PERSON}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_person(day: date, attendance_id: int) -> Answer:
     """Take somebody from outside off the roster."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    do(services.remove_person, meeting, attendance_id=attendance_id)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    routes.do(services.remove_person, meeting, attendance_id=attendance_id)
     return see_done("Personen är borttagen ur närvaron.", "minutes.attendance", day=day)
 
 
-@pages.post(f"{_PERSON}/<int:change_id>/ta-bort")
+@routes.pages.post(f"{_PERSON}/<int:change_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_change(day: date, attendance_id: int, change_id: int) -> Answer:
     """Remove an exception."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    do(services.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    routes.do(services.remove_change, meeting, attendance_id=attendance_id, change_id=change_id)
     return _to_person("Undantaget är borttaget.", day, attendance_id)
 
 
@@ -274,11 +267,11 @@ def _to_person(sentence: str, day: date, attendance_id: int) -> Answer:
     return see_done(sentence, "minutes.exceptions", day=day, attendance_id=attendance_id)
 
 
-@pages.route("/<day:day>/narvaro/distans", methods=BOTH)
+@routes.pages.route("/<day:day>/narvaro/distans", methods=BOTH)
 @requires(WRITE_MINUTES)
 def distance(day: date) -> Answer:
     """Show and save the decision and everybody's way of taking part."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     suggestion = "" if facts.distance_basis else queries.earlier_distance_basis(db.session(), facts)
     form = forms.DistanceForm.of(facts, suggestion)
     if form.submits(services.set_distance, meeting=meeting):
@@ -304,22 +297,22 @@ def _called(facts: MinutesFacts) -> list[Attendee]:
     return seats + sorted((p for p in facts.attendees if p.substitute), key=lambda p: p.position)
 
 
-@pages.get(_ROLL_CALL_PAGE)
+@routes.pages.get(_ROLL_CALL_PAGE)
 @requires(WRITE_MINUTES)
 def roll_call(day: date) -> Answer:
     """Begin with the first seat."""
-    _, facts = opened(day)
+    _, facts = routes.opened(day)
     people = _called(facts)
     if not people:
         return see_other("minutes.attendance", day=day)
     return see_other("minutes.call", day=day, attendance_id=people[0].id)
 
 
-@pages.route(_ONE, methods=BOTH)
+@routes.pages.route(_ONE, methods=BOTH)
 @requires(WRITE_MINUTES)
 def call(day: date, attendance_id: int) -> Answer:
     """Call one person; for a regular who is away, ask who serves."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     people = _called(facts)
     at = db.required(next((n for n, one in enumerate(people) if one.id == attendance_id), None))
     if request.method == "POST":
@@ -331,9 +324,9 @@ def _answered(meeting: Meeting, facts: MinutesFacts, people: list[Attendee], at:
     """Write down the answer, then ask who serves or go on to the next."""
     person, answer = people[at], request.form.get("do", "")
     if answer in _ANSWERS:
-        do(services.answer_call, meeting, attendance_id=person.id, **_ANSWERS[answer])
+        routes.do(services.answer_call, meeting, attendance_id=person.id, **_ANSWERS[answer])
     elif answer.isdecimal():
-        do(services.call_in, meeting, absent_id=person.id, substitute_id=int(answer) or None)
+        routes.do(services.call_in, meeting, absent_id=person.id, substitute_id=int(answer) or None)
     if answer == "away" and person.seated and _substitutes(facts, person):
         return see_other(
             "minutes.call", day=meeting.day, attendance_id=person.id, _anchor="ersattare"

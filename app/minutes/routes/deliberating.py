@@ -14,7 +14,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
 from app.kernel.web import BOTH, Answer, View, see_done, see_other
-from app.minutes import queries, services
+from app.minutes import queries, routes, services
 from app.minutes.domain.acts import (
     ACT_WORDS,
     Act,
@@ -36,17 +36,6 @@ from app.minutes.domain.motions import meanings
 from app.minutes.domain.terms import BallotKind, Weight
 from app.minutes.forms import deliberating as forms
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import (
-    ONE,
-    back_to_paragraph,
-    do,
-    meeting_with_minutes,
-    origin,
-    pages,
-    paragraph_address,
-    paragraph_at,
-    paragraph_sent,
-)
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -60,7 +49,7 @@ PATHS = {
 }
 _PARTS = {path: part for part, path in PATHS.items()}
 ROW = "<int:row_id>"
-_ACT = f"{ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
+_ACT = f"{routes.ONE}/<any({', '.join(_PARTS)}):path>/{ROW}"
 SECTION = "hande"  # the section's id on the page of the §
 
 
@@ -70,9 +59,9 @@ def _endpoint(part: ActKind) -> str:
 
 def _act_page(part: ActKind) -> Callable[[View], View]:
     """Give a view the address of something new and that of something written."""
-    rule = f"{ONE}/{PATHS[part]}"
-    new = pages.route(rule, methods=BOTH, defaults={"row_id": 0})
-    stored = pages.route(f"{rule}/{ROW}", methods=BOTH)
+    rule = f"{routes.ONE}/{PATHS[part]}"
+    new = routes.pages.route(rule, methods=BOTH, defaults={"row_id": 0})
+    stored = routes.pages.route(f"{rule}/{ROW}", methods=BOTH)
     return lambda view: stored(new(view))
 
 
@@ -97,7 +86,7 @@ class Here:
     @property
     def editor(self) -> str:
         """Return the address of the section on the page of the §."""
-        return paragraph_address(self.meeting.day, self.one.place, SECTION)
+        return routes.paragraph_address(self.meeting.day, self.one.place, SECTION)
 
     def written(self, form: forms.ActForm, save: Callable[..., Any], **thing: Thing) -> Any:
         """Write something in; None when it was refused, and the form tells why."""
@@ -110,11 +99,11 @@ def here(day: date, place: int) -> Here:
 
     403 and 404 as the editor; refused with a sentence when the minutes are not written.
     """
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state not in WRITING_STATES:
         raise DomainError("minutes.not_open")
     facts = queries.minutes_whole(db.session(), meeting.id)
-    return Here(meeting, facts, paragraph_sent(facts) or paragraph_at(facts, place))
+    return Here(meeting, facts, routes.paragraph_sent(facts) or routes.paragraph_at(facts, place))
 
 
 def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> Answer:
@@ -125,7 +114,7 @@ def act_page(at: Here, part: ActKind, thing: Any, form: Form, **more: Any) -> An
         facts=at.facts,
         paragraph=at.one,
         back=at.editor,
-        kept=origin(),
+        kept=routes.origin(),
         part=PATHS[part],
         row_id=thing.id if thing else 0,
         word=ACT_WORDS[part],
@@ -138,8 +127,8 @@ def back_to(at: Here, part: ActKind, sentence: str) -> Answer:
     """Go back to the §, or on to one more of the same kind."""
     day, place = at.meeting.day, at.one.place
     if request.form.get("do") == "more":
-        return see_done(sentence, _endpoint(part), day=day, place=place, **origin())
-    return back_to_paragraph(sentence, day, place, SECTION)
+        return see_done(sentence, _endpoint(part), day=day, place=place, **routes.origin())
+    return routes.back_to_paragraph(sentence, day, place, SECTION)
 
 
 def _write_in(
@@ -187,7 +176,7 @@ def statement(day: date, place: int, row_id: int) -> Answer:
     return _write_in(at, ActKind.STATEMENT, row_id, form, save, "Yttrandet är sparat.")
 
 
-@pages.route(f"{ONE}/deltar-inte", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/deltar-inte", methods=BOTH)
 @requires(WRITE_MINUTES)
 def not_taking_part(day: date, place: int) -> Answer:
     """Mark who takes no part in the decision."""
@@ -200,35 +189,35 @@ def not_taking_part(day: date, place: int) -> Answer:
         paragraph_id=at.one.id,
         attendance_ids=form.people.data or (),
     ):
-        return back_to_paragraph("Markeringen är sparad.", day, at.one.place, SECTION)
+        return routes.back_to_paragraph("Markeringen är sparad.", day, at.one.place, SECTION)
     return form.rendered(
         "minutes/act_not_taking_part.html", meeting=at.meeting, paragraph=at.one, back=at.editor
     )
 
 
-@pages.post(f"{_ACT}/ta-bort")
+@routes.pages.post(f"{_ACT}/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Remove something; what it said stays in the log, where it can be read."""
     at = here(day, place)
-    do(
+    routes.do(
         services.remove_from_paragraph,
         at.meeting,
         paragraph_id=at.one.id,
         part=_PARTS[path],
         row_id=row_id,
     )
-    return back_to_paragraph(
+    return routes.back_to_paragraph(
         f"{ACT_WORDS[_PARTS[path]]} är borttaget ur paragrafen.", day, at.one.place, SECTION
     )
 
 
-@pages.post(f"{_ACT}/flytta")
+@routes.pages.post(f"{_ACT}/flytta")
 @requires(WRITE_MINUTES)
 def move_act(day: date, place: int, path: str, row_id: int) -> Answer:
     """Move something one place up or down among its kind."""
     at = here(day, place)
-    do(
+    routes.do(
         services.move_in_paragraph,
         at.meeting,
         paragraph_id=at.one.id,
@@ -328,7 +317,7 @@ def _saved(at: Here, row_id: int) -> Answer:
         return back_to(at, ActKind.BALLOT, "Omröstningen är sparad.")
     flash(f"Omröstningen är sparad. Röstetalet är lika. {tie_words(found)}", "warning")
     day, place = at.meeting.day, at.one.place
-    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **origin()}
+    where: dict[str, Any] = {"day": day, "place": place, "row_id": row_id, **routes.origin()}
     return see_other("minutes.ballot", _anchor="avgors", **where)
 
 
@@ -369,7 +358,7 @@ def _page(at: Here, stored: BallotFacts | None, form: forms.BallotForm, now: Bal
 
 def _address(at: Here, stored: BallotFacts | None, way: str, question: str) -> str:
     """Return where the ballot is held another way, or about another question of the §."""
-    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **origin()}
+    where: dict[str, Any] = {"day": at.meeting.day, "place": at.one.place, **routes.origin()}
     where |= {"row_id": stored.id} if stored else {}
     where |= {"fraga": question} if len(at.facts.table.asked(at.one.place)) > 1 else {}
     return url_for("minutes.ballot", slag=way, **where)

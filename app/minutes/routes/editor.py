@@ -15,7 +15,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import EditConflict
 from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
 from app.meetings.domain import MeetingState, Standing
-from app.minutes import documents, queries, services
+from app.minutes import documents, queries, routes, services
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, Service, recused, tried
 from app.minutes.domain.sentences import additions, agenda_clause
@@ -24,10 +24,7 @@ from app.minutes.domain.wall import first_unfinished, mark_of
 from app.minutes.forms import NewParagraphForm, ParagraphForm
 from app.minutes.models import Paragraph
 from app.minutes.policies import FREEZE_MINUTES, WRITE_MINUTES
-from app.minutes.routes import ONE, do, meeting_with_minutes, opened, pages, paragraph_at
-from app.minutes.routes.deliberating import SECTION, deliberation_section
-from app.minutes.routes.immediate import immediate_panel
-from app.minutes.routes.outcomes import course_panel, recusal_panel
+from app.minutes.routes import deliberating, immediate, outcomes
 from app.registry import services as registry
 
 if TYPE_CHECKING:
@@ -122,7 +119,9 @@ def place_of(day: date, problem: Problem) -> str:
     day = problem.held_on or day
     anchor = ANCHORS.get(problem.code.partition(".")[2])
     if problem.place is Place.PARAGRAPH:  # most that is missing there is something that happened
-        return url_for("minutes.edit", day=day, place=problem.position, _anchor=anchor or SECTION)
+        return url_for(
+            "minutes.edit", day=day, place=problem.position, _anchor=anchor or deliberating.SECTION
+        )
     endpoint, first = _PAGES[problem.place]
     person = f"person-{problem.attendee_id}" if problem.attendee_id else None
     return url_for(endpoint, day=day, _anchor=anchor or person or first)
@@ -141,27 +140,27 @@ def listed(day: date, problems: Iterable[Problem], weight: Weight) -> list[dict[
 _PAGE = "/<day:day>/protokoll/skriv"
 
 
-@pages.get(ONE)
-@pages.get(_PAGE, defaults={"place": 0})
+@routes.pages.get(routes.ONE)
+@routes.pages.get(_PAGE, defaults={"place": 0})
 @requires(WRITE_MINUTES)
 def edit(day: date, place: int) -> Answer:
     """Show one § for writing; without a place the first one that is not done."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return see_other("minutes.attendance", day=day)
     facts = queries.minutes_whole(db.session(), meeting.id)
     if not facts.writable:
         return see_other("signing.attestation", day=day)
-    paragraph = paragraph_at(facts, place or first_unfinished(facts))
+    paragraph = routes.paragraph_at(facts, place or first_unfinished(facts))
     return _page(meeting, facts, paragraph, ParagraphForm.of(paragraph))
 
 
-@pages.post(ONE)
+@routes.pages.post(routes.ONE)
 @requires(WRITE_MINUTES)
 def save(day: date, place: int) -> Answer:
     """Save one §, for a person or for autosave; the form says which § it is."""
     del place  # the order may have changed since the page was shown
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     form = ParagraphForm()
     paragraph = facts.paragraph(form.paragraph.data or 0)
     if paragraph is None:
@@ -216,21 +215,21 @@ def _page(
         previous=_neighbour(facts, facts.beside(paragraph, -1), "Föregående"),
         following=_neighbour(facts, facts.beside(paragraph, 1), "Nästa"),
         told=documents.composed_sentences(facts, paragraph.place),
-        happened=deliberation_section(facts, paragraph),
+        happened=deliberating.deliberation_section(facts, paragraph),
         quorum=facts.table.quorum(paragraph.place),
         beside=beside,
-        recusals=recusal_panel(facts, paragraph.place, beside.hints),
+        recusals=outcomes.recusal_panel(facts, paragraph.place, beside.hints),
         groups=_groups(facts.table, paragraph.place),
         additions=_additions(facts, paragraph),
         lacks_attester=paragraph.standing is Standing.ATTESTERS and not facts.attesters,
         in_session=meeting.state is MeetingState.IN_SESSION,
         movable=not paragraph.numbered,
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
-        course=course_panel(facts, paragraph),
+        course=outcomes.course_panel(facts, paragraph),
         entries=history.events_of(db.session(), Paragraph.__tablename__, paragraph.id),
         must=listed(facts.held_on, problems, Weight.ERROR),
         should=listed(facts.held_on, problems, Weight.WARNING),
-        immediate=immediate_panel(db.session(), meeting, paragraph),
+        immediate=immediate.immediate_panel(db.session(), meeting, paragraph),
     )
 
 
@@ -326,11 +325,11 @@ def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     return agenda_clause(added, facts.paragraphs)
 
 
-@pages.route(f"{_PAGE}/ny", methods=BOTH)
+@routes.pages.route(f"{_PAGE}/ny", methods=BOTH)
 @requires(WRITE_MINUTES)
 def add_paragraph(day: date) -> Answer:
     """Add a § for something that came up at the meeting."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     after = request.args.get("efter", type=int) or len(facts.paragraphs)
     form = NewParagraphForm.of(facts, after)
     if form.validate_on_submit() and (
@@ -347,12 +346,12 @@ def add_paragraph(day: date) -> Answer:
     return form.rendered("minutes/editor_new.html", meeting=meeting)
 
 
-@pages.post(f"{_PAGE}/tillagg")
+@routes.pages.post(f"{_PAGE}/tillagg")
 @requires(WRITE_MINUTES)
 def name_additions(day: date) -> Answer:
     """Let the decision on the agenda name what was added at the meeting."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
-    row = do(
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    row = routes.do(
         services.name_additions,
         meeting,
     )
@@ -360,26 +359,26 @@ def name_additions(day: date) -> Answer:
     return see_done(sentence, "minutes.edit", day=day, place=row.position)
 
 
-@pages.post(f"{ONE}/flytta")
+@routes.pages.post(f"{routes.ONE}/flytta")
 @requires(WRITE_MINUTES)
 def move_paragraph(day: date, place: int) -> Answer:
     """Move a § one place up or down."""
-    meeting, facts = opened(day)
-    paragraph = paragraph_at(facts, place)
+    meeting, facts = routes.opened(day)
+    paragraph = routes.paragraph_at(facts, place)
     step = -1 if request.form.get("do") == "up" else 1
-    do(services.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
+    routes.do(services.move_paragraph, meeting, paragraph_id=paragraph.id, step=step)
     now = queries.minutes_whole(db.session(), meeting.id).paragraph(paragraph.id)
     return see_other("minutes.edit", day=day, place=now.place if now else place)
 
 
-@pages.route(f"{ONE}/ta-bort", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/ta-bort", methods=BOTH)
 @requires(WRITE_MINUTES)
 def remove_paragraph(day: date, place: int) -> Answer:
     """Ask, then remove a § that has no number yet."""
-    meeting, facts = opened(day)
-    paragraph = paragraph_at(facts, place)
+    meeting, facts = routes.opened(day)
+    paragraph = routes.paragraph_at(facts, place)
     if request.method == "POST":
-        do(services.remove_paragraph, meeting, paragraph_id=paragraph.id)
+        routes.do(services.remove_paragraph, meeting, paragraph_id=paragraph.id)
         sentence = f"Paragrafen ”{paragraph.heading}” är borttagen."
         return see_done(sentence, "minutes.edit", day=day, place=max(1, place - 1))
     return render_template("minutes/editor_remove.html", meeting=meeting, paragraph=paragraph)

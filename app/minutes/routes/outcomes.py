@@ -13,7 +13,7 @@ from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer
 from app.meetings import queries as meetings
 from app.meetings.domain import ItemKind, Standing
-from app.minutes import queries, services
+from app.minutes import queries, routes, services
 from app.minutes.domain.attending import SILENT
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.motions import election_clause
@@ -25,17 +25,6 @@ from app.minutes.domain.terms import Ruling
 from app.minutes.forms.attendance import LONG_GROUND, RecusalForm
 from app.minutes.forms.deliberating import AdjournmentForm, ElectionForm, OutcomeForm
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.routes import (
-    ONE,
-    back_to_paragraph,
-    being_written,
-    do,
-    opened,
-    pages,
-    paragraph_address,
-    paragraph_at,
-    paragraph_sent,
-)
 from app.registry import services as registry
 from app.registry.domain import RecusalHint
 
@@ -60,26 +49,26 @@ def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, An
 
 def _chosen(facts: MinutesFacts, place: int) -> ParagraphFacts:
     """Return the § that the form says, or the one at the place of the address."""
-    return paragraph_sent(facts) or paragraph_at(facts, place)
+    return routes.paragraph_sent(facts) or routes.paragraph_at(facts, place)
 
 
-@pages.route(f"{ONE}/utfall", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/utfall", methods=BOTH)
 @requires(WRITE_MINUTES)
 def outcome(day: date, place: int) -> Answer:
     """Say what becomes of the matter; its att-sats is written into the decision."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     quorum = facts.table.quorum(one.place)
     chosen = request.args.get("utfall", "")  # what the chair has just found
     form = OutcomeForm.of(one, _coming(meeting), quorum=quorum.reached, chosen=chosen)
     if form.submits(services.set_outcome, meeting=meeting, paragraph_id=one.id):
         sentence = f"Utfallet av {one.label} är angivet. Läs igenom beslutet."
-        return back_to_paragraph(sentence, day, one.place)
+        return routes.back_to_paragraph(sentence, day, one.place)
     return form.rendered(
         "minutes/outcome.html",
         meeting=meeting,
         paragraph=one,
-        back=paragraph_address(day, one.place),
+        back=routes.paragraph_address(day, one.place),
         quorum=quorum,
         body_name=facts.body_name,
         beside=registry.beside(db.session(), one.case_id, acting()),
@@ -95,62 +84,62 @@ def _coming(meeting: Meeting) -> Sequence[date]:
     ]
 
 
-@pages.route(f"{ONE}/ajournering", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/ajournering", methods=BOTH)
 @requires(WRITE_MINUTES)
 def adjourn(day: date, place: int) -> Answer:
     """Tell when the meeting was adjourned at a §."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     form = AdjournmentForm(paragraph=one.id)
     if form.submits(services.adjourn, meeting=meeting, paragraph_id=one.id):
-        return back_to_paragraph("Ajourneringen är antecknad.", day, one.place)
-    back = paragraph_address(day, one.place)
+        return routes.back_to_paragraph("Ajourneringen är antecknad.", day, one.place)
+    back = routes.paragraph_address(day, one.place)
     return form.rendered("minutes/adjournment.html", meeting=meeting, paragraph=one, back=back)
 
 
-@pages.post(f"{ONE}/ajournering/<int:adjournment_id>/ta-bort")
+@routes.pages.post(f"{routes.ONE}/ajournering/<int:adjournment_id>/ta-bort")
 @requires(WRITE_MINUTES)
 def remove_adjournment(day: date, place: int, adjournment_id: int) -> Answer:
     """Take an adjournment out of the minutes."""
-    meeting, facts = opened(day)
-    do(services.remove_adjournment, meeting, adjournment_id=adjournment_id)
-    return back_to_paragraph("Ajourneringen är borttagen.", day, _chosen(facts, place).place)
+    meeting, facts = routes.opened(day)
+    routes.do(services.remove_adjournment, meeting, adjournment_id=adjournment_id)
+    return routes.back_to_paragraph("Ajourneringen är borttagen.", day, _chosen(facts, place).place)
 
 
-@pages.post(f"{ONE}/dorrar")
+@routes.pages.post(f"{routes.ONE}/dorrar")
 @requires(WRITE_MINUTES)
 def closed_doors(day: date, place: int) -> Answer:
     """Say whether the matter was dealt with behind closed doors."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     one = _chosen(facts, place)
     closed = request.form.get("do") == "close"
-    do(services.set_closed_doors, meeting, paragraph_id=one.id, closed=closed)
-    return back_to_paragraph(
+    routes.do(services.set_closed_doors, meeting, paragraph_id=one.id, closed=closed)
+    return routes.back_to_paragraph(
         f"{one.label} behandlas inom {'stängda' if closed else 'öppna'} dörrar.", day, one.place
     )
 
 
-@pages.route(f"{ONE}/omedelbart", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/omedelbart", methods=BOTH)
 @requires(WRITE_MINUTES)
 def at_once(day: date, place: int) -> Answer:
     """Ask, then declare a § attested at once; its number is given now (rules IMM, NUM)."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     if request.method == "POST":
         act = services.declare_immediate if not one.at_once else services.revoke_immediate
-        do(act, meeting, paragraph_id=one.id)
+        routes.do(act, meeting, paragraph_id=one.id)
         word = "med de andra" if one.at_once else "omedelbart"
-        return back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
+        return routes.back_to_paragraph(f"{one.label} justeras {word}.", day, one.place)
     numbered = [p for p in facts.paragraphs if p.place <= one.place and not p.numbered]
     span = facts.span_of(numbered[0].place, one.place) if numbered else ""
     return render_template("minutes/at_once.html", meeting=meeting, paragraph=one, span=span)
 
 
-@pages.route(f"{ONE}/val", methods=BOTH)
+@routes.pages.route(f"{routes.ONE}/val", methods=BOTH)
 @requires(WRITE_MINUTES)
 def election(day: date, place: int) -> Answer:
     """Compose the att-sats of an election and add it to the decision."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     one = _chosen(facts, place)
     item = queries.paragraph(db.session(), one.id).agenda_item
     asked = {"office": item.election_of, "term": item.election_term} if item else {}
@@ -163,15 +152,15 @@ def election(day: date, place: int) -> Answer:
                 session, actor=acting(), meeting=meeting, paragraph_id=one.id, clause=clause
             )
         if not form.summary_errors:
-            return back_to_paragraph("Valet är inskrivet i beslutet.", day, one.place)
+            return routes.back_to_paragraph("Valet är inskrivet i beslutet.", day, one.place)
     return form.rendered("minutes/election.html", meeting=meeting, paragraph=one)
 
 
-@pages.route("/<day:day>/narvaro/jav", methods=BOTH)
+@routes.pages.route("/<day:day>/narvaro/jav", methods=BOTH)
 @requires(WRITE_MINUTES)
 def recusal(day: date) -> Answer:
     """Write down a matter of recusal with who serves instead; links fill in person and ground."""
-    meeting, facts = being_written(day)
+    meeting, facts = routes.being_written(day)
     person, paragraph = _asked(facts)
     form = RecusalForm.of(
         facts,
@@ -222,7 +211,7 @@ def _recused(meeting: Meeting, form: RecusalForm, question: str) -> Answer:
     table = facts.table
     leader = table.chair(paragraph.place, question)
     sentence = f"Frågan om jäv är antecknad vid {paragraph.label}."
-    back = back_to_paragraph(sentence, meeting.day, paragraph.place)
+    back = routes.back_to_paragraph(sentence, meeting.day, paragraph.place)
     if leader is None:
         flash(f"Ingen leder {paragraph.label}. Ange i närvaron vem som leder.", "warning")
     elif not leader.chairs:
@@ -240,7 +229,7 @@ def _page(
     day = meeting.day
     back = url_for("minutes.attendance", day=day)
     if paragraph is not None:
-        back = paragraph_address(day, paragraph.place)
+        back = routes.paragraph_address(day, paragraph.place)
     return form.rendered(
         "minutes/recusal.html",
         meeting=meeting,

@@ -22,15 +22,14 @@ from app.kernel.errors import NotFound
 from app.kernel.web import Answer, download, download_stored, see_done, see_other
 from app.meetings.domain import MeetingState
 from app.meetings.policies import READ_MEETINGS
-from app.minutes import policies, queries, services
+from app.minutes import policies, queries, routes, services
 from app.minutes.documents import Context, dates_of, signed_context
 from app.minutes.domain import outcomes, terms
 from app.minutes.domain.freezing import UnlistedNumber, gaps, signers
 from app.minutes.domain.terms import ParagraphNote, Weight, label
 from app.minutes.forms import ExtractForm, FreezeForm
 from app.minutes.queries import DecisionRow
-from app.minutes.routes import do, meeting_with_minutes, pages
-from app.minutes.routes.editor import listed
+from app.minutes.routes import editor
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -40,11 +39,11 @@ _CLAUSE = 160  # letters of a decision in the list
 _EXTRACTS = "/<day:day>/utdrag"
 
 
-@pages.get("/<day:day>/protokoll")
+@routes.pages.get("/<day:day>/protokoll")
 @requires(policies.READ_MINUTES)
 def read(day: date) -> Answer:
     """Show the minutes: as they were frozen, or as they stand to those who write them."""
-    meeting = meeting_with_minutes(day, policies.READ_MINUTES)
+    meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
     session, actor = db.session(), acting()
     version = queries.current_version(session, meeting.id)
     if version is None:
@@ -86,11 +85,11 @@ def _attested_immediately(meeting: Meeting, context: Context) -> list[int]:
     return [number for one in kept if (number := one.paragraph_number) and number in said]
 
 
-@pages.get("/<day:day>/protokoll.docx")
+@routes.pages.get("/<day:day>/protokoll.docx")
 @requires(policies.READ_MINUTES)
 def word(day: date) -> Answer:
     """Give the Word document: signed, as it was frozen, or as it would be made now."""
-    meeting = meeting_with_minutes(day, policies.READ_MINUTES)
+    meeting = routes.meeting_with_minutes(day, policies.READ_MINUTES)
     session = db.session()
     if version := queries.current_version(session, meeting.id):
         file = services.file_to_read(session, version)
@@ -99,7 +98,7 @@ def word(day: date) -> Answer:
     return download(made.rendered.content, filename=made.filename, media_type=domain.DOCX)
 
 
-@pages.get("/beslut")
+@routes.pages.get("/beslut")
 @requires(policies.READ_DECISIONS)
 def latest_decisions() -> Answer:
     """Show the list of the newest year that has decisions."""
@@ -107,7 +106,7 @@ def latest_decisions() -> Answer:
     return decisions(max(years, default=clock.today().year))
 
 
-@pages.get("/beslut/<int(fixed_digits=4):year>")
+@routes.pages.get("/beslut/<int(fixed_digits=4):year>")
 @requires(policies.READ_DECISIONS)
 def decisions(year: int) -> Answer:
     """Show every § of the year with its decision (Beslutsförteckning)."""
@@ -213,33 +212,33 @@ def shorten(text: str) -> str:
     return text[:_CLAUSE].rsplit(" ", 1)[0].rstrip(" ,;:") + " …"
 
 
-@pages.get("/<day:day>/las")
+@routes.pages.get("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
 def freeze(day: date) -> Answer:
     """Show what is missing, or the button."""
-    meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     if queries.current_version(db.session(), meeting.id) is not None:
         return see_other("signing.attestation", day=day)
     return _page(meeting, FreezeForm())
 
 
-@pages.post("/<day:day>/las")
+@routes.pages.post("/<day:day>/las")
 @requires(policies.FREEZE_MINUTES)
 def do_freeze(day: date) -> Answer:
     """Freeze the minutes; a second click finds them frozen and changes nothing."""
-    meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
     form = FreezeForm()
     if form.submits(services.freeze, meeting=meeting):
         return see_done("Protokollet är låst och kan justeras.", "signing.attestation", day=day)
     return _page(meeting, form)
 
 
-@pages.post("/<day:day>/osparat/<int:number>")
+@routes.pages.post("/<day:day>/osparat/<int:number>")
 @requires(policies.FREEZE_MINUTES)
 def dismiss_unsaved(day: date, number: int) -> Answer:
     """Take away a text that was never saved and that nobody needs."""
-    meeting = meeting_with_minutes(day, policies.FREEZE_MINUTES)
-    do(services.dismiss, meeting, unsaved_id=number)
+    meeting = routes.meeting_with_minutes(day, policies.FREEZE_MINUTES)
+    routes.do(services.dismiss, meeting, unsaved_id=number)
     return see_done("Texten är borttagen. Den finns kvar i händelserna.", "minutes.freeze", day=day)
 
 
@@ -252,8 +251,8 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
         "minutes/freeze.html",
         meeting=meeting,
         facts=facts,
-        errors=listed(meeting.day, problems, Weight.ERROR),
-        warnings=listed(meeting.day, problems, Weight.WARNING),
+        errors=editor.listed(meeting.day, problems, Weight.ERROR),
+        warnings=editor.listed(meeting.day, problems, Weight.WARNING),
         unsaved=queries.unsaved(session, meeting.id),
         left_out=services.not_in_word(session, facts),
         closed=meeting.state is MeetingState.MINUTES_DRAFTING,
@@ -264,7 +263,7 @@ def _page(meeting: Meeting, form: FreezeForm) -> Answer:
     )
 
 
-@pages.get(_EXTRACTS)
+@routes.pages.get(_EXTRACTS)
 @requires(policies.TAKE_EXTRACTS)
 def extracts(day: date) -> Answer:
     """Show the §§ to choose from and the extracts that have been taken."""
@@ -272,7 +271,7 @@ def extracts(day: date) -> Answer:
     return _extracts_page(meeting, _extract_form(meeting))
 
 
-@pages.get(f"{_EXTRACTS}/<int:number>")
+@routes.pages.get(f"{_EXTRACTS}/<int:number>")
 @requires(policies.TAKE_EXTRACTS)
 def extract(day: date, number: int) -> Answer:
     """Show the extract of one § as it will read, with the button that makes it."""
@@ -285,7 +284,7 @@ def extract(day: date, number: int) -> Answer:
     return render_template("minutes/extract.html", meeting=meeting, number=number, d=context)
 
 
-@pages.post(_EXTRACTS)
+@routes.pages.post(_EXTRACTS)
 @requires(policies.TAKE_EXTRACTS)
 def make_extract(day: date) -> Answer:
     """Make the extract as a Word document and register it."""
@@ -301,7 +300,7 @@ def make_extract(day: date) -> Answer:
     return _extracts_page(meeting, form)
 
 
-@pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
+@routes.pages.get(f"{_EXTRACTS}/fil/<int:extract_id>.docx")
 @requires(policies.TAKE_EXTRACTS)
 def extract_file(day: date, extract_id: int) -> Answer:
     """Give an extract that has been taken."""
@@ -312,7 +311,7 @@ def extract_file(day: date, extract_id: int) -> Answer:
 
 def _attested(day: date) -> Meeting:
     """Return the meeting with attested minutes, or a § attested at once; 404 before (rule O5)."""
-    meeting = meeting_with_minutes(day, policies.TAKE_EXTRACTS)
+    meeting = routes.meeting_with_minutes(day, policies.TAKE_EXTRACTS)
     if not services.extractable(db.session(), meeting):
         raise NotFound
     return meeting

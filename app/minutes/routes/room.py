@@ -1,27 +1,34 @@
-"""Meeting mode: one § at a time in large letters."""
+"""The pages in the room, all at the same §: the secretary's, the chair's, and the big screen."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+import hashlib
+from collections.abc import Callable, Iterable
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
-from flask import jsonify, render_template, request, url_for
+from flask import Response, flash, jsonify, make_response, render_template, request, url_for
 
-from app.kernel import clock, db
-from app.kernel.authz import acting, requires
+from app.kernel import clock, db, ui
+from app.kernel.authz import acting, authorize, requires
+from app.kernel.errors import DomainError, sentence
 from app.kernel.web import Answer, saved, see_other, unsaved, wants_json
-from app.meetings.domain import MeetingState
-from app.minutes import documents, queries, services
+from app.kernel.words import clock_words
+from app.meetings import queries as meetings
+from app.meetings.domain import AGENDA_OPEN, MeetingState, Standing
+from app.meetings.policies import READ_MEETINGS
+from app.meetings.services import own_notes
+from app.minutes import documents, queries, routes, services
 from app.minutes.domain.acts import acts
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.wall import mark_of, recused_at
+from app.minutes.domain.leading import Consequence, Side, may_undo, to_say, unwritten_amendment
+from app.minutes.domain.terms import Outcome
+from app.minutes.domain.wall import Wall, mark_of, recused_at, undecided, wall_of
 from app.minutes.forms import ParagraphForm
 from app.minutes.policies import WRITE_MINUTES
-from app.minutes.queries.writing import planned_minutes, room_of
-from app.minutes.routes import FROM_ROOM, do, meeting_with_minutes, opened, pages
-from app.minutes.routes.editor import gone, save_typed
-from app.minutes.routes.immediate import immediate_panel
+from app.minutes.queries.writing import planned_minutes, room_of, wall_stamp
+from app.minutes.routes import editor, immediate
+from app.minutes.services.outcomes import AtParagraph
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -64,7 +71,7 @@ class Room:
             "planned": self.planned.get(paragraph.id),
             "told": documents.composed_sentences(facts, place),
             "happened": acts(facts, place),
-            "immediate": immediate_panel(db.session(), self.meeting, paragraph),
+            "immediate": immediate.immediate_panel(db.session(), self.meeting, paragraph),
             "recused": recused_at(facts, place),
             "quorum": facts.table.quorum(place),
             "services": facts.table.serving(place),
@@ -107,16 +114,19 @@ def _links(meeting: Meeting, paragraph: ParagraphFacts) -> list[tuple[str, str]]
     day = meeting.day
     return [
         ("Någon kommer eller går", url_for("minutes.attendance", day=day)),
-        ("Jäv", url_for("minutes.recusal", day=day, paragraf=paragraph.id, **FROM_ROOM)),
-        *((word, url_for(end, day=day, place=paragraph.place, **FROM_ROOM)) for word, end in _ACTS),
+        ("Jäv", url_for("minutes.recusal", day=day, paragraf=paragraph.id, **routes.FROM_ROOM)),
+        *(
+            (word, url_for(end, day=day, place=paragraph.place, **routes.FROM_ROOM))
+            for word, end in _ACTS
+        ),
     ]
 
 
-@pages.get(_PAGE)
+@routes.pages.get(_PAGE)
 @requires(WRITE_MINUTES)
 def room(day: date) -> Answer:
     """Show the § that is dealt with."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     if meeting.state is MeetingState.SUMMONED:
         return see_other("minutes.attendance", day=day)
     here = Room(meeting)
@@ -134,18 +144,18 @@ def _page(here: Room, paragraph: ParagraphFacts, form: ParagraphForm | None = No
     return page, 422 if form and form.summary_errors else 200
 
 
-@pages.post(_PAGE)
+@routes.pages.post(_PAGE)
 @requires(WRITE_MINUTES)
 def room_save(day: date) -> Answer:
     """Save the § and go where the button says; autosave only saves."""
-    meeting, facts = opened(day)
+    meeting, facts = routes.opened(day)
     form = ParagraphForm()
     paragraph = facts.paragraph(form.paragraph.data or 0)
     if paragraph is None:
-        return gone(meeting, form)
+        return editor.gone(meeting, form)
     form = ParagraphForm.of(paragraph)
     act = request.form.get("do", "")
-    target = None if wants_json() else target_of(facts, paragraph, act)
+    target = None if wants_json() else _target_of(facts, paragraph, act)
 
     def go(session: Session) -> None:
         if target:
@@ -156,7 +166,7 @@ def room_save(day: date) -> Answer:
             go(session)
         return see_other("minutes.room", day=day)
     if not form.act_on_rows(act):
-        row = save_typed(meeting, paragraph, form, confirmed=act in _BY_HAND, also=go)
+        row = editor.save_typed(meeting, paragraph, form, confirmed=act in _BY_HAND, also=go)
         if row is not None:
             done = saved(form, version=row.version_id) if wants_json() else None
             return done or see_other("minutes.room", day=day)
@@ -165,7 +175,7 @@ def room_save(day: date) -> Answer:
     return _page(Room(meeting), paragraph, form)
 
 
-def target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int | None:
+def _target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int | None:
     """Return the id of the § that a button leads to; None to stay."""
     what, _, number = act.partition(":")
     found = None
@@ -176,13 +186,13 @@ def target_of(facts: MinutesFacts, paragraph: ParagraphFacts, act: str) -> int |
     return found.id if found else None
 
 
-@pages.post(f"{_PAGE}/ga")
+@routes.pages.post(f"{_PAGE}/ga")
 @requires(WRITE_MINUTES)
 def room_go(day: date) -> Answer:
     """Take up a §; a script gets it back as it stands now, with the list of §§."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     wanted = request.form.get("paragraph", 0, type=int)
-    do(services.go_to, meeting, paragraph_id=wanted)
+    routes.do(services.go_to, meeting, paragraph_id=wanted)
     if not wants_json():
         return see_other("minutes.room", day=day)
     here = Room(meeting)
@@ -190,11 +200,11 @@ def room_go(day: date) -> Answer:
     return jsonify(sheets=_sheets(here, [here.paragraph]), rows=rows)
 
 
-@pages.get(f"{_PAGE}/paragrafer.json")
+@routes.pages.get(f"{_PAGE}/paragrafer.json")
 @requires(WRITE_MINUTES)
 def room_sheets(day: date) -> Answer:
     """Give a script every §, so that one can go on writing when the network has gone."""
-    meeting = meeting_with_minutes(day, WRITE_MINUTES)
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
     here = Room(meeting)
     return jsonify(sheets=_sheets(here, here.facts.paragraphs))
 
@@ -204,3 +214,167 @@ def _sheets(here: Room, paragraphs: Iterable[ParagraphFacts]) -> dict[str, str]:
         str(one.id): render_template("minutes/_room_sheet.html", **here.sheet(one))
         for one in paragraphs
     }
+
+
+_LEAD = "/<day:day>/motet/led"
+
+
+@routes.pages.get(_LEAD)
+@requires(WRITE_MINUTES)
+def lead(day: date) -> Answer:
+    """Show the chair the § that is dealt with: the proposal, the motions, the words to say."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    if meeting.state is not MeetingState.IN_SESSION:
+        return see_other("minutes.room", day=day)
+    return render_template(
+        "minutes/lead.html", tag=_tag_of(meeting), seen=_seen(), **_before_the_chair(meeting)
+    )
+
+
+@routes.pages.get(f"{_LEAD}.json")
+@requires(WRITE_MINUTES)
+def lead_state(day: date) -> Response:
+    """Say whether the chair's page has something new, and what."""
+    meeting = routes.meeting_with_minutes(day, WRITE_MINUTES)
+    return _news(meeting, "minutes/_lead.html", _before_the_chair)
+
+
+def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
+    here, actor = Room(meeting), acting()
+    facts, paragraph = here.facts, here.paragraph
+    notes = [
+        note for answer in own_notes(db.session(), meeting.id, actor.person_id) for note in answer
+    ]
+    return {
+        "meeting": meeting,
+        "wall": wall_of(facts, paragraph.place),
+        "paragraph": paragraph,
+        "planned": here.planned.get(paragraph.id),
+        "begun": here.at is not None,
+        "undecided": [one for one in undecided(facts) if one.place < paragraph.place],
+        "amended": unwritten_amendment(facts, paragraph.place),
+        "undoable": may_undo(facts, paragraph.place),
+        "attesters": [one.name for one in facts.attesters]
+        if paragraph.standing is Standing.ATTESTERS
+        else [],
+        "say": to_say(facts, paragraph.place) if paragraph.proposal else None,
+        "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
+        "others": [one for one in facts.paragraphs if one.id != paragraph.id],
+        "previous": facts.beside(paragraph, -1),
+        "following": facts.beside(paragraph, 1),
+    }
+
+
+@routes.pages.post(_LEAD)
+@requires(WRITE_MINUTES)
+def lead_on(day: date) -> Answer:
+    """Write in what the chair found, or go to another §."""
+    meeting, facts = routes.opened(day)
+    paragraph = routes.paragraph_sent(facts)
+    if paragraph is None:
+        return see_other("minutes.lead", day=day)
+    act, follows = request.form.get("do", ""), Consequence()
+    try:
+        with db.transaction() as session:
+            at = AtParagraph(session, acting(), meeting, paragraph.id)
+            if act in set(Side):
+                follows = at.save_finding(Side(act), request.form.get("asked"))
+            elif act == "undo":
+                follows = at.undo()
+            elif act in {Outcome.NOTED, Outcome.DECIDED}:
+                at.set_outcome(Outcome(act))
+            elif target := _target_of(facts, paragraph, act):
+                services.go_to(session, actor=acting(), meeting=meeting, paragraph_id=target)
+    except DomainError as error:
+        flash(sentence(error), "error")
+    if not follows.by_hand:
+        return see_other("minutes.lead", day=day)
+    if follows.outcome is Outcome.REFERRED_BACK:
+        flash("Skriv varför ärendet återremitteras.", "info")
+        asked = {"utfall": follows.outcome, **routes.FROM_LEADING}
+        return see_other("minutes.outcome", day=day, place=paragraph.place, **asked)
+    if act == Side.NO:  # an amendment won: the page points it out, and may have more to ask
+        return see_other("minutes.lead", day=day)
+    flash("Skriv in hur beslutet lyder.", "info")
+    return see_other("minutes.room", day=day)
+
+
+_WALL_PAGE = "/<day:day>/motet/vagg"
+_FRESH = 20  # seconds that an answer may at most be given as unchanged, whatever the stamp says
+
+
+def _meeting(day: date) -> Meeting:
+    meeting = meetings.meeting_on(db.session(), day)
+    authorize(READ_MEETINGS, meeting)
+    return meeting
+
+
+@routes.pages.get(_WALL_PAGE)
+@requires(READ_MEETINGS)
+def wall(day: date) -> Answer:
+    """Show the § that is dealt with, for everybody in the room."""
+    meeting = _meeting(day)
+    return render_template(
+        "minutes/wall.html", tag=_tag_of(meeting), **{"seen": _seen(), **_shown(meeting)}
+    )
+
+
+@routes.pages.get(f"{_WALL_PAGE}.json")
+@requires(READ_MEETINGS)
+def wall_state(day: date) -> Response:
+    """Say whether the screen has something new, and what: asked every other second by each."""
+    return _news(_meeting(day), "minutes/_wall.html", _shown)
+
+
+def _news(meeting: Meeting, template: str, shown: Callable[[Meeting], dict[str, Any]]) -> Response:
+    """Answer a page that asks for what is new: nothing, or its part anew."""
+    tag = _tag_of(meeting)
+    if request.headers.get("If-None-Match") == tag:
+        answer = make_response("", 304)
+    else:
+        html = render_template(template, **shown(meeting))
+        answer = jsonify(html=html, seen=_seen())
+    answer.headers["ETag"] = tag
+    return answer
+
+
+def _seen() -> str:
+    """Return what the clock says."""
+    return ui.clock_time(clock.now())
+
+
+def _tag_of(meeting: Meeting) -> str:
+    """Return what changes when the screen may have changed.
+
+    It also changes by itself now and then: two who write at once may commit in another order than
+    their rows in the log are numbered.
+    """
+    stamp = (*wall_stamp(db.session(), meeting.id), int(clock.now().timestamp()) // _FRESH)
+    return f'"{hashlib.sha256(repr(stamp).encode()).hexdigest()[:20]}"'
+
+
+def _shown(meeting: Meeting) -> dict[str, Any]:
+    """Return what the template of the screen needs."""
+    if meeting.state in AGENDA_OPEN:
+        return {"meeting": meeting, "wall": None, "message": "Sammanträdet har inte öppnats"}
+    if meeting.state is not MeetingState.IN_SESSION:
+        return {"meeting": meeting, "wall": None, "message": _ended(meeting)}
+    found = _at(meeting)
+    waiting = "Sammanträdet är öppnat. Ingen paragraf har tagits upp ännu."
+    return {"meeting": meeting, "wall": found, "message": waiting, "seen": _seen()}
+
+
+def _ended(meeting: Meeting) -> str:
+    if meeting.state is MeetingState.CANCELLED:
+        return "Sammanträdet är inställt"
+    minutes = queries.minutes_of(db.session(), meeting.id)
+    at = minutes.closed_at if minutes else None
+    return f"Sammanträdet avslutades kl. {clock_words(at)}" if at else "Sammanträdet är avslutat"
+
+
+def _at(meeting: Meeting) -> Wall | None:
+    room = room_of(db.session(), meeting.id)
+    facts = queries.minutes_whole(db.session(), meeting.id)
+    paragraph = facts.paragraph(room.paragraph_id) if room else None
+    reader_id = acting().person_id
+    return wall_of(facts, paragraph.place, reader_id) if paragraph else None

@@ -40,7 +40,6 @@ from app.minutes.services.attestation import (
     sign,
 )
 from app.minutes.services.changes import add_change, recuse, remove_change
-from app.minutes.services.deliberated import seen_version
 from app.minutes.services.deliberating import (
     move_in_paragraph,
     remove_from_paragraph,
@@ -49,23 +48,22 @@ from app.minutes.services.deliberating import (
     save_motion,
     save_proposition,
     save_statement,
+    seen_version,
     set_not_taking_part,
 )
 from app.minutes.services.freezing import (
+    declare_immediate,
     fingerprint,
     fingerprint_of,
     freeze,
+    freeze_immediate,
+    immediate_context,
     missing,
     not_in_word,
     render_minutes,
+    revoke_immediate,
     to_freeze_first,
     unlock,
-)
-from app.minutes.services.immediate import (
-    declare_immediate,
-    freeze_immediate,
-    immediate_context,
-    revoke_immediate,
     unlock_immediate,
 )
 from app.minutes.services.outcomes import (

@@ -7,35 +7,202 @@ elsewhere and its version is left alone, so nobody who writes it meets a conflic
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
-from dataclasses import replace
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, TypeVar
+from zlib import crc32
 
-from sqlalchemy import delete, update
+from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
 
 from app.kernel.actor import Actor
-from app.kernel.errors import DomainError
+from app.kernel.errors import DomainError, EditConflict
 from app.kernel.words import clock_words, listed
-from app.minutes import models
+from app.meetings.domain.agenda import moved
+from app.minutes import models, queries
 from app.minutes.domain import acts, ballots, motions
 from app.minutes.domain.facts import (
     ActKind,
     BallotFacts,
     CandidateFacts,
+    Deliberation,
     DissentFacts,
     MinutesFacts,
     MotionFacts,
     PropositionFacts,
     StatementFacts,
+    Thing,
 )
 from app.minutes.domain.presence import Attendee
 from app.minutes.domain.terms import BallotKind, Majority
-from app.minutes.services.access import own_attendance
-from app.minutes.services.deliberated import LockedParagraph, lock_paragraph
+from app.minutes.services.access import note, open_paragraph, own_attendance, writable
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
+
+Row = TypeVar("Row")
+_ROWS: dict[ActKind, type[Any]] = {
+    ActKind.MOTION: models.Motion,
+    ActKind.PROPOSITION: models.Proposition,
+    ActKind.BALLOT: models.Ballot,
+    ActKind.DISSENT: models.Dissent,
+    ActKind.STATEMENT: models.Statement,
+}
+_NAMES = {
+    ActKind.MOTION: "ett yrkande",
+    ActKind.PROPOSITION: "en proposition",
+    ActKind.BALLOT: "en omröstning",
+    ActKind.DISSENT: "en reservation",
+    ActKind.STATEMENT: "ett yttrande",
+}
+
+_TEXTS = {  # that two people compare, by their fields
+    ActKind.MOTION: {"text": "Vad som yrkas"},
+    ActKind.PROPOSITION: {"asked": "Frågan", "found": "Vad ordföranden fann"},
+    ActKind.BALLOT: {"yes_means": "Ja-röst innebär", "no_means": "Nej-röst innebär"},
+    ActKind.DISSENT: {"motivation": "Motivering"},
+    ActKind.STATEMENT: {"text": "Texten"},
+}
+
+
+def seen_version(fact: object) -> int:
+    """Return a number that is another when somebody has changed what was shown."""
+    return crc32(repr(fact).encode())
+
+
+@dataclass(frozen=True, slots=True)
+class LockedParagraph:
+    """A § that nobody else changes these things at until the commit, as it stands now."""
+
+    facts: MinutesFacts
+    place: int
+    paragraph: models.Paragraph
+
+    @property
+    def happened(self) -> Deliberation:
+        """Return what is written in at the §."""
+        return self.facts.at(self.place).deliberation
+
+    def save(
+        self,
+        session: Session,
+        actor: Actor | None,
+        mine: Thing,
+        version: int,
+        write: Callable[[Row], None],
+    ) -> Row:
+        """Return the row of something, after ``write`` unless nothing is changed (rule O4).
+
+        What is new comes last. So does what somebody has removed meanwhile: nothing typed is lost.
+
+        Raises:
+            EditConflict: when somebody else changed it since ``version``, with both texts.
+        """
+        part, theirs = mine.part, self.happened.find(mine.part, mine.id)
+        if theirs is None:
+            last = len(getattr(self.happened, part)) + 1
+            place = {} if part is ActKind.DISSENT else {"position": last}
+            row: Row = _ROWS[part](paragraph_id=self.paragraph.id, **place)
+        else:
+            row = session.get_one(_ROWS[part], mine.id)
+            if mine == theirs:
+                return row
+            if version != seen_version(theirs):
+                raise EditConflict(self._both(mine, theirs), version=seen_version(theirs))
+        write(row)
+        session.add(row)
+        session.flush()
+        verb, before = ("ändrade", [self._worded(theirs)]) if theirs else ("skrev in", [])
+        self.note(session, actor, f"{part}_saved", f"{verb} {_NAMES[part]}", replaced=before)
+        return row
+
+    def _both(self, mine: Thing, theirs: Thing) -> list[tuple[str, str, str, str]]:
+        """Return the texts that differ, or what each says as a whole when no text does."""
+        differing = [
+            (name, label, getattr(mine, name), getattr(theirs, name))
+            for name, label in _TEXTS[mine.part].items()
+            if getattr(mine, name) != getattr(theirs, name)
+        ]
+        return differing or [("shown", *self._worded(mine), self._worded(theirs)[1])]
+
+    def removed(self, session: Session, actor: Actor | None, part: ActKind, row_id: int) -> None:
+        """Take the row away and tell what it said in the log (rule O4)."""
+        said = self._worded(self.happened.find(part, row_id))
+        if part is ActKind.PROPOSITION:
+            self.keep_turns(session, row_id)
+        session.delete(session.get_one(_ROWS[part], row_id))
+        session.flush()
+        self.note(session, actor, f"{part}_removed", f"tog bort {_NAMES[part]}", replaced=[said])
+
+    def _worded(self, thing: Thing) -> tuple[str, str]:
+        return acts.ACT_WORDS[thing.part], acts.act_words(self.facts, self.place, thing)
+
+    def moved(
+        self, session: Session, actor: Actor | None, part: ActKind, row_id: int, step: int
+    ) -> None:
+        """Change the order of things; what is gone or cannot go further stays.
+
+        Propositions and ballots have one order together, the others one for each kind.
+        """
+        order: list[tuple[ActKind, int]] = [(part, one.id) for one in getattr(self.happened, part)]
+        if part is ActKind.DISSENT or (part, row_id) not in order:
+            return
+        if part in {ActKind.PROPOSITION, ActKind.BALLOT}:
+            order = [(one.part, one.id) for one in self.happened.in_turn]
+        at = order.index((part, row_id))
+        wanted = [order[place] for place in moved(range(len(order)), at, step)]
+        if wanted == order:
+            return
+        last = dict.fromkeys(ActKind, 0)
+        for kind, key in wanted:
+            row = session.get_one(_ROWS[kind], key)
+            last[kind] = row.position = last[kind] + 1
+            if kind is ActKind.BALLOT:
+                before = last[ActKind.PROPOSITION]
+                row.put_before = before if before < len(self.happened.propositions) else None
+        self.note(session, actor, f"{part}_moved", f"ändrade ordningen: {_NAMES[part]}")
+
+    def keep_turns(self, session: Session, proposition_id: int = 0) -> None:
+        """Keep the ballots in their turn when a new proposition comes last, or one is removed."""
+        put = [one.id for one in self.happened.propositions]
+        gone = put.index(proposition_id) if proposition_id else None
+        for ballot in self.happened.ballots:
+            row, before = session.get_one(models.Ballot, ballot.id), ballot.put_before
+            if gone is None and before is None:
+                row.put_before = max(1, len(put))  # a vote is called on something that was put
+            elif gone is not None and before is not None and before > gone:
+                row.put_before = before - 1
+
+    def note(
+        self, session: Session, actor: Actor | None, action: str, sentence: str, **details: Any
+    ) -> None:
+        """Write a row about the § in the log."""
+        where = f"{sentence} i ”{self.paragraph.heading}”"
+        note(session, actor, self.paragraph, action, where, **details)
+
+
+def lock_paragraph(session: Session, meeting: Meeting, paragraph_id: int) -> LockedParagraph:
+    """Return a § of a meeting whose minutes are written, held until the commit.
+
+    Raises:
+        DomainError: ``minutes.not_open``; NotFound for another meeting's §.
+    """
+    writable(session, meeting)
+    paragraph = open_paragraph(session, meeting, paragraph_id)
+    session.execute(
+        select(models.Paragraph.id).where(models.Paragraph.id == paragraph_id).with_for_update()
+    )
+    _forget(session)
+    facts = queries.minutes_whole(session, meeting.id)
+    return LockedParagraph(facts, facts.by_id(paragraph_id).place, paragraph)
+
+
+def _forget(session: Session) -> None:
+    """Let what was read before the § was held be read again."""
+    session.flush()
+    for row in list(session.identity_map.values()):
+        if isinstance(row, tuple(_ROWS.values())):
+            session.expire(row)
 
 
 _STRANGER = "Någon utanför närvaron"
@@ -138,15 +305,15 @@ def save_motion(
         DomainError: ``motion.mover_missing`` or ``motion.mover_not_serving`` on ``movers``,
             ``motion.text_missing`` on ``text``; ``minutes.not_open``.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
+    at = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(motion, text=_phrase(motion.text), movers=tuple(sorted(set(motion.movers))))
-    _check_motion(held.facts, held.place, mine)
+    _check_motion(at.facts, at.place, mine)
 
     def write(row: models.Motion) -> None:
         row.kind, row.text, row.withdrawn = mine.kind, mine.text, mine.withdrawn
         row.movers = [own_attendance(session, meeting, key) for key in mine.movers]
 
-    return held.save(session, actor, mine, version, write)
+    return at.save(session, actor, mine, version, write)
 
 
 def _check_motion(facts: MinutesFacts, place: int, motion: MotionFacts) -> None:
@@ -187,7 +354,7 @@ def save_proposition(
         DomainError: ``proposition.asked_missing`` on ``asked``, ``proposition.found_missing`` on
             ``found``; ``minutes.not_open``.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
+    at = lock_paragraph(session, meeting, paragraph_id)
     asked, found = proposition.asked.strip().rstrip("."), _phrase(proposition.found)
     if not asked:
         raise DomainError("proposition.asked_missing", field="asked")
@@ -195,13 +362,13 @@ def save_proposition(
         raise DomainError("proposition.found_missing", field="found")
 
     def write(row: models.Proposition) -> None:
-        if held.happened.find(proposition.part, proposition.id) is None:
-            held.keep_turns(session)
-            for ballot_id in motions.voted_before(held.facts, held.place, asked):
+        if at.happened.find(proposition.part, proposition.id) is None:
+            at.keep_turns(session)
+            for ballot_id in motions.voted_before(at.facts, at.place, asked):
                 session.get_one(models.Ballot, ballot_id).put_before = 0
         row.asked, row.found = asked, found
 
-    return held.save(session, actor, PropositionFacts(proposition.id, asked, found), version, write)
+    return at.save(session, actor, PropositionFacts(proposition.id, asked, found), version, write)
 
 
 def save_ballot(
@@ -225,18 +392,18 @@ def save_ballot(
             ``ballot.lot_outside``, ``ballot.majority_not_in_charter`` on ``majority`` (rule F15);
             ``minutes.not_open``.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
-    mine = checked_ballot(held.facts, held.place, ballot)
+    at = lock_paragraph(session, meeting, paragraph_id)
+    mine = checked_ballot(at.facts, at.place, ballot)
 
     def write(row: models.Ballot) -> None:
-        if held.happened.find(mine.part, mine.id) is None:
-            row.put_before = motions.put_before(held.facts, held.place, mine)
+        if at.happened.find(mine.part, mine.id) is None:
+            row.put_before = motions.put_before(at.facts, at.place, mine)
         for name in set(mine.__match_args__) - {"id", "put_before", "votes", "candidates"}:
             setattr(row, name, getattr(mine, name))
         _write_votes(row, mine)
         _write_candidates(session, row, mine)
 
-    return held.save(session, actor, mine, version, write)
+    return at.save(session, actor, mine, version, write)
 
 
 def _write_votes(row: models.Ballot, ballot: BallotFacts) -> None:
@@ -276,18 +443,18 @@ def set_not_taking_part(
         DomainError: ``deliberating.not_serving``, ``deliberating.has_voted`` or
             ``deliberating.has_dissented`` on ``people``; ``minutes.not_open``.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
+    at = lock_paragraph(session, meeting, paragraph_id)
     wanted = set(attendance_ids)
-    happened = held.happened
+    happened = at.happened
     if wanted == set(happened.not_taking_part):
         return
     new = wanted - set(happened.not_taking_part)
-    serving = held.facts.table.servers(held.place, "")
-    _refuse_outsiders("deliberating.not_serving", "people", held.facts, new, serving)
+    serving = at.facts.table.servers(at.place, "")
+    _refuse_outsiders("deliberating.not_serving", "people", at.facts, new, serving)
     voted = {key for ballot in happened.ballots for key, _ in ballot.votes}
     dissented = {dissent.attendee_id for dissent in happened.dissents}
-    _refuse_those_in("deliberating.has_voted", held.facts, wanted & voted)
-    _refuse_those_in("deliberating.has_dissented", held.facts, wanted & dissented)
+    _refuse_those_in("deliberating.has_voted", at.facts, wanted & voted)
+    _refuse_those_in("deliberating.has_dissented", at.facts, wanted & dissented)
     session.execute(
         delete(models.NonParticipation).where(models.NonParticipation.paragraph_id == paragraph_id)
     )
@@ -296,7 +463,7 @@ def set_not_taking_part(
         models.NonParticipation(paragraph_id=paragraph_id, attendance_id=key)
         for key in sorted(wanted)
     )
-    held.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
+    at.note(session, actor, "not_taking_part", "ändrade vilka som inte deltar i beslutet")
 
 
 def _refuse_those_in(code: str, facts: MinutesFacts, wrong: set[int]) -> None:
@@ -323,20 +490,20 @@ def save_dissent(
         DomainError: ``dissent.not_taking_part`` or ``dissent.twice`` on ``person``,
             ``dissent.late`` on ``notified_at``; ``minutes.not_open``.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
+    at = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(dissent, motivation=dissent.motivation.strip())
-    _check_dissent(held, mine)
+    _check_dissent(at, mine)
 
     def write(row: models.Dissent) -> None:
         row.attendance_id, row.motion_id = mine.attendee_id, mine.motion_id
         row.notified_at, row.motivation = mine.notified_at, mine.motivation
 
-    return held.save(session, actor, mine, version, write)
+    return at.save(session, actor, mine, version, write)
 
 
-def _check_dissent(held: LockedParagraph, dissent: DissentFacts) -> None:
-    facts, happened = held.facts, held.happened
-    may = acts.may_dissent(facts, held.place)
+def _check_dissent(at: LockedParagraph, dissent: DissentFacts) -> None:
+    facts, happened = at.facts, at.happened
+    may = acts.may_dissent(facts, at.place)
     _refuse_outsiders("dissent.not_taking_part", "person", facts, [dissent.attendee_id], may)
     others = [one.attendee_id for one in happened.dissents if one.id != dissent.id]
     if dissent.attendee_id in others:
@@ -365,7 +532,7 @@ def save_statement(
         EditConflict: when somebody else changed it since ``version``.
         DomainError: ``statement.text_missing`` on ``text``; ``minutes.not_open``.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
+    at = lock_paragraph(session, meeting, paragraph_id)
     mine = replace(statement, text=statement.text.strip())
     if not mine.text:
         raise DomainError("statement.text_missing", field="text")
@@ -375,7 +542,7 @@ def save_statement(
     def write(row: models.Statement) -> None:
         row.kind, row.text, row.attendance_id = mine.kind, mine.text, mine.attendee_id
 
-    return held.save(session, actor, mine, version, write)
+    return at.save(session, actor, mine, version, write)
 
 
 def remove_from_paragraph(
@@ -391,13 +558,13 @@ def remove_from_paragraph(
 
     What it said stays in the log (rule O4). A dissent in favour of a removed motion stands alone.
     """
-    held = lock_paragraph(session, meeting, paragraph_id)
-    if held.happened.find(part, row_id) is None:
+    at = lock_paragraph(session, meeting, paragraph_id)
+    if at.happened.find(part, row_id) is None:
         return
     if part is ActKind.MOTION:
         speaks_for = models.Dissent.motion_id == row_id
         session.execute(update(models.Dissent).where(speaks_for).values(motion_id=None))
-    held.removed(session, actor, part, row_id)
+    at.removed(session, actor, part, row_id)
 
 
 def move_in_paragraph(
@@ -411,5 +578,5 @@ def move_in_paragraph(
     step: int,
 ) -> None:
     """Move a motion, question, ballot or statement ``step`` places, as far as it goes."""
-    held = lock_paragraph(session, meeting, paragraph_id)
-    held.moved(session, actor, part, row_id, step)
+    at = lock_paragraph(session, meeting, paragraph_id)
+    at.moved(session, actor, part, row_id, step)

@@ -1,7 +1,4 @@
-"""Freezing the minutes: numbers, the document, who signs; and unlocking it again (NUM, K6, UNL).
-
-A § that is frozen by itself (``immediate.py``) takes the same steps.
-"""
+"""Freezing and unlocking the minutes, or one § by itself before them (NUM, K6, UNL, IMM)."""
 
 from __future__ import annotations
 
@@ -19,7 +16,7 @@ from app.association import queries as association
 from app.association.domain.numbers import Numbered, NumberSeries
 from app.documents import services as documents
 from app.documents.engine import Rendered
-from app.documents.kinds import PROTOKOLL, DocumentKind
+from app.documents.kinds import OMEDELBAR_JUSTERING, PROTOKOLL, DocumentKind
 from app.documents.services import RenderedFile
 from app.kernel import clock, counters, history, occasion
 from app.kernel.actor import Actor
@@ -29,12 +26,19 @@ from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
 from app.minutes import queries
-from app.minutes.domain.facts import MinutesFacts
-from app.minutes.domain.freezing import SignerFacts, freezing_problems, out_of_order, signers, stops
-from app.minutes.domain.immediate import whole_problems
+from app.minutes.domain import freezing
+from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
+from app.minutes.domain.freezing import AttestedMinutes, SignerFacts, signers
+from app.minutes.domain.immediate import (
+    immediate_data,
+    immediate_problems,
+    signers_at,
+    whole_problems,
+)
+from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import Problem, counter_name, label, series_of
 from app.minutes.models import MinutesVersion, Paragraph, Signer
-from app.minutes.services import access
+from app.minutes.services import access, attestation, outcomes
 from app.registry import services as registry
 
 if TYPE_CHECKING:
@@ -45,7 +49,7 @@ def missing(session: Session, facts: MinutesFacts) -> list[Problem]:
     """Return everything that is missing before the minutes can be frozen (rule K6)."""
     left_out = queries.items_left_out(session, facts.meeting_id)
     immediate = whole_problems(facts, access.differing(session, facts))
-    return [*freezing_problems(facts, left_out), *immediate]
+    return [*freezing.freezing_problems(facts, left_out), *immediate]
 
 
 def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
@@ -53,7 +57,7 @@ def to_freeze_first(session: Session, facts: MinutesFacts) -> list[Problem]:
     if all(one.numbered for one in facts.paragraphs):
         return []
     earlier = queries.unfinished_before(session, facts.body_id, facts.held_on, facts.starts_at)
-    return out_of_order(earlier)
+    return freezing.out_of_order(earlier)
 
 
 def fingerprint(session: Session, facts: MinutesFacts) -> str:
@@ -99,7 +103,7 @@ def freeze(
     if held.state is not MeetingState.MINUTES_DRAFTING:
         raise DomainError("freeze.not_drafting")
     facts = queries.minutes_whole(session, held.id)
-    _check(session, facts, version)
+    _refuse("freeze", missing(session, facts), version, access.whole_context(session, facts))
     names = {one.written_by for one in queries.unsaved(session, held.id)}
     if names and not without_unsaved:
         raise DomainError(
@@ -107,11 +111,11 @@ def freeze(
         )
     if not without_left_out and not_in_word(session, facts):
         raise DomainError("freeze.left_out", field="without_left_out")
-    give_numbers(session, held)
+    _give_numbers(session, held)
     facts = queries.minutes_whole(session, held.id)
     made = _add_whole(session, actor, facts)
     content = f"Protokoll {facts.span}, låst för justering"
-    register_version(session, actor, facts.case_id, made, content)
+    _register(session, actor, facts.case_id, made, content)
     meeting_services.step(
         session,
         actor=actor,
@@ -123,16 +127,18 @@ def freeze(
     return made
 
 
-def _check(session: Session, facts: MinutesFacts, version: str | None) -> None:
-    found = stops(missing(session, facts))
-    if found:
-        raise DomainError("freeze.incomplete", reasons=[problem.sentence for problem in found])
-    if version is not None and version != fingerprint(session, facts):
-        raise DomainError("freeze.changed")
+def _refuse(
+    what: str, problems: list[Problem], read: str | None, context: Mapping[str, Any], **details: Any
+) -> None:
+    """Refuse to freeze what is incomplete, or is not the text that was ``read``."""
+    if reasons := [problem.sentence for problem in freezing.stops(problems)]:
+        raise DomainError(f"{what}.incomplete", reasons=reasons, **details)
+    if read is not None and read != fingerprint_of(context):
+        raise DomainError(f"{what}.changed")
 
 
 def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> MinutesVersion:
-    made = add_version(
+    made = _add_version(
         session,
         actor,
         PROTOKOLL,
@@ -146,7 +152,7 @@ def _add_whole(session: Session, actor: Actor | None, facts: MinutesFacts) -> Mi
     return made
 
 
-def give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
+def _give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None = None) -> None:
     """Take numbers for the §§ that have none; those that have keep theirs (rule NUM).
 
     ``upto`` is the last § that gets one; None numbers them all. The meeting is locked by the
@@ -167,7 +173,7 @@ def give_numbers(session: Session, meeting: Meeting, *, upto: Paragraph | None =
         session.refresh(row, ["series", "number"])
 
 
-def add_version(
+def _add_version(
     session: Session,
     actor: Actor | None,
     kind: DocumentKind,
@@ -200,7 +206,7 @@ def add_version(
     return made
 
 
-def register_version(
+def _register(
     session: Session, actor: Actor | None, case_id: int, version: MinutesVersion, content: str
 ) -> None:
     """Register the document of a version in the meeting's case."""
@@ -213,7 +219,7 @@ def register_version(
     )
 
 
-def void(version: MinutesVersion, reason: str) -> None:
+def _void(version: MinutesVersion, reason: str) -> None:
     """Void a version with its signatures; refused without a reason (rule UNL)."""
     if not reason.strip():
         raise DomainError("unlock.no_reason", field="reason")
@@ -235,7 +241,7 @@ def unlock(
         raise DomainError("unlock.not_frozen")
     if held.state is not MeetingState.FROZEN:
         raise DomainError("unlock.attested")
-    void(frozen, reason)
+    _void(frozen, reason)
     meeting_services.step(
         session,
         actor=actor,
@@ -273,3 +279,145 @@ def paragraph_series(session: Session, year: int) -> list[NumberSeries]:
         )
         for body in association.bodies(session, date(year, 1, 1))
     ]
+
+
+def immediate_context(session: Session, facts: MinutesFacts, one: ParagraphFacts) -> dict[str, Any]:
+    """Return the data of the document of a § attested at once, as it would be frozen now."""
+    return immediate_data(facts, one, access.whole_context(session, facts))
+
+
+def freeze_immediate(
+    session: Session,
+    *,
+    actor: Actor | None,
+    meeting: Meeting,
+    paragraph_id: int,
+    version: str | None = None,
+) -> MinutesVersion:
+    """Freeze one § by itself as a document for its own signers (rules IMM, ATT).
+
+    ``version`` is the fingerprint of what was read; None trusts the present text. Safe to run
+    again: a § that is frozen already is returned as it is.
+
+    Raises:
+        DomainError: ``immediate.incomplete`` with every reason, ``immediate.changed``;
+            ``minutes.not_open``.
+    """
+    meetings.lock_meeting(session, meeting.id)
+    access.writable(session, meeting)
+    paragraph = access.own_paragraph(session, meeting, paragraph_id)
+    frozen = queries.current_version(session, meeting.id, paragraph.id)
+    if frozen is not None:
+        return frozen
+    facts = queries.minutes_whole(session, meeting.id)
+    one = facts.by_id(paragraph.id)
+    context = immediate_context(session, facts, one)
+    _refuse("immediate", immediate_problems(facts, one), version, context, label=one.label)
+    made = _add_version(
+        session,
+        actor,
+        OMEDELBAR_JUSTERING,
+        context,
+        filename=f"omedelbart-justerad-{occasion.address_of(facts.held_on)}-p{one.number}.docx",
+        signed_by=signers_at(facts, one.place),
+        meeting_id=meeting.id,
+        paragraph_id=one.id,
+    )
+    sentence = f"låste {one.label} för omedelbar justering, version {made.number}"
+    access.note(session, actor, paragraph, "frozen_at_once", sentence, sha256=made.sha256)
+    _register(session, actor, facts.case_id, made, f"Omedelbart justerad {one.label}, låst")
+    access.frozen(session, actor, made)
+    return made
+
+
+def unlock_immediate(
+    session: Session, *, actor: Actor | None, meeting: HasIdentity, paragraph_id: int, reason: str
+) -> MinutesVersion:
+    """Void the frozen version of a § with the signatures given, so that it can be written (UNL).
+
+    Raises:
+        DomainError: ``unlock.no_reason`` on ``reason``, ``immediate.not_frozen``,
+            ``immediate.attested`` when everybody has signed.
+    """
+    meetings.lock_meeting(session, meeting.id)
+    frozen = queries.current_version(session, meeting.id, paragraph_id)
+    if frozen is None:
+        raise DomainError("immediate.not_frozen")
+    one = queries.minutes_whole(session, meeting.id).by_id(paragraph_id)
+    if not frozen.waiting:
+        raise access.locked(one)
+    _void(frozen, reason)
+    sentence = f"låste upp {one.label}, som skulle justeras omedelbart: {reason.strip()}"
+    access.note(session, actor, session.get_one(Paragraph, one.id), "unlocked_at_once", sentence)
+    access.unlocked(session, actor, frozen)
+    return frozen
+
+
+def bring_back_immediate(session: Session, actor: Actor | None, told: AttestedMinutes) -> None:
+    """Bring the decision of a § that everybody has signed back to its case at once (rule IMM).
+
+    The whole minutes leave it out when they are attested, so that it comes once.
+    """
+    version = queries.version(session, told.version_id)
+    facts = queries.minutes_whole(session, told.meeting_id)
+    paragraph = session.get_one(Paragraph, version.paragraph_id)
+    one = facts.by_id(paragraph.id)
+    sentence = f"justerade som den sista, och {one.label} är därmed omedelbart justerad"
+    access.note(session, actor, paragraph, "attested_at_once", sentence, sha256=version.sha256)
+    content = f"Omedelbart justerad {one.label}, justerad"
+    _register(session, actor, facts.case_id, version, content)
+    attestation.record_decision(session, actor, facts, one, version)
+
+
+def declare_immediate(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
+) -> Paragraph:
+    """Declare a § attested at once: it says so, and gets its number now (rules IMM, NUM).
+
+    The §§ before it that lack numbers get theirs too, in the order they stand, so that the numbers
+    of the meeting stay in order; those after it go on from there. None of them is moved or removed
+    after that.
+
+    Raises:
+        DomainError: ``at_once.no_decision``, ``at_once.no_quorum`` (rule F13);
+            ``minutes.not_open``.
+    """
+    meetings.lock_meeting(session, meeting.id)  # of two who number at the same time one waits
+    access.writable(session, meeting)
+    paragraph = access.open_paragraph(session, meeting, paragraph_id)
+    session.refresh(paragraph)
+    facts = queries.minutes_whole(session, meeting.id)
+    here = facts.by_id(paragraph.id)
+    if not here.clauses:
+        raise DomainError("at_once.no_decision")
+    if not facts.table.quorum(here.place).reached:
+        raise DomainError("at_once.no_quorum", body=facts.body_name)
+    _give_numbers(session, meeting, upto=paragraph)
+    paragraph.at_once = True
+    outcomes.add_clause(
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
+    )
+    sentence = f"angav att paragrafen justeras omedelbart; den fick nummer {paragraph.number}"
+    access.note(session, actor, paragraph, "at_once", sentence)
+    return paragraph
+
+
+def revoke_immediate(
+    session: Session, *, actor: Actor | None, meeting: Meeting, paragraph_id: int
+) -> Paragraph:
+    """Let a § be attested with the others after all; a number that was given stays (rule NUM).
+
+    Raises:
+        DomainError: ``minutes.not_open``.
+    """
+    access.writable(session, meeting)
+    paragraph = access.open_paragraph(session, meeting, paragraph_id)
+    if not paragraph.at_once:
+        return paragraph
+    paragraph.at_once = False
+    outcomes.remove_clause(
+        session, actor=actor, meeting=meeting, paragraph_id=paragraph.id, clause=IMMEDIATE_CLAUSE
+    )
+    sentence = "angav att paragrafen justeras med de andra"
+    access.note(session, actor, paragraph, "with_the_others", sentence)
+    return paragraph

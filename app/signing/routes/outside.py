@@ -8,26 +8,14 @@ from urllib.parse import urlsplit
 
 from flask import make_response, render_template, request, url_for
 
-from app.kernel import clock, db
+from app.kernel import clock, db, settings
 from app.kernel.authz import PUBLIC, acting, authorize, from_outside, requires
 from app.kernel.errors import DomainError, sentence
-from app.kernel.settings import full_address
 from app.kernel.web import Answer, download_stored, see_other
 from app.minutes.policies import ATTEST_MINUTES
-from app.signing import queries, services
+from app.signing import queries, routes, services
 from app.signing.domain import SigningState
 from app.signing.forms import AcceptForm, SignedForm
-from app.signing.routes import (
-    HANDLE_SIGNING,
-    READ_SIGNING,
-    back,
-    both,
-    frozen_version,
-    handled_version,
-    page,
-    pages,
-    where,
-)
 from app.signing.services import outside, returned, ways
 
 if TYPE_CHECKING:
@@ -40,27 +28,27 @@ _CSP = (
 )
 
 
-@both("/underskriftstjanst", methods=["POST"])
-@both("/signeringstjanst", methods=["POST"])
-@requires(READ_SIGNING)
+@routes.both("/underskriftstjanst", methods=["POST"])
+@routes.both("/signeringstjanst", methods=["POST"])
+@requires(routes.READ_SIGNING)
 def no_longer_begun(day: date, number: int | None = None) -> Answer:
     """Lead a page from before an upgrade to the ways that there are now."""
-    return back(sentence(DomainError("signing.not_offered")), day, number, "warning")
+    return routes.back(sentence(DomainError("signing.not_offered")), day, number, "warning")
 
 
-@both("/underskriftstjanst/<int:request_id>")
+@routes.both("/underskriftstjanst/<int:request_id>")
 @requires(ATTEST_MINUTES)
 def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answer:
     """Say what is sent to the service, and the button that goes there."""
-    version = frozen_version(day, number)
+    version = routes.frozen_version(day, number)
     authorize(ATTEST_MINUTES, version)
     session = db.session()
     asked = queries.own_request(session, version.id, request_id, acting().person_id)
     path = url_for("signing.remote_answered", reference=asked.reference)
     try:
-        begun = outside.remote_form(session, asked, return_to=full_address(path))
+        begun = outside.remote_form(session, asked, return_to=settings.full_address(path))
     except DomainError as error:
-        return back(sentence(error), day, number, "warning")
+        return routes.back(sentence(error), day, number, "warning")
     offered = ways.configured().offered
     shown = render_template(
         "signing/go_to_remote.html",
@@ -68,7 +56,7 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answe
         name=offered.remote.name if offered.remote else "",
         version=version,
         meeting=version.meeting,
-        at=where(day, number),
+        at=routes.where(day, number),
     )
     answer = make_response(shown)
     parts = urlsplit(begun.send_to)
@@ -78,7 +66,7 @@ def go_to_remote(day: date, request_id: int, number: int | None = None) -> Answe
     return answer
 
 
-@pages.post("/underskrift/svar/<reference>")
+@routes.pages.post("/underskrift/svar/<reference>")
 @requires(PUBLIC)
 @from_outside
 def remote_answered(reference: str) -> Answer:
@@ -87,79 +75,79 @@ def remote_answered(reference: str) -> Answer:
         asked = outside.answer_remote(session, reference=reference, answer=request.form)
         day, number = asked.minutes_version.meeting.day, asked.minutes_version.paragraph_number
     if asked.state is SigningState.DONE:
-        return back("Din underskrift är kontrollerad och sparad.", day, number)
-    return back(
+        return routes.back("Din underskrift är kontrollerad och sparad.", day, number)
+    return routes.back(
         asked.failed_because or "Begäran om underskrift är avslutad.", day, number, "warning"
     )
 
 
-@both("/begaran/<int:request_id>/ta-tillbaka", methods=["POST"])
-@requires(HANDLE_SIGNING)
+@routes.both("/begaran/<int:request_id>/ta-tillbaka", methods=["POST"])
+@requires(routes.HANDLE_SIGNING)
 def take_back(day: date, request_id: int, number: int | None = None) -> Answer:
     """Take back what a service was asked."""
-    version = handled_version(day, number)
+    version = routes.handled_version(day, number)
     try:
         with db.transaction() as session:
             services.cancel(session, actor=acting(), version_id=version.id, request_id=request_id)
     except DomainError as error:
-        return back(sentence(error), day, number, "warning")
-    return back("Begäran om underskrift är tillbakatagen.", day, number)
+        return routes.back(sentence(error), day, number, "warning")
+    return routes.back("Begäran om underskrift är tillbakatagen.", day, number)
 
 
 _FILES = "/undertecknad"
 
 
-@both(_FILES, methods=["POST"])
-@requires(HANDLE_SIGNING)
+@routes.both(_FILES, methods=["POST"])
+@requires(routes.HANDLE_SIGNING)
 def receive_signed(day: date, number: int | None = None) -> Answer:
     """Take in the signed PDF, and lead to what it shows."""
-    version = handled_version(day, number)
+    version = routes.handled_version(day, number)
     form = SignedForm(prefix="undertecknad-")
     if form.validate_on_submit() and (
         kept := form.makes(
             returned.receive_signed, actor=acting(), version_id=version.id, **form.given
         )
     ):
-        return see_other("signing.signed_file", **where(day, number), file_id=kept.id)
-    return page(frozen_version(day, number), form)
+        return see_other("signing.signed_file", **routes.where(day, number), file_id=kept.id)
+    return routes.page(routes.frozen_version(day, number), form)
 
 
-@both(f"{_FILES}/<int:file_id>")
-@requires(READ_SIGNING)
+@routes.both(f"{_FILES}/<int:file_id>")
+@requires(routes.READ_SIGNING)
 def signed_file(day: date, file_id: int, number: int | None = None) -> Answer:
     """Show what was confirmed of a signed PDF, and what a person must look at."""
-    return _shown(frozen_version(day, number), file_id)
+    return _shown(routes.frozen_version(day, number), file_id)
 
 
-@both(f"{_FILES}/<int:file_id>/fil.pdf")
-@requires(READ_SIGNING)
+@routes.both(f"{_FILES}/<int:file_id>/fil.pdf")
+@requires(routes.READ_SIGNING)
 def signed_pdf(day: date, file_id: int, number: int | None = None) -> Answer:
     """Give the signed PDF as it came."""
-    file, _ = returned.received(db.session(), frozen_version(day, number).id, file_id)
+    file, _ = returned.received(db.session(), routes.frozen_version(day, number).id, file_id)
     return download_stored(file)
 
 
-@both(f"{_FILES}/<int:file_id>", methods=["POST"])
-@requires(HANDLE_SIGNING)
+@routes.both(f"{_FILES}/<int:file_id>", methods=["POST"])
+@requires(routes.HANDLE_SIGNING)
 def accept_signed(day: date, file_id: int, number: int | None = None) -> Answer:
     """Register whose signatures the PDF shows."""
-    version = handled_version(day, number)
+    version = routes.handled_version(day, number)
     form = AcceptForm().choose_from(version)
     if form.submits(returned.accept_signed, version_id=version.id, file_id=file_id):
-        return back("Underskrifterna är registrerade.", day, number)
-    return _shown(frozen_version(day, number), file_id, form)
+        return routes.back("Underskrifterna är registrerade.", day, number)
+    return _shown(routes.frozen_version(day, number), file_id, form)
 
 
 def _shown(version: MinutesVersion, file_id: int, form: AcceptForm | None = None) -> Answer:
     file, found = returned.received(db.session(), version.id, file_id)
-    if form is None and version.waiting and acting().may(HANDLE_SIGNING, version):
+    if form is None and version.waiting and acting().may(routes.HANDLE_SIGNING, version):
         form = AcceptForm(formdata=None).choose_from(version)
         form.person_ids.data = list(found.named)
         form.attested_on.data, form.sha256.data = clock.today(), version.sha256
     shown = render_template(
         "signing/signed_file.html",
         meeting=version.meeting,
-        at=where(version.meeting.day, version.paragraph_number),
+        at=routes.where(version.meeting.day, version.paragraph_number),
         file=file,
         found=found,
         form=form,

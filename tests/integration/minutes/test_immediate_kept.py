@@ -13,9 +13,9 @@ from app.kernel import clock as kernel_clock
 from app.kernel import db, history
 from app.kernel.errors import DomainError
 from app.minutes import queries, services
+from app.minutes.domain.facts import ActKind
 from app.minutes.domain.terms import ChangeKind, MotionKind, Outcome, RecusalGround
 from app.minutes.models import MinutesVersion, Paragraph
-from app.minutes.services.deliberated import ActKind
 from app.registry.models import Record
 from tests.factories import at_once, cycle
 
