@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import date, datetime, time
 from typing import TYPE_CHECKING, Any
 
-from app.correction.domain import APPROVED, LAW, UNCHANGED, Wanted, sentence, title
+from app.correction.domain import APPROVED, LAW, UNCHANGED, WantedCorrection, sentence, title
 from app.documents.engine import Properties
 from app.kernel import clock
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 def correction_context(
     version: MinutesVersion,
     row: Mapping[str, Any],
-    wanted: Wanted,
+    wanted: WantedCorrection,
     *,
     number: int,
     made_on: date,

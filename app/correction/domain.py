@@ -36,7 +36,7 @@ SENTENCES = {
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class WantedCorrection:
     """What somebody asks to be corrected: what is wrong, what it should be, and why."""
 
     was: str
@@ -44,12 +44,12 @@ class Wanted:
     reason: str
 
     @classmethod
-    def of(cls, was: str, should_be: str, reason: str) -> Wanted:
+    def of(cls, was: str, should_be: str, reason: str) -> WantedCorrection:
         """Return it with white space as the comparison takes it."""
         return cls(_plain(was), _plain(should_be), _plain(reason))
 
 
-def check(wanted: Wanted, row: Mapping[str, Any]) -> None:
+def check(wanted: WantedCorrection, row: Mapping[str, Any]) -> None:
     """Refuse what is no correction of an obvious clerical error in this § (rule UNL, FL 36 §).
 
     ``row`` is the § in the frozen data of the attested version.
@@ -99,7 +99,9 @@ def title(number: int) -> str:
     return f"Rättelse {number}"
 
 
-def sentence(label: str, held_on: date, wanted: Wanted, *, made_by: str, made_on: date) -> str:
+def sentence(
+    label: str, held_on: date, wanted: WantedCorrection, *, made_by: str, made_on: date
+) -> str:
     """Return the rättelse in one sentence and by whom and when it was made."""
     return (
         f"Rättelse av {label} den {day_words(held_on)}: ”{wanted.was}” ska rätteligen vara "

@@ -2,7 +2,7 @@
 
 from wtforms import HiddenField
 
-from app.correction.domain import LONGEST, Wanted
+from app.correction.domain import LONGEST, WantedCorrection
 from app.kernel.forms import Form, LongText, StrongForm, Text
 
 
@@ -32,6 +32,8 @@ class SignCorrectionForm(StrongForm):
     sha256 = HiddenField()
 
 
-def wanted(form: CorrectionForm | SignCorrectionForm) -> Wanted:
+def wanted(form: CorrectionForm | SignCorrectionForm) -> WantedCorrection:
     """Return what was typed, or read."""
-    return Wanted.of(form.was.data or "", form.should_be.data or "", form.reason.data or "")
+    return WantedCorrection.of(
+        form.was.data or "", form.should_be.data or "", form.reason.data or ""
+    )

@@ -13,7 +13,7 @@ from app.association import queries as association
 from app.association.domain import ROLE_WORDS, Charter
 from app.correction import queries
 from app.correction.documents import correction_context, correction_filename, correction_properties
-from app.correction.domain import Wanted, check, sentence, title
+from app.correction.domain import WantedCorrection, check, sentence, title
 from app.correction.models import Correction
 from app.documents import domain, kinds
 from app.documents import services as documents
@@ -65,7 +65,7 @@ def attested_paragraph(
 
 
 def prepare(
-    session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: Wanted
+    session: Session, *, actor: Actor, meeting: Meeting, number: int, wanted: WantedCorrection
 ) -> Prepared:
     """Return a rättelse as it would be signed now; nothing is kept.
 
@@ -96,7 +96,7 @@ def correct(
     actor: Actor,
     meeting: Meeting,
     number: int,
-    wanted: Wanted,
+    wanted: WantedCorrection,
     sha256: str,
     strong: Mapping[str, str],
 ) -> Correction:
@@ -182,7 +182,10 @@ def paragraph_notes(session: Session, paragraph_ids: Sequence[int]) -> list[Para
 
 
 def _sentence(row: queries.CorrectionRow, name: str) -> str:
-    wanted, made_on = Wanted(row.was, row.should_be, row.reason), clock.day_of(row.made_at)
+    wanted, made_on = (
+        WantedCorrection(row.was, row.should_be, row.reason),
+        clock.day_of(row.made_at),
+    )
     return sentence(name, row.held_on, wanted, made_by=row.made_by, made_on=made_on)
 
 

@@ -72,7 +72,7 @@ class AwardRow(NamedTuple):
         return KIND_WORDS[self.kind] if self.kind in INHERITING else ""
 
     @property
-    def told_alone(self) -> bool:
+    def public_alone(self) -> bool:
         """Say whether it is told without the minutes: a grant is public once it is announced.
 
         Minutes that have been published decide what is told, also when they were taken away.
@@ -205,7 +205,7 @@ def asked_since(session: Session, moment: datetime, *, place: str) -> int:
     return session.scalar(since) or 0
 
 
-def untold(session: Session) -> Sequence[Subscription]:
+def behind(session: Session) -> Sequence[Subscription]:
     """Return the confirmed subscriptions that some notice is newer than, locked until the commit.
 
     Two workers never tell the same: the second one waits, and then finds nothing.

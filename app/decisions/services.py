@@ -91,7 +91,7 @@ def tidy(session: Session) -> None:
 
 def queue_letters(session: Session) -> None:
     """Send a letter about each notice that has gone up to all who want them; by the worker."""
-    waiting = queries.untold(session)
+    waiting = queries.behind(session)
     if not waiting:
         return
     notices = _each_once(publication.notices(session, clock.today()))

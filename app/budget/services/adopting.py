@@ -17,7 +17,7 @@ from app.figures.services import keep_as_word
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
-from app.minutes.domain.outcomes import ending_said
+from app.minutes.domain.outcomes import ending_in
 from app.planning import services as planning
 from app.planning.domain import DutyKind
 from app.registry import services as registry
@@ -100,7 +100,7 @@ def follow_decision(session: Session, _actor: Actor | None, came: DecisionRecord
         # Nobody does it: the last signature did.
         _adopt(session, None, year, row, came.paragraph_label, came.meeting_on, came.record_id)
         return
-    if ending_said(came.clauses) is None:  # what is put off comes again with its att-sats
+    if ending_in(came.clauses) is None:  # what is put off comes again with its att-sats
         row.heard = {
             "record_id": came.record_id,
             "reference": came.paragraph_label,

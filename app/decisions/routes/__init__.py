@@ -182,7 +182,7 @@ def read_at(session: Session, postings: Collection[int]) -> dict[int, PanelLink]
     rows = queries.noticed(session, postings, clock.today())
     unpublished = [row.meeting_on for row in rows if row.alone and not row.published]
     granted = queries.awards(session, since=min(unpublished)) if unpublished else []
-    known = {(row.meeting_id, row.label) for row in granted if row.told_alone}
+    known = {(row.meeting_id, row.label) for row in granted if row.public_alone}
     found = {}
     for row in rows:
         if row.alone and (row.published or (row.meeting_id, row.paragraphs) in known):
@@ -265,7 +265,7 @@ def appeal_of(ends: Ends, meeting_id: int, number: int | None, today: date) -> d
 
 def announced(rows: Iterable[AwardRow], ends: Ends) -> list[AwardRow]:
     """Return the grants whose notice has gone up before any minutes were published."""
-    return [row for row in rows if row.told_alone and (row.meeting_id, row.alone) in ends]
+    return [row for row in rows if row.public_alone and (row.meeting_id, row.alone) in ends]
 
 
 def lines(

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from app.applications.services import lettering
 from app.correction import services as correction
-from app.correction.domain import Wanted
+from app.correction.domain import WantedCorrection
 from app.devtools import seed_people
 from app.devtools.demo import at, workday
 from app.devtools.demo.happening import paragraph_of
@@ -37,7 +37,7 @@ _CORRECTED_AFTER = timedelta(days=20)
 _MASKED_AFTER = timedelta(days=9)
 _READ_AFTER = timedelta(days=4)  # days from the meeting
 _EXTENSION = "Förlängning av tre insatser"
-_ERROR = Wanted.of(
+_ERROR = WantedCorrection.of(
     "212\u00a0000\u00a0kr",
     "221\u00a0000\u00a0kr",
     "Siffrorna kastades om när protokollet skrevs. I årsredovisningen står 221 000 kr.",

@@ -82,7 +82,7 @@ class Answer:
         return isinstance(self.act, BallotFacts)
 
 
-def to_say(facts: MinutesFacts, place: int) -> Spoken | None:
+def next_words(facts: MinutesFacts, place: int) -> Spoken | None:
     """Return the next question of a § in the chair's own words; nothing when all are answered."""
     left, last = unanswered(facts, place), last_answer(facts, place)
     if last and last.voted and (not left or _unwritten(facts.at(place), last)):

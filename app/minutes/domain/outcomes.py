@@ -118,13 +118,13 @@ def matters(clauses: Iterable[str]) -> list[str]:
 def put_off_already(clauses: Iterable[str]) -> list[str]:
     """Return the att-satser that table or refer back something beside others that decide."""
     about = matters(clauses)
-    found = [text for text in about if ending_said([text])]
+    found = [text for text in about if ending_in([text])]
     return found if len(about) > 1 else []
 
 
 def put_off_text(clause: str) -> str:
     """Return what was proposed, from an att-sats that puts off that part alone."""
-    return clause.partition(_PART)[2] if ending_said([clause]) else ""
+    return clause.partition(_PART)[2] if ending_in([clause]) else ""
 
 
 def _put_off(ending: Ending, clauses: Sequence[str], part: Sequence[str]) -> tuple[str, ...]:
@@ -140,7 +140,7 @@ def _put_off(ending: Ending, clauses: Sequence[str], part: Sequence[str]) -> tup
 
 def _put_off_one(ending: Ending, text: str) -> str:
     """Return an att-sats that puts off what another proposed; own words for it stay."""
-    own, said = outcome_clause(ending), ending_said([text])
+    own, said = outcome_clause(ending), ending_in([text])
     if said is None or put_off_text(text):
         return f"{own}{_PART}{put_off_text(text) or text}"
     return text if said.outcome is ending.outcome and not _USUAL.match(text) else own
@@ -148,7 +148,7 @@ def _put_off_one(ending: Ending, text: str) -> str:
 
 def _left(ending: Ending, text: str) -> str:
     """Return an att-sats that was not chosen: decided again, unless put off in another way."""
-    said = ending_said([text])
+    said = ending_in([text])
     again = said is not None and said.outcome is ending.outcome
     return (put_off_text(text) or text) if again else text
 
@@ -178,7 +178,7 @@ def returning(paragraph: ParagraphFacts) -> tuple[Returning, ...]:
         return (Returning(whole, paragraph.proposal if tabled else ()),)
     found: dict[Ending, list[str]] = {}
     for text in parts:
-        said = ending_said([text]) or whole
+        said = ending_in([text]) or whole
         same = said.outcome is whole.outcome and said.until in {None, whole.until}
         found.setdefault(whole if same else replace(said, at_meeting=False), []).append(text)
     return tuple(
@@ -205,7 +205,7 @@ def _left_to_decide(paragraph: ParagraphFacts, texts: Sequence[str]) -> tuple[st
     return tuple(dict.fromkeys([*named, *(t for t in paragraph.proposal if t not in settled)]))
 
 
-def ending_said(clauses: Iterable[str]) -> Ending | None:
+def ending_in(clauses: Iterable[str]) -> Ending | None:
     """Return what a decision says becomes of the matter, or None when it says neither.
 
     Read from the words "bordlägga" and "återremittera" first in an att-sats.
@@ -273,8 +273,8 @@ def immediate_sentence(paragraph: ParagraphFacts) -> str:
 
 def outcome_problems(paragraph: ParagraphFacts) -> Iterator[Problem]:
     """Point out an outcome without day or reason, or one that the decision does not say."""
-    said = ending_said(paragraph.clauses)
-    spoken = {one.outcome for text in paragraph.clauses if (one := ending_said([text]))}
+    said = ending_in(paragraph.clauses)
+    spoken = {one.outcome for text in paragraph.clauses if (one := ending_in([text]))}
     until_next = any(_NEXT in text for text in paragraph.clauses)
     if paragraph.outcome is Outcome.TABLED and paragraph.tabled_until is None and not until_next:
         yield paragraph.warning(

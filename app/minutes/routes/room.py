@@ -21,7 +21,7 @@ from app.meetings.services import own_notes
 from app.minutes import documents, queries, routes, services
 from app.minutes.domain.acts import acts
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
-from app.minutes.domain.leading import Consequence, Side, may_undo, to_say, unwritten_amendment
+from app.minutes.domain.leading import Consequence, Side, may_undo, next_words, unwritten_amendment
 from app.minutes.domain.terms import Outcome
 from app.minutes.domain.wall import Wall, mark_of, recused_at, undecided, wall_of
 from app.minutes.forms import ParagraphForm
@@ -257,7 +257,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "attesters": [one.name for one in facts.attesters]
         if paragraph.standing is Standing.ATTESTERS
         else [],
-        "say": to_say(facts, paragraph.place) if paragraph.proposal else None,
+        "say": next_words(facts, paragraph.place) if paragraph.proposal else None,
         "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],
         "others": [one for one in facts.paragraphs if one.id != paragraph.id],
         "previous": facts.beside(paragraph, -1),

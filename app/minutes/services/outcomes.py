@@ -159,7 +159,7 @@ def follow_words(session: Session, actor: Actor | None, paragraph: Paragraph) ->
 
     A § that is attested at once keeps the att-sats that says so (rule IMM).
     """
-    said = outcomes.ending_said(paragraph.texts)
+    said = outcomes.ending_in(paragraph.texts)
     write_ending(paragraph, said or Ending(Outcome.DECIDED))
     if paragraph.at_once and outcomes.IMMEDIATE_CLAUSE not in paragraph.texts:
         decide(session, actor, paragraph, [*paragraph.texts, outcomes.IMMEDIATE_CLAUSE])
@@ -269,7 +269,7 @@ class AtParagraph:
         A question between several motions stands in the minutes, unless a vote tells it already.
         """
         facts, paragraph = self._read()
-        said = leading.to_say(facts, paragraph.place)
+        said = leading.next_words(facts, paragraph.place)
         if said is None or said.question.asked != asked:
             return Consequence()
         question, side = said.question, said.settled or side

@@ -11,7 +11,7 @@ from app.archive import services
 from app.archive.services.papers import bundles
 from app.association.models import Setting
 from app.correction import services as correction
-from app.correction.domain import Wanted
+from app.correction.domain import WantedCorrection
 from app.documents import services as documents
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
@@ -29,7 +29,9 @@ from tests.support import tampering
 from tests.support.second_factor import code_for, strong
 
 E = "{https://DILCIS.eu/XML/ERMS}"
-WANTED = Wanted.of("den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs.")
+WANTED = WantedCorrection.of(
+    "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
+)
 PNG = b"\x89PNG\r\n\x1a\n" + b"\0" * 20
 
 

@@ -11,7 +11,7 @@ from sqlalchemy import delete, insert, select, update
 from sqlalchemy.exc import DBAPIError
 
 from app.correction import queries, services
-from app.correction.domain import Wanted
+from app.correction.domain import WantedCorrection
 from app.correction.models import Correction
 from app.documents import services as documents
 from app.kernel import clock as kernel_clock
@@ -29,7 +29,9 @@ from tests.support.second_factor import strong
 
 pytestmark = pytest.mark.both_databases
 
-WANTED = Wanted.of("den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs.")
+WANTED = WantedCorrection.of(
+    "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
+)
 
 
 def chair(world):
@@ -119,7 +121,10 @@ def test_rule_unl_a_second_rattelse_gets_the_next_number(db_session, world, cloc
     clock.move(minutes=2)
 
     second = correct(
-        db_session, world, meeting, Wanted.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel.")
+        db_session,
+        world,
+        meeting,
+        WantedCorrection.of("Aktivitetscoach", "Aktivitetscoachen", "Stavfel."),
     )
 
     assert second.number == 2
@@ -169,7 +174,7 @@ def test_rule_unl_text_that_the_paragraph_does_not_say_is_not_corrected(db_sessi
     meeting, _ = cycle.attested(db_session, world)
 
     with pytest.raises(DomainError) as refusal:
-        prepared(db_session, world, meeting, Wanted.of("något annat", "x", "y"))
+        prepared(db_session, world, meeting, WantedCorrection.of("något annat", "x", "y"))
 
     assert refusal.value.code == "correction.not_said"
 

@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.correction.domain import LONGEST, Wanted, check, sentence, texts_of, title
+from app.correction.domain import LONGEST, WantedCorrection, check, sentence, texts_of, title
 from app.kernel.errors import DomainError
 
 ROW = {
@@ -20,12 +20,12 @@ ROW = {
 
 
 def test_rule_unl_what_is_wrong_has_to_stand_in_the_paragraph():
-    check(Wanted.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW)
-    check(Wanted.of("med den  31 juni", "med den 30 juni", "Juni har 30 dagar."), ROW)
-    check(Wanted.of("Bo Ek", "Bo Eek", "Namnet är felstavat."), ROW)
+    check(WantedCorrection.of("den 31 juni 2017", "den 30 juni 2017", "Juni har 30 dagar."), ROW)
+    check(WantedCorrection.of("med den  31 juni", "med den 30 juni", "Juni har 30 dagar."), ROW)
+    check(WantedCorrection.of("Bo Ek", "Bo Eek", "Namnet är felstavat."), ROW)
 
     with pytest.raises(DomainError) as refused:
-        check(Wanted.of("den 31 maj 2017", "den 30 juni 2017", "Fel."), ROW)
+        check(WantedCorrection.of("den 31 maj 2017", "den 30 juni 2017", "Fel."), ROW)
 
     assert (refused.value.code, refused.value.field) == ("correction.not_said", "was")
     assert refused.value.details["label"] == "§ 62"
@@ -51,13 +51,13 @@ def test_rule_unl_a_rattelse_says_what_is_wrong_what_it_should_be_and_why(
     was, should_be, reason, code, field
 ):
     with pytest.raises(DomainError) as refused:
-        check(Wanted.of(was, should_be, reason), ROW)
+        check(WantedCorrection.of(was, should_be, reason), ROW)
 
     assert (refused.value.code, refused.value.field) == (code, field)
 
 
 def test_rule_unl_the_sentence_names_who_made_it_and_when():
-    wanted = Wanted.of("31 juni", "30 juni", "Juni har 30 dagar.")
+    wanted = WantedCorrection.of("31 juni", "30 juni", "Juni har 30 dagar.")
     made_by = "Bo Almqvist, ordförande"
 
     told = sentence("§ 62", date(2016, 11, 18), wanted, made_by=made_by, made_on=date(2016, 12, 5))

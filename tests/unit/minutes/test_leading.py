@@ -5,7 +5,14 @@ from __future__ import annotations
 import pytest
 
 from app.minutes.domain.facts import BallotFacts, Deliberation, MotionFacts, PropositionFacts
-from app.minutes.domain.leading import REJECTED, Consequence, Side, consequence, overturned, to_say
+from app.minutes.domain.leading import (
+    REJECTED,
+    Consequence,
+    Side,
+    consequence,
+    next_words,
+    overturned,
+)
 from app.minutes.domain.terms import MotionKind, Outcome
 from tests.unit.minutes.people import KARIN, board, minutes, paragraph
 
@@ -33,11 +40,11 @@ def counted(yes, no, yes_means="bifall till förslaget", no_means="avslag på f�
 
 
 def follows(facts, side):
-    return consequence(facts.at(1), to_say(facts, 1).question, side)
+    return consequence(facts.at(1), next_words(facts, 1).question, side)
 
 
 def test_an_agreed_matter_is_asked_about_once():
-    said = to_say(at(), 1)
+    said = next_words(at(), 1)
 
     assert said.words == (
         "Kan styrelsen besluta enligt förslaget? … Jag finner att styrelsen bifaller förslaget."
@@ -47,7 +54,7 @@ def test_an_agreed_matter_is_asked_about_once():
 
 
 def test_a_split_board_has_two_answers():
-    said = to_say(at(moved(K.REJECTION)), 1)
+    said = next_words(at(moved(K.REJECTION)), 1)
 
     assert said.words.startswith("Jag ställer proposition på bifall respektive avslag. …")
     assert said.words.endswith("förslaget. Eller: Jag finner att styrelsen avslår förslaget.")
@@ -90,7 +97,7 @@ def test_an_addition_is_added_to_the_decision():
 
 
 def test_a_vote_has_settled_the_question_and_nothing_else_is_offered():
-    lost = to_say(at(moved(K.REJECTION), ballots=(counted(2, 3),)), 1)
+    lost = next_words(at(moved(K.REJECTION), ballots=(counted(2, 3),)), 1)
 
     assert lost.answers == ((Side.NO, "styrelsen avslår förslaget"),)
     assert lost.words == "Omröstningen gav att styrelsen avslår förslaget."
@@ -100,7 +107,7 @@ def test_a_vote_that_keeps_the_matter_for_today_leads_to_the_next_question():
     motions = (moved(K.TABLING), moved(K.REJECTION))
     today = counted(4, 1, "avgörande i dag", "bordläggning")
 
-    said = to_say(at(*motions, ballots=(today,)), 1)
+    said = next_words(at(*motions, ballots=(today,)), 1)
 
     assert said.question.asked == "bifall respektive avslag"
     assert said.settled is None
@@ -109,7 +116,7 @@ def test_a_vote_that_keeps_the_matter_for_today_leads_to_the_next_question():
 def test_the_chair_has_nothing_to_say_when_every_question_has_been_put():
     put = PropositionFacts(1, "bifall respektive avslag", "styrelsen bifaller förslaget")
 
-    assert to_say(at(moved(K.REJECTION), propositions=(put,)), 1) is None
+    assert next_words(at(moved(K.REJECTION), propositions=(put,)), 1) is None
 
 
 @pytest.mark.parametrize(
@@ -139,7 +146,7 @@ def test_an_addition_that_loses_the_vote_is_taken_out_again():
 def test_a_vote_to_table_or_to_amend_waits_to_be_written_in():
     tabled = counted(2, 3, "avgörande i dag", "bordläggning")
     change = moved(K.AMENDMENT, "c")
-    amended = counted(2, 3, no_means=to_say(at(change), 1).question.no_means)
+    amended = counted(2, 3, no_means=next_words(at(change), 1).question.no_means)
 
     assert overturned(at(moved(K.TABLING), ballots=(tabled,)), 1)
     assert overturned(at(change, clauses=("a", "b"), ballots=(amended,)), 1)

@@ -17,7 +17,7 @@ from app.minutes.domain.outcomes import (
     Ending,
     clauses_after,
     closing_notes,
-    ending_said,
+    ending_in,
     ending_words,
     immediate_sentence,
     outcome_clause,
@@ -114,12 +114,12 @@ def test_a_matter_that_is_taken_off_has_no_decision_and_needs_none():
     ],
 )
 def test_a_decision_that_was_worded_elsewhere_says_what_becomes_of_the_matter(clauses, said):
-    assert ending_said(clauses) == said
+    assert ending_in(clauses) == said
 
 
 @given(st.dates(date(2000, 1, 1), date(2100, 1, 1)))
 def test_the_day_that_a_clause_names_is_read_back(day):
-    said = ending_said([outcome_clause(Ending(Outcome.TABLED, until=day))])
+    said = ending_in([outcome_clause(Ending(Outcome.TABLED, until=day))])
     assert said is not None
     assert said.until == day
 
