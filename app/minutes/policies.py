@@ -49,14 +49,14 @@ def taken_by(person_id: int) -> Select[int]:
 
 def signs(actor: Actor | None, obj: object | None) -> bool:
     """Hold for somebody who is to sign the frozen version (rule ATT)."""
-    if actor is None or not isinstance(obj, MinutesVersion):
+    if actor is None or obj is None:
         return actor is not None
-    return obj.is_signer(actor.person_id)
+    return isinstance(obj, MinutesVersion) and obj.is_signer(actor.person_id)
 
 
 def of_its_body(actor: Actor | None, obj: object | None) -> bool:
-    """Hold for a person with a seat in the body whose frozen version it is."""
-    return in_its_body(actor, getattr(obj, "meeting", None))
+    """Hold for a person with a seat in the body whose frozen version, or meeting, it is."""
+    return in_its_body(actor, getattr(obj, "meeting", obj))
 
 
 def signed_by_all(_actor: Actor | None, obj: object | None) -> bool:

@@ -11,7 +11,6 @@ from sqlalchemy.exc import DatabaseError
 from app.accounts.domain import Purpose
 from app.accounts.services import factors, passkeys
 from app.association.models import Setting
-from app.documents import services as documents
 from app.kernel import audit
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries as meetings
@@ -28,6 +27,7 @@ from tests.factories import meetings as make
 from tests.factories.people import PASSWORD, actor_for
 from tests.integration.per_capsulam.conftest import FACTS
 from tests.support.authenticator import Authenticator
+from tests.support.tampering import stored
 
 REGULARS = slice(0, 5)
 PDF = b"%PDF-1.4\n%%EOF\n"
@@ -348,7 +348,7 @@ class TestVerifying:
         assert services.verify_answers in list(audit.verifications)
 
     def test_a_changed_question_and_a_lost_document_are_named(
-        self, db_session, world, director, draft, say, monkeypatch
+        self, db_session, world, director, draft, say
     ):
         found = draft()
         services.add_paper(
@@ -358,10 +358,7 @@ class TestVerifying:
         services.send(db_session, actor=director, decision_id=found.id, nobody_recused=True)
         decided(world, found, say)
 
-        def lost(_file):
-            raise FileNotFoundError
-
-        monkeypatch.setattr(documents, "content", lost)
+        stored(found.file_version.sha256).unlink()
         with db_session.no_autoflush:
             found.frozen, found.answers[0].frozen_sha256 = "{}", "0" * 64
             said = [finding.sentence for finding in services._faults(found)]

@@ -263,7 +263,7 @@ def test_a_signer_reads_a_version_once_and_the_next_one_is_told_apart(db_session
     services.note_reading(db_session, version=again, person_id=chair)
 
     rows = queries.readings(db_session, again)
-    assert [row.version.number for row in rows] == [1, 2]
+    assert [row.version_number for row in rows] == [1, 2]
     before, after = rows[0].fingerprints, rows[1].fingerprints
     assert [place for place in after if after[place] != before[place]] == [str(one.number)]
     assert len(letters(db_session, "Ny lydelse")) == 3

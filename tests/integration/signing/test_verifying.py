@@ -7,7 +7,6 @@ import pytest
 from app.documents import queries as files
 from app.documents import services as documents
 from app.kernel import clock as kernel_clock
-from app.kernel.storage import storage
 from app.sealing import queries as sealing
 from app.signing import queries
 from app.signing.domain import SigningState
@@ -16,18 +15,11 @@ from app.signing.routes import may_read_pdf
 from app.signing.services import outside, returned
 from tests.factories import asked, cycle
 from tests.integration.signing.test_upload import NAMES, ask, look
+from tests.support.tampering import change_a_byte
 
 
 def findings(session):
     return [(f.place, f.sentence) for one in returned.verify(session) for f in one.findings]
-
-
-def tamper(sha256):
-    path = storage()._path(sha256)
-    path.chmod(0o600)
-    content = bytearray(path.read_bytes())
-    content[len(content) // 2] ^= 1
-    path.write_bytes(content)
 
 
 def test_when_nothing_is_changed_nothing_is_found(db_session, world):
@@ -47,8 +39,8 @@ def test_a_changed_byte_in_what_was_signed_and_in_what_was_filled_in_is_named(db
     _, version = cycle.attested(db_session, world)
     made = attested_document(db_session, version.id)
 
-    tamper(version.sha256)
-    tamper(made.sha256)
+    change_a_byte(version.sha256)
+    change_a_byte(made.sha256)
 
     assert findings(db_session) == [
         (f"minutes_version {version.id}", "Filen protokoll-2016-11-18.docx är ändrad eller borta."),
@@ -92,7 +84,7 @@ def test_a_signature_over_other_bytes_and_a_changed_one_are_named(db_session, re
     assert list(_evidence(replace(one, sha256="0" * 64))) == [
         "Underskriften gäller en annan fil än den låsta."
     ]
-    tamper(one.file.sha256)
+    change_a_byte(one.file.sha256)
     assert findings(db_session) == [
         (f"attestation {one.attestation_id}", f"Filen {one.file.filename} är ändrad eller borta.")
     ]
