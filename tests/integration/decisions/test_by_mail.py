@@ -13,6 +13,7 @@ from app.decisions import services
 from app.decisions.models import Subscription
 from app.kernel import clock as now
 from app.kernel import outbox as letters
+from app.kernel.errors import DomainError
 from app.kernel.ui import long_date
 from app.publication import queries
 from app.publication import services as publication
@@ -177,6 +178,8 @@ def test_an_association_that_sends_no_letters_asks_for_no_addresses(
     assert client.get(ASK).status_code == 404
     services.tidy(db_session)
     assert subscriptions(db_session) == 0
+    with pytest.raises(DomainError, match=r"decisions\.by_mail_off"):
+        services.ask(db_session, email=EVA, place="")
 
 
 def test_the_key_in_a_letter_is_hidden_where_letters_are_kept(db_session, following, outbox):
@@ -185,3 +188,22 @@ def test_the_key_in_a_letter_is_hidden_where_letters_are_kept(db_session, follow
     assert stored
     assert not any(following.rpartition("/")[2] in body for body in stored)
     assert outbox()[-1].created_at > now.now() - timedelta(days=1)
+
+
+def test_a_second_yes_changes_nothing_and_only_newer_notices_are_mailed(
+    db_session, world, outbox, clock
+):
+    cycle.attested(db_session, world)
+    clock.move(minutes=1)
+    services.ask(db_session, email=EVA, place="")
+    key = db_session.scalars(select(Subscription.key)).one()
+    services.confirm(db_session, key=key)
+    clock.move(minutes=1)
+    cycle.attested(db_session, world, cycle.HELD.replace(day=25))
+    clock.move(minutes=1)
+
+    services.confirm(db_session, key=key)
+    services.queue_letters(db_session)
+
+    _, letter = (one for one in outbox() if one.recipient == EVA)
+    assert "25 november" in letter.heading

@@ -59,6 +59,9 @@ def test_rule_o5_unlocked_minutes_leave_the_list(db_session, world):
     db_session.flush()
 
     assert queries.decisions(db_session, year=2016, attested_only=False) == []
+    # They keep their numbers, so no earlier meeting needs to be seen to first.
+    cycle.summoned(db_session, world, date(2016, 9, 8))
+    assert services.to_freeze_first(db_session, cycle.facts(db_session, meeting)) == []
 
 
 def test_the_list_asks_as_many_statements_for_many_rows_as_for_few(

@@ -89,3 +89,18 @@ def test_text_that_comes_when_the_minutes_are_locked_is_kept_and_shown(
     (one,) = queries.unsaved(db_session, written.id)
     office.post(f"{DAY}/osparat/{one.id}")
     assert TYPED not in office.get(f"{DAY}/justering").words
+
+
+def test_nothing_is_kept_of_an_empty_text_and_only_the_chosen_one_is_dismissed(
+    db_session, world, written
+):
+    actor = cycle.office(world)
+    for one, text in zip(
+        queries.paragraphs_of(db_session, written.id), ("A", " ", "B"), strict=False
+    ):
+        services.keep_unsaved(db_session, actor=actor, paragraph_id=one.id, text=text)
+    _, second = queries.unsaved(db_session, written.id)
+
+    services.dismiss(db_session, actor=actor, meeting=written, unsaved_id=second.id)
+
+    assert [one.text for one in queries.unsaved(db_session, written.id)] == ["A"]

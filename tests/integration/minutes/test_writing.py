@@ -7,6 +7,7 @@ from datetime import time
 import pytest
 from sqlalchemy.orm import Session
 
+from app.kernel import history
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import services as meetings
 from app.meetings.domain import ItemKind, Standing
@@ -220,3 +221,17 @@ def test_a_meeting_without_paragraphs_or_opening_time_can_be_closed(opened: Seed
     opened.session.query(Minutes).one().opened_at = None
     close(opened, time(8))
     assert opened.facts.span == ""
+
+
+def test_a_paragraph_that_was_never_on_the_agenda_is_put_back_without_an_item(
+    opened: SeedMeeting,
+) -> None:
+    session, about = opened.session, {"actor": opened.actor, "meeting": opened.meeting}
+    made = services.add_paragraph(session, heading="Lokalen", **about)
+    services.remove_paragraph(session, paragraph_id=made.id, **about)
+    [removed] = history.events(session, opened.meeting, limit=1)
+
+    services.put_back(session, opened.actor, opened.meeting, removed)
+
+    last = opened.facts.paragraphs[-1]
+    assert (last.heading, last.agenda_item_id) == ("Lokalen", None)

@@ -7,7 +7,7 @@ from io import BytesIO
 import pytest
 
 from app.kernel import clock as kernel_clock
-from app.kernel.errors import DomainError
+from app.kernel.errors import DomainError, NotFound
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
 from app.sealing import queries as sealing
@@ -127,3 +127,14 @@ def test_the_last_one_to_sign_in_the_tool_is_told_what_follows(db_session, world
     for user in others:
         cycle.sign(db_session, meeting, version, user)
     assert told in as_user(last).get(f"{DAY}/justering").words
+
+
+def test_only_a_scan_that_there_is_is_replaced_and_only_with_a_reason(db_session, world):
+    _, version = cycle.frozen(db_session, world)
+    scan = {"version_id": version.id, "filename": "ny.pdf", "content": PDF}
+    scan |= {"actor": cycle.office(world), "person_id": world.chair.person_id}
+
+    with pytest.raises(DomainError, match=r"signing\.replace_reason"):
+        services.replace_scan(db_session, reason=" ", **scan)
+    with pytest.raises(NotFound):
+        services.replace_scan(db_session, reason="Fel sida", **scan)

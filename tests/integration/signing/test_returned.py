@@ -8,8 +8,10 @@ import pytest
 from reportlab.pdfgen.canvas import Canvas
 
 from app.documents.pdf.comparing import UnreadablePdf, compare
+from app.kernel.errors import DomainError
 from app.minutes import queries as minutes
 from app.minutes.domain.terms import AttestationMethod
+from app.signing.services.returned import _seals, accept_signed
 from tests.factories import cycle
 from tests.support.signing_services import small_pdf
 
@@ -116,6 +118,16 @@ def test_only_those_who_are_chosen_sign_and_another_version_has_no_such_file(
     form = office.get(done.location).form() | {"checked": "y"}
 
     assert form["person_ids"] == str(world.chair.person_id)
+    with pytest.raises(DomainError, match=r"signing\.nobody_chosen"):
+        accept_signed(
+            db_session,
+            actor=cycle.office(world),
+            version_id=version.id,
+            file_id=int(done.location.rpartition("/")[2]),
+            person_ids=[],
+            attested_on=cycle.AFTERNOON.date(),
+            sha256=version.sha256,
+        )
     assert office.post(done.location, data=form).status_code == 303
     assert [one.person_id for one in version.attestations] == [world.chair.person_id]
     assert office.get(f"{PAGE}/undertecknad/{version.file_version_id}").status_code == 404
@@ -139,3 +151,7 @@ def test_what_covers_a_word_is_seen_although_the_text_is_there():
 def test_a_file_with_fewer_pages_is_another():
     with pytest.raises(UnreadablePdf):
         compare(returned("a", "b"), returned("a"))
+
+
+def test_a_file_whose_seals_cannot_be_read_has_none():
+    assert _seals(b"%PDF-1.4\n%%EOF\n") == []

@@ -7,6 +7,7 @@ import pytest
 from app.documents import queries as files
 from app.documents import services as documents
 from app.kernel import clock as kernel_clock
+from app.minutes.queries.frozen import frozen_versions
 from app.sealing import queries as sealing
 from app.signing import queries
 from app.signing.domain import SigningState
@@ -54,7 +55,7 @@ def test_a_changed_byte_in_what_was_signed_and_in_what_was_filled_in_is_named(db
 def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
     _, version = cycle.attested(db_session, world)
     made = attested_document(db_session, version.id)
-    [row] = queries.signed_versions(db_session)
+    [row] = frozen_versions(db_session)
     db_session.expunge(row)
     row.file_version = made
 

@@ -156,3 +156,11 @@ def test_statements_and_notes_read_with_who_leaves_them():
         "Protokollsanteckning: Frågan kommer åter i höst.",
         "Protokollsanteckning: –",
     ]
+
+
+def test_rule_k2_over_several_days_a_time_alone_is_never_late():
+    days = replace(
+        at(), closed_at=time(12), ends_on=date(2016, 11, 19), closed_on=date(2016, 11, 19)
+    )
+    assert in_time(days, time(8))
+    assert in_time(days, time(16))

@@ -151,3 +151,15 @@ def test_a_vote_to_table_or_to_amend_waits_to_be_written_in():
     assert overturned(at(moved(K.TABLING), ballots=(tabled,)), 1)
     assert overturned(at(change, clauses=("a", "b"), ballots=(amended,)), 1)
     assert not overturned(at(ballots=(counted(3, 2, "Älvby", "Norrsele"),)), 1)
+
+
+def test_a_won_amendment_of_several_sentences_is_done_once_the_secretary_has_written_it():
+    change = moved(K.AMENDMENT, "c")
+    question = next_words(at(change), 1).question
+    won = {
+        "proposal": ("a", "b"),
+        "propositions": (PropositionFacts(1, question.asked, question.found_no),),
+    }
+
+    assert overturned(at(change, clauses=("a", "b"), **won), 1)
+    assert not overturned(at(change, clauses=("a", "c"), **won), 1)

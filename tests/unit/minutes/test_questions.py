@@ -218,3 +218,8 @@ def test_who_is_recused_is_named_with_the_question(facts: MinutesFacts) -> None:
 )
 def test_a_question_is_what_follows_the_words_that_are_always_there(typed: str, kept: str) -> None:
     assert question_words(typed) == kept
+
+
+def test_rule_att_another_may_take_the_minutes_of_one_question() -> None:
+    facts = made(person(KARIN, only(K.WRITING)))
+    assert f"Karin Wallmark för protokollet i frågan om {WAY}." in presence_sentences(facts, AT)
