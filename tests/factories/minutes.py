@@ -45,12 +45,16 @@ class SeedMeeting:
 
     def attendee(self, key: str) -> int:
         """Return the id on the roster of one of the seed's people."""
-        wanted = self.cast.people[key].id
-        return next(p.id for p in self.facts.attendees if p.person_id == wanted)
+        wanted, rows = (
+            self.cast.people[key].id,
+            queries.attendances_of(self.session, self.meeting.id),
+        )
+        return next(one.id for one in rows if one.person_id == wanted)
 
     def paragraph(self, number: int) -> int:
         """Return the id of a § by its (preliminary) number."""
-        return self.facts.at(number - seed_minutes.CONTINUE_FROM).id
+        rows = queries.paragraphs_of(self.session, self.meeting.id)
+        return rows[number - seed_minutes.CONTINUE_FROM - 1].id
 
 
 @kept

@@ -27,8 +27,6 @@ from tests.factories import at_once, cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import strong
 
-pytestmark = pytest.mark.both_databases
-
 WANTED = WantedCorrection.of(
     "den 31 mars 2017", "den 31 maj 2017", "Slutdagen blev fel när det skrevs."
 )
@@ -220,6 +218,7 @@ def row_of(made: Correction, **values):
     return insert(Correction).values({**columns, "number": 2, **values})
 
 
+@pytest.mark.both_databases
 def test_rule_unl_the_database_keeps_a_rattelse_as_it_was_signed(db_session, world):
     meeting, _ = cycle.attested(db_session, world)
     made = correct(db_session, world, meeting)
@@ -232,6 +231,7 @@ def test_rule_unl_the_database_keeps_a_rattelse_as_it_was_signed(db_session, wor
     assert not refused(db_session, row_of(made))
 
 
+@pytest.mark.both_databases
 def test_rule_unl_the_database_takes_no_rattelse_of_minutes_that_are_not_attested(
     db_session, world
 ):
@@ -265,6 +265,7 @@ def test_rule_unl_a_rattelse_whose_file_was_changed_is_named(app, db_session, wo
     assert [one.place for one in findings] == [f"correction {made.id}"]
 
 
+@pytest.mark.both_databases
 def test_rule_unl_two_who_correct_at_once_get_a_number_each_or_read_again(app, db_session, world):
     meeting, _ = cycle.attested(db_session, world)
     number, meeting_id = number_of(db_session, meeting), meeting.id

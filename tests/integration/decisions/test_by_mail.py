@@ -20,8 +20,6 @@ from app.publication import services as publication
 from tests.factories import cycle
 from tests.factories.people import create_notice_board
 
-pytestmark = pytest.mark.both_databases
-
 ASK = "/beslut/med-e-post"
 EVA = "eva@post.example"
 

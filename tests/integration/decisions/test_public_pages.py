@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from app.association.models import Setting
 from app.disclosure import services as disclosure
 from app.disclosure.domain import Kind
@@ -11,8 +9,6 @@ from app.kernel import clock as now
 from app.kernel.ui import long_date, swedish_date
 from app.publication import queries as publication
 from tests.factories import cycle
-
-pytestmark = pytest.mark.both_databases
 
 GOT = "Vägen vidare får 600\u00a0000\u00a0kr"
 

@@ -17,10 +17,12 @@ from app.minutes.domain.terms import ChangeKind
 from app.minutes.models import Extract
 from app.registry.models import Record
 from tests.factories import cycle
+from tests.support.kept import kept
 
 DAY = "/sammantraden/2016-11-18"
 
 
+@kept
 def with_a_late_member(session, world):
     """Attest minutes where the vice chair came to § 5 and was recused at § 6."""
     meeting = cycle.drafted(session, world)

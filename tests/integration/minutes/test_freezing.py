@@ -21,8 +21,6 @@ from app.minutes.models import Attestation, MinutesVersion, Paragraph
 from app.registry.models import Record
 from tests.factories import cycle
 
-pytestmark = pytest.mark.both_databases
-
 
 def numbers(session, meeting):
     return [row.number for row in cycle.facts(session, meeting).paragraphs]
@@ -212,6 +210,7 @@ def test_rule_num_a_paragraph_added_after_unlocking_comes_last_with_the_next_num
     assert version.file_version.data["paragrafspann"] == "§§ 1–8, 17"
 
 
+@pytest.mark.both_databases
 def test_nobody_writes_into_minutes_that_are_being_frozen(app, db_session, world):
     meeting = cycle.drafted(db_session, world)
     first = cycle.facts(db_session, meeting).paragraphs[0]

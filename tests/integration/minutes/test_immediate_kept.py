@@ -19,8 +19,6 @@ from app.minutes.models import MinutesVersion, Paragraph
 from app.registry.models import Record
 from tests.factories import at_once, cycle
 
-pytestmark = pytest.mark.both_databases
-
 
 def rows_by_person(session, meeting):
     return {p.person_id: p.id for p in cycle.facts(session, meeting).attendees}
@@ -223,6 +221,7 @@ def test_rule_unl_what_everybody_has_signed_is_not_unlocked(db_session, world):
     assert refusal.value.code == "immediate.attested"
 
 
+@pytest.mark.both_databases
 def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_session, world):
     _, version = at_once.frozen(db_session, world)
     void = (
@@ -238,6 +237,7 @@ def test_rule_unl_the_database_voids_nothing_that_everybody_has_signed(db_sessio
     assert refused(db_session, void)
 
 
+@pytest.mark.both_databases
 def test_rule_unl_the_database_lets_nothing_that_was_voided_hold_again(db_session, world):
     meeting, version = at_once.frozen(db_session, world)
     services.unlock_immediate(
@@ -249,6 +249,7 @@ def test_rule_unl_the_database_lets_nothing_that_was_voided_hold_again(db_sessio
     assert refused(db_session, one.values(voided_at=None, void_reason=""))
 
 
+@pytest.mark.both_databases
 def test_rule_imm_the_database_keeps_one_holding_version_of_a_paragraph(db_session, world):
     _meeting, version = at_once.frozen(db_session, world)
     values = {

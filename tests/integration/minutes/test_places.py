@@ -15,6 +15,7 @@ from app.minutes.models import Attendance, Minutes
 from app.minutes.routes import editor
 from tests.factories import cycle
 from tests.factories import meetings as make
+from tests.support.kept import kept
 
 DAY = "/sammantraden/2016-11-18"
 DOMAIN = Path(__file__).parents[3] / "app" / "minutes" / "domain"
@@ -99,6 +100,7 @@ def test_an_earlier_meeting_that_was_never_held_is_pointed_out(db_session, world
     assert "9 december" not in page.words
 
 
+@kept
 def spoiled(db_session, world):
     """Take away what the minutes need: attester, decision, place of attestation."""
     meeting = cycle.drafted(db_session, world)

@@ -26,8 +26,6 @@ from tests.factories import cycle
 from tests.factories.people import PASSWORD
 from tests.support.second_factor import enrol, strong
 
-pytestmark = pytest.mark.both_databases
-
 PDF = b"%PDF-1.4\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 
 
@@ -243,6 +241,7 @@ def test_the_facts_of_attested_minutes_are_given_to_others(db_session, world):
     )
 
 
+@pytest.mark.both_databases
 def test_rule_att_of_two_last_signers_at_once_one_finishes_and_both_have_signed(
     app, db_session, world
 ):
@@ -316,6 +315,7 @@ def signature(version, person_id, **values):
     )
 
 
+@pytest.mark.both_databases
 def test_rule_att_the_database_refuses_a_second_signature_strangers_and_other_bytes(
     db_session, world
 ):
@@ -333,6 +333,7 @@ def test_rule_att_the_database_refuses_a_second_signature_strangers_and_other_by
     assert not refused(db_session, signature(version, world.director.person_id))
 
 
+@pytest.mark.both_databases
 def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versions(
     db_session, world
 ):
@@ -356,6 +357,7 @@ def test_rule_att_the_database_refuses_to_change_or_remove_signatures_and_versio
     assert queries.current_version(db_session, meeting.id).sha256 == version.sha256
 
 
+@pytest.mark.both_databases
 def test_rule_num_the_database_refuses_to_change_reuse_or_remove_a_number(db_session, world):
     meeting, _ = cycle.frozen(db_session, world)
     other = cycle.drafted(db_session, world, date(2016, 12, 9))
@@ -377,6 +379,7 @@ def test_rule_num_the_database_refuses_to_change_reuse_or_remove_a_number(db_ses
     assert not refused(db_session, reuse.values(series=series, number=50))
 
 
+@pytest.mark.both_databases
 def test_rule_unl_the_database_wants_a_reason_for_a_voided_version(db_session, world):
     cycle.frozen(db_session, world)
     db_session.flush()

@@ -8,6 +8,7 @@ from app.documents import queries as files
 from app.documents import services as documents
 from app.kernel import clock as kernel_clock
 from app.minutes.queries.frozen import frozen_versions
+from app.minutes.services.attestation import _wrong_versions
 from app.sealing import queries as sealing
 from app.signing import queries
 from app.signing.domain import SigningState
@@ -62,6 +63,9 @@ def test_a_frozen_row_that_names_another_file_is_named(db_session, world):
     from app.signing.services.returned import _frozen
 
     assert [f.sentence for f in _frozen(row)] == ["Kontrollsumman är en annan än den låsta filens."]
+    assert [f.sentence for f in _wrong_versions(db_session, [row])] == [
+        "Protokollet från 2016-11-18, version 1, pekar på en annan fil än den som låstes."
+    ]
 
 
 @pytest.fixture
