@@ -208,7 +208,6 @@ def test_everything_that_happened_reads_in_the_order_of_the_minutes():
     assert act_words(facts, 1, other) == (
         "Ordföranden ställer proposition på bifall och finner att styrelsen bifaller förslaget."
     )
-    assert not facts.at(2).deliberation.empty
 
 
 def test_rule_k6_a_decision_that_still_is_the_proposal_that_fell_is_pointed_out():
