@@ -23,7 +23,7 @@ from app.kernel.exchange.moving import Reading
 from app.kernel.json_files import Problem
 from app.kernel.occasion import Occasion
 from app.meetings import queries as meetings
-from app.meetings.domain import Hours, MeetingState
+from app.meetings.domain import AGENDA_OPEN, Hours, MeetingState
 from app.meetings.models import (
     AgendaItem,
     Annex,
@@ -33,29 +33,10 @@ from app.meetings.models import (
     Summons,
     SummonsRecipient,
 )
+from app.minutes import models
 from app.minutes.domain import terms
+from app.minutes.domain.facts import WRITING_STATES
 from app.minutes.domain.terms import BallotKind, Capacity, ChangeKind, Choice, Outcome
-from app.minutes.models import (
-    Adjournment,
-    Attendance,
-    AttendanceChange,
-    Attestation,
-    Ballot,
-    Candidate,
-    DecisionClause,
-    Dissent,
-    Extract,
-    Minutes,
-    MinutesVersion,
-    Motion,
-    MotionMover,
-    NonParticipation,
-    Paragraph,
-    Proposition,
-    Signer,
-    Statement,
-    Vote,
-)
 from app.minutes.queries import numbers_in
 from app.registry import queries as registry_queries
 from app.registry import services as registry
@@ -64,43 +45,47 @@ from app.registry.models import Case
 
 _DELIBERATION: Parts = {
     "motions": FilePart(
-        model=Motion,
-        parent="paragraph_id",
-        place="position",
-        parts={"movers": FilePart(model=MotionMover, parent="motion_id", order=("attendance_id",))},
-    ),
-    "propositions": FilePart(model=Proposition, parent="paragraph_id", place="position"),
-    "ballots": FilePart(
-        model=Ballot,
+        model=models.Motion,
         parent="paragraph_id",
         place="position",
         parts={
-            "votes": FilePart(model=Vote, parent="ballot_id", order=("attendance_id",)),
-            "candidates": FilePart(model=Candidate, parent="ballot_id", place="position"),
+            "movers": FilePart(
+                model=models.MotionMover, parent="motion_id", order=("attendance_id",)
+            )
+        },
+    ),
+    "propositions": FilePart(model=models.Proposition, parent="paragraph_id", place="position"),
+    "ballots": FilePart(
+        model=models.Ballot,
+        parent="paragraph_id",
+        place="position",
+        parts={
+            "votes": FilePart(model=models.Vote, parent="ballot_id", order=("attendance_id",)),
+            "candidates": FilePart(model=models.Candidate, parent="ballot_id", place="position"),
         },
     ),
     "not_taking_part": FilePart(
-        model=NonParticipation, parent="paragraph_id", order=("attendance_id",)
+        model=models.NonParticipation, parent="paragraph_id", order=("attendance_id",)
     ),
-    "dissents": FilePart(model=Dissent, parent="paragraph_id"),
-    "statements": FilePart(model=Statement, parent="paragraph_id", place="position"),
+    "dissents": FilePart(model=models.Dissent, parent="paragraph_id"),
+    "statements": FilePart(model=models.Statement, parent="paragraph_id", place="position"),
 }
 
 _VERSION = FilePart(
-    model=MinutesVersion,
+    model=models.MinutesVersion,
     parent="meeting_id",
     whole=True,
     # As it happened: nothing is signed that has been unlocked (rule UNL).
     late=("voided_at", "void_reason"),
     left={"sha256": Left("the file's own", FILES.sha256)},
     parts={
-        "signers": FilePart(model=Signer, parent="minutes_version_id", least=1),
+        "signers": FilePart(model=models.Signer, parent="minutes_version_id", least=1),
         "attestations": FilePart(
-            model=Attestation,
+            model=models.Attestation,
             parent="minutes_version_id",
             left={"sha256": Left("the version's own", lambda _, __, version: version.sha256)},
         ),
-        "extracts": FilePart(model=Extract, parent="minutes_version_id"),
+        "extracts": FilePart(model=models.Extract, parent="minutes_version_id"),
     },
 )
 
@@ -163,12 +148,12 @@ MEETING = Format(
             },
         ),
         "minutes": FilePart(
-            model=Minutes,
+            model=models.Minutes,
             parent="meeting_id",
             one=True,
             parts={
                 "adjournments": FilePart(
-                    model=Adjournment,
+                    model=models.Adjournment,
                     parent="meeting_id",
                     through="meeting_id",
                     order=("starts_at", "id"),
@@ -176,36 +161,39 @@ MEETING = Format(
             },
         ),
         "paragraphs": FilePart(
-            model=Paragraph,
+            model=models.Paragraph,
             parent="meeting_id",
             place="position",
             left={"series": Left("made of the body and the year", _series)},
             parts={
                 "clauses": FilePart(
-                    model=DecisionClause, parent="paragraph_id", place="position", only="text"
+                    model=models.DecisionClause,
+                    parent="paragraph_id",
+                    place="position",
+                    only="text",
                 ),
                 "deliberation": _DELIBERATION,
             },
         ),
         "attendance": FilePart(
-            model=Attendance,
+            model=models.Attendance,
             parent="meeting_id",
             place="position",
             late=("replaces_id",),
-            parts={"changes": FilePart(model=AttendanceChange, parent="attendance_id")},
+            parts={"changes": FilePart(model=models.AttendanceChange, parent="attendance_id")},
         ),
         "versions": _VERSION,
     },
     links={
         AgendaItem: RowLink(AgendaItem, "agenda"),
-        Attendance: RowLink(Attendance, "attendance", by="person"),
+        models.Attendance: RowLink(models.Attendance, "attendance", by="person"),
         Body: BODY,
         Case: CASES,
         FileVersion: FILES,
         MemberOrganisation: MEMBER,
-        MinutesVersion: RowLink(MinutesVersion, "versions"),
-        Motion: RowLink(Motion, "motions", near=True),
-        Paragraph: RowLink(Paragraph, "paragraphs"),
+        models.MinutesVersion: RowLink(models.MinutesVersion, "versions"),
+        models.Motion: RowLink(models.Motion, "motions", near=True),
+        models.Paragraph: RowLink(models.Paragraph, "paragraphs"),
         Person: PEOPLE,
     },
     lists=(PEOPLE, CASES, FILES),
@@ -232,13 +220,6 @@ MEETING = Format(
 )
 
 
-_NOT_HELD = {
-    MeetingState.PLANNED,
-    MeetingState.DRAFTING,
-    MeetingState.SUMMONED,
-    MeetingState.CANCELLED,
-}
-_WRITING = {MeetingState.IN_SESSION, MeetingState.MINUTES_DRAFTING}
 _OUTSIDE = {"remote", "uploaded"}  # ways to sign that leave a file behind
 
 
@@ -352,7 +333,7 @@ def _state(document: Json) -> Iterator[Problem]:
     """Report a state that the minutes do not bear out."""
     state = MeetingState(document["meeting"]["state"])
     held = [name for name in ("attendance", "paragraphs", "versions") if document[name]]
-    if state in _NOT_HELD:
+    if state in AGENDA_OPEN or state is MeetingState.CANCELLED:
         if document["minutes"] is not None:
             yield Problem("$.minutes", f"väntade null, eftersom läget är {state}.")
         for name in held:
@@ -362,8 +343,8 @@ def _state(document: Json) -> Iterator[Problem]:
         yield Problem("$.minutes", f"väntade ett objekt, eftersom läget är {state}.")
     whole = [version for version in document["versions"] if version["paragraph"] is None]
     standing = [version for version in whole if version["voided_at"] is None]
-    if len(standing) != (0 if state in _WRITING else 1):
-        expected = "ingen" if state in _WRITING else "en"
+    if len(standing) != (0 if state in WRITING_STATES else 1):
+        expected = "ingen" if state in WRITING_STATES else "en"
         yield Problem("$.versions", f"väntade {expected} gällande version i läget {state}.")
     elif standing:
         yield from _standing(document, standing[0], state)
