@@ -11,7 +11,7 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    cli.init_app(app)
+    app.cli.add_command(cli.commands)
     tasks.subscribe(routes.trust_tasks)
     menu.add_place(
         app,

@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import click
-from flask import Flask
 from flask.cli import AppGroup
 
 from app.archive import services
@@ -66,8 +65,3 @@ def verify(path: Path) -> None:
     if len(packages) > 1:
         click.echo(f"Kontrollerat: {', '.join(one.name for one in packages)}.")
     click.echo("Paketet följer sina scheman, och varje fil har sin kontrollsumma.")
-
-
-def init_app(app: Flask) -> None:
-    """Register the commands."""
-    app.cli.add_command(commands)

@@ -12,7 +12,9 @@ from typing import Any
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from lxml import etree
+from lxml.builder import ElementMaker  # type: ignore[import-not-found]
 
+import app
 from app.archive import domain
 from app.config import ROOT
 from app.kernel import ui
@@ -20,145 +22,107 @@ from app.kernel import ui
 NAMESPACE = "https://DILCIS.eu/XML/ERMS"
 REPRESENTATION = "representations/rep1/"
 SYSTEM = "Klubba"
+_E = ElementMaker(namespace=NAMESPACE, nsmap={None: NAMESPACE})
 
 
 def erms(package: domain.PackageFacts) -> bytes:
     """Return the metadata of every meeting and document of the year."""
-    root = etree.fromstring(f'<erms xmlns="{NAMESPACE}"/>')
-    _control(_sub(root, "control"), package)
-    all_of_them = _sub(root, "aggregations")
-    for aggregation in package.aggregations:
-        _aggregation(all_of_them, aggregation)
+    aggregations = _E.aggregations(*map(_aggregation, package.aggregations))
+    return _written(_E.erms(_control(package), aggregations))
+
+
+def _written(root: Any) -> bytes:
     return etree.tostring(root, xml_declaration=True, encoding="UTF-8", pretty_print=True)
 
 
-def _q(name: str) -> str:
-    return f"{{{NAMESPACE}}}{name}"
+def _given(name: str, text: str, /, **attributes: str) -> list[Any]:
+    """Return the element of a text that may be left out."""
+    return [_E(name, text, attributes)] if text else []
 
 
-def _sub(parent: Any, name: str, text: str = "", /, **attributes: str) -> Any:
-    made = etree.SubElement(parent, _q(name), attributes)
-    if text:
-        made.text = text
-    return made
+def _listed(name: str, children: Iterable[Any]) -> list[Any]:
+    """Return the element of a list, which the schema does not let be empty."""
+    found = list(children)
+    return [_E(name, *found)] if found else []
 
 
-def _control(control: Any, package: domain.PackageFacts) -> None:
-    _sub(control, "identification", package.name, identificationType="package")
-    kept = _sub(control, "maintenanceInformation")
-    _sub(kept, "maintenanceStatus", value="new")
-    agency = _sub(kept, "maintenanceAgency")
-    _sub(agency, "otherAgencyCode", package.organisation_number, type="organisationsnummer")
-    _sub(agency, "agencyName", package.association)
-    for missing in package.missing:
-        _sub(agency, "note", f"Ofullständigt paket: {missing}")
-        break  # the schema has room for one; the index lists them all
-    event = _sub(_sub(kept, "maintenanceHistory"), "maintenanceEvent")
-    _sub(event, "eventType", value="created")
-    _sub(event, "eventDateTime", package.moment)
-    _agent(event, domain.AgentFacts("creator", SYSTEM))
-
-
-def _aggregation(parent: Any, one: domain.AggregationFacts) -> None:
-    made = _sub(parent, "aggregation", systemIdentifier=one.identifier, aggregationType="caseFile")
-    _sub(made, "objectId", one.identifier)
-    if one.case_number:
-        _sub(made, "extraId", one.case_number, extraIdType="diarienummer")
-    _sub(made, "title", one.title)
-    _sub(made, "status", value="closed")
-    _marks(made, one.marks)
-    _agents(made, [domain.AgentFacts("responsible_person", one.body_name, "organ")])
-    _dates(made, [("decision_date", one.held_on)])
-    for record in one.records:
-        _record(made, one, record)
-
-
-def _record(parent: Any, owner: domain.AggregationFacts, one: domain.RecordFacts) -> None:
-    made = _sub(
-        parent,
-        "record",
-        systemIdentifier=one.identifier,
-        recordType=str(one.kind),
-        recordPhysicalOrDigital="digital",
+def _control(package: domain.PackageFacts) -> Any:
+    agency = _E.maintenanceAgency(
+        _E.otherAgencyCode(package.organisation_number, type="organisationsnummer"),
+        _E.agencyName(package.association),
+        # The schema has room for one; the index lists them all.
+        *(_E.note(f"Ofullständigt paket: {missing}") for missing in package.missing[:1]),
     )
-    _sub(made, "objectId", one.identifier)
-    if one.sha256:
-        _sub(made, "extraId", one.sha256, extraIdType="SHA-256 av de undertecknade byten")
-    _sub(made, "parentAggregationId", owner.identifier)
-    _sub(made, "title", one.title)
-    if one.corrects:
-        _sub(
-            made,
-            "relation",
-            one.corrects,
-            relationType="own_relation_definition",
-            otherRelationType="rättar",
-        )
-    _marks(made, owner.marks)
-    _agents(made, one.agents)
-    dates = _sub(made, "dates")
-    _sub(dates, "date", domain.written(one.created), dateType="created")
-    _sub(dates, "date", _midnight(one.decided_on), dateType="decision_date")
-    for act in one.acts:
-        _act(made, act)
-    _notes(made, one.notes)
-    if one.e_signed:
-        _sub(_sub(made, "eSignatures"), "eSignature", present="true")
-    more = _sub(made, "additionalInformation")
-    for file in one.files:
-        _appendix(more, file)
+    event = _E.maintenanceEvent(
+        _E.eventType(value="created"),
+        _E.eventDateTime(package.moment),
+        _agent(domain.AgentFacts("creator", SYSTEM)),
+    )
+    status, history = _E.maintenanceStatus(value="new"), _E.maintenanceHistory(event)
+    name = _E.identification(package.name, identificationType="package")
+    return _E.control(name, _E.maintenanceInformation(status, agency, history))
 
 
-def _marks(parent: Any, marks: Iterable[domain.MarkFacts]) -> None:
-    for mark in marks:
-        made = _sub(parent, "restriction", restrictionType="confidential")
-        _sub(made, "explanatoryText", mark.explanation)
-        _sub(made, "regulation", mark.regulation)
+def _aggregation(one: domain.AggregationFacts) -> Any:
+    return _E.aggregation(
+        {"systemIdentifier": one.identifier, "aggregationType": "caseFile"},
+        _E.objectId(one.identifier),
+        *_given("extraId", one.case_number, extraIdType="diarienummer"),
+        _E.title(one.title),
+        _E.status(value="closed"),
+        *map(_mark, one.marks),
+        _E.agents(_agent(domain.AgentFacts("responsible_person", one.body_name, "organ"))),
+        _E.dates(_day("date", "decision_date", one.held_on)),
+        *(_record(one, record) for record in one.records),
+    )
 
 
-def _agents(parent: Any, agents: Iterable[domain.AgentFacts]) -> None:
-    wanted = list(agents)
-    if wanted:
-        made = _sub(parent, "agents")
-        for agent in wanted:
-            _agent(made, agent)
+def _record(owner: domain.AggregationFacts, one: domain.RecordFacts) -> Any:
+    corrects = {"relationType": "own_relation_definition", "otherRelationType": "rättar"}
+    corrected = next((other.identifier for other in owner.records if other.key == one.corrects), "")
+    created = _E.date(domain.written(one.created), dateType="created")
+    return _E.record(
+        {"systemIdentifier": one.identifier, "recordType": one.kind.value},
+        {"recordPhysicalOrDigital": "digital"},
+        _E.objectId(one.identifier),
+        *_given("extraId", one.sha256, extraIdType="SHA-256 av de undertecknade byten"),
+        _E.parentAggregationId(owner.identifier),
+        _E.title(one.title),
+        *_given("relation", corrected, **corrects),
+        *map(_mark, owner.marks),
+        *_listed("agents", map(_agent, one.agents)),
+        _E.dates(created, _day("date", "decision_date", one.decided_on)),
+        *map(_act, one.acts),
+        *_listed("notes", map(_E.note, one.notes)),
+        *([_E.eSignatures(_E.eSignature(present="true"))] if one.e_signed else []),
+        _E.additionalInformation(*map(_appendix, one.files)),
+    )
 
 
-def _agent(parent: Any, agent: domain.AgentFacts) -> None:
-    made = _sub(parent, "agent", agentType=agent.kind)
-    _sub(made, "name", agent.name)
-    if agent.role:
-        _sub(made, "role", agent.role)
+def _mark(mark: domain.MarkFacts) -> Any:
+    why, regulation = _E.explanatoryText(mark.explanation), _E.regulation(mark.regulation)
+    return _E.restriction(why, regulation, restrictionType="confidential")
 
 
-def _dates(parent: Any, days: Iterable[tuple[str, date]]) -> None:
-    made = _sub(parent, "dates")
-    for kind, day in days:
-        _sub(made, "date", _midnight(day), dateType=kind)
+def _agent(agent: domain.AgentFacts) -> Any:
+    return _E.agent(_E.name(agent.name), *_given("role", agent.role), agentType=agent.kind)
 
 
-def _act(parent: Any, act: domain.ActFacts) -> None:
-    made = _sub(parent, "action")
-    _sub(made, "actionText", act.text)
-    _sub(made, "actionType", act.kind)
-    dates = _sub(made, "dates")
-    for kind, day in act.days:
-        _sub(dates, "actionDate", _midnight(day), dateType=kind)
-    _agents(made, act.agents)
+def _day(name: str, kind: str, day: date) -> Any:
+    return _E(name, f"{day.isoformat()}T00:00:00", dateType=kind)
 
 
-def _notes(parent: Any, notes: Iterable[str]) -> None:
-    wanted = list(notes)
-    if wanted:
-        made = _sub(parent, "notes")
-        for note in wanted:
-            _sub(made, "note", note)
+def _act(act: domain.ActFacts) -> Any:
+    return _E.action(
+        _E.actionText(act.text),
+        _E.actionType(act.kind),
+        _E.dates(*(_day("actionDate", kind, day) for kind, day in act.days)),
+        *_listed("agents", map(_agent, act.agents)),
+    )
 
 
-def _appendix(parent: Any, file: domain.FileFacts) -> None:
-    _sub(
-        parent,
-        "appendix",
+def _appendix(file: domain.FileFacts) -> Any:
+    return _E.appendix(
         name=file.path.rpartition("/")[2],
         description=f"{file.words}, SHA-256 {file.sha256}",
         fileFormat=file.media_type,
@@ -166,22 +130,18 @@ def _appendix(parent: Any, file: domain.FileFacts) -> None:
     )
 
 
-def _midnight(day: date) -> str:
-    return f"{day.isoformat()}T00:00:00"
-
-
 METS = "http://www.loc.gov/METS/"
 XLINK = "http://www.w3.org/1999/xlink"
 CSIP = "https://DILCIS.eu/XML/METS/CSIPExtensionMETS"
 PROFILE = "https://earksip.dilcis.eu/profile/E-ARK-SIP.xml"
-CONTENT = "citserms_v2_1"
 TYPE = "Textual works – Digital"
-SOFTWARE = "Klubba"
 FILE_GROUP = "Representations/rep1"
+_CONTENT = {f"{{{CSIP}}}CONTENTINFORMATIONTYPE": "citserms_v2_1"}
+_M = ElementMaker(namespace=METS, nsmap={None: METS, "xlink": XLINK, "csip": CSIP})
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class MetsFile:
     """One file as METS tells of it; ``href`` is from where the METS file lies."""
 
     href: str
@@ -194,124 +154,83 @@ class Entry:
 def package_mets(
     package: domain.PackageFacts,
     *,
-    version: str,
-    erms: Entry,
-    documentation: Iterable[Entry],
-    schemas: Iterable[Entry],
-    representation: Entry,
+    erms: MetsFile,
+    documentation: Iterable[MetsFile],
+    schemas: Iterable[MetsFile],
+    representation: MetsFile,
 ) -> bytes:
     """Return the METS file at the root of the package."""
-    root = _root(package.name, f"Justerade handlingar {package.year}, {package.association}")
-    _header(root, package, version)
-    _descriptive(root, erms)
-    files = _mets_sub(root, "fileSec", ID="fileSec")
-    _group(files, "Documentation", documentation)
-    _group(files, "Schemas", schemas)
-    _group(files, FILE_GROUP, [representation], kind=CONTENT)
-    top = _structure(root, package.name)
-    _mets_sub(top, "div", ID="div-metadata", LABEL="Metadata", DMDID="dmd-erms")
-    for name in ("Documentation", "Schemas"):
-        div = _mets_sub(top, "div", ID=f"div-{_id(name)}", LABEL=name)
-        _mets_sub(div, "fptr", FILEID=f"group-{_id(name)}")
-    div = _mets_sub(top, "div", ID="div-rep1", LABEL=FILE_GROUP)
-    _pointer(div, representation.href)
-    return _written(root)
+    kind = {"MDTYPE": "OTHER", "OTHERMDTYPE": "ERMS", "MIMETYPE": erms.media_type}
+    reference = _M.mdRef(_link(erms), kind, _fixity(erms))
+    pointer = _M.mptr(_link(representation), {f"{{{XLINK}}}title": f"group-{_id(FILE_GROUP)}"})
+    files = _M.fileSec(
+        _group("Documentation", documentation),
+        _group("Schemas", schemas),
+        _group(FILE_GROUP, [representation], _CONTENT),
+        ID="fileSec",
+    )
+    structure = _structure(
+        package.name,
+        _M.div(ID="div-metadata", LABEL="Metadata", DMDID="dmd-erms"),
+        *map(_div, ("Documentation", "Schemas")),
+        _M.div(pointer, ID="div-rep1", LABEL=FILE_GROUP),
+    )
+    described = _M.dmdSec(reference, ID="dmd-erms", CREATED=erms.created, STATUS="CURRENT")
+    label = f"Justerade handlingar {package.year}, {package.association}"
+    return _mets(package, package.name, label, described, files, structure)
 
 
-def representation_mets(
-    package: domain.PackageFacts, *, version: str, data: Iterable[Entry]
-) -> bytes:
+def representation_mets(package: domain.PackageFacts, data: Iterable[MetsFile]) -> bytes:
     """Return the METS file of the representation, with every document."""
-    root = _root("rep1", f"Handlingarna i {package.name}")
-    _header(root, package, version)
-    files = _mets_sub(root, "fileSec", ID="fileSec")
-    _group(files, "Data", data, kind=CONTENT)
-    top = _structure(root, "rep1")
-    _mets_sub(top, "div", ID="div-metadata", LABEL="Metadata")
-    div = _mets_sub(top, "div", ID="div-data", LABEL="Data")
-    _mets_sub(div, "fptr", FILEID="group-data")
-    return _written(root)
+    files = _M.fileSec(_group("Data", data, _CONTENT), ID="fileSec")
+    structure = _structure("rep1", _M.div(ID="div-metadata", LABEL="Metadata"), _div("Data"))
+    return _mets(package, "rep1", f"Handlingarna i {package.name}", files, structure)
 
 
-def _root(name: str, label: str) -> Any:
-    spaces = f'xmlns="{METS}" xmlns:xlink="{XLINK}" xmlns:csip="{CSIP}"'
-    root = etree.fromstring(f"<mets {spaces}/>")
-    given = {"OBJID": name, "LABEL": label, "TYPE": TYPE, "PROFILE": PROFILE}
-    for key, value in given.items():
-        root.set(key, value)
-    root.set(f"{{{CSIP}}}CONTENTINFORMATIONTYPE", CONTENT)
-    return root
-
-
-def _header(root: Any, package: domain.PackageFacts, version: str) -> None:
-    header = _mets_sub(
-        root,
-        "metsHdr",
-        CREATEDATE=package.moment,
-        RECORDSTATUS="NEW",
-        **{f"{{{CSIP}}}OAISPACKAGETYPE": "SIP"},
+def _mets(package: domain.PackageFacts, name: str, label: str, *sections: Any) -> bytes:
+    program = SYSTEM, app.__version__, "SOFTWARE VERSION"
+    owner = package.association, package.organisation_number, "IDENTIFICATIONCODE"
+    header = _M.metsHdr(
+        {"CREATEDATE": package.moment, "RECORDSTATUS": "NEW", f"{{{CSIP}}}OAISPACKAGETYPE": "SIP"},
+        _mets_agent(*program, ROLE="CREATOR", TYPE="OTHER", OTHERTYPE="SOFTWARE"),
+        _mets_agent(*owner, ROLE="ARCHIVIST", TYPE="ORGANIZATION"),
+        _mets_agent(*owner, ROLE="CREATOR", TYPE="ORGANIZATION"),
     )
-    _mets_agent(header, SOFTWARE, version, "SOFTWARE VERSION", ROLE="CREATOR", TYPE="OTHER")
-    number = package.organisation_number
-    for role in ("ARCHIVIST", "CREATOR"):
-        _mets_agent(
-            header,
-            package.association,
-            number,
-            "IDENTIFICATIONCODE",
-            ROLE=role,
-            TYPE="ORGANIZATION",
+    about = {"OBJID": name, "LABEL": label, "TYPE": TYPE, "PROFILE": PROFILE}
+    return _written(_M.mets(about, _CONTENT, header, *sections))
+
+
+def _mets_agent(name: str, note: str, note_type: str, **attributes: str) -> Any:
+    return _M.agent(attributes, _M.name(name), _M.note(note, {f"{{{CSIP}}}NOTETYPE": note_type}))
+
+
+def _group(use: str, entries: Iterable[MetsFile], *more: dict[str, str]) -> Any:
+    files = (
+        _M.file(
+            _fixity(one),
+            _M.FLocat(_link(one)),
+            ID=f"file-{_id(use)}-{number}",
+            MIMETYPE=one.media_type,
         )
-
-
-def _mets_agent(header: Any, name: str, note: str, note_type: str, **attributes: str) -> None:
-    if attributes["TYPE"] == "OTHER":
-        attributes["OTHERTYPE"] = "SOFTWARE"
-    agent = _mets_sub(header, "agent", **attributes)
-    _mets_sub(agent, "name").text = name
-    noted = _mets_sub(agent, "note", **{f"{{{CSIP}}}NOTETYPE": note_type})
-    noted.text = note
-
-
-def _descriptive(root: Any, erms: Entry) -> None:
-    section = _mets_sub(root, "dmdSec", ID="dmd-erms", CREATED=erms.created, STATUS="CURRENT")
-    _mets_sub(
-        section,
-        "mdRef",
-        LOCTYPE="URL",
-        **_link(erms.href),
-        MDTYPE="OTHER",
-        OTHERMDTYPE="ERMS",
-        MIMETYPE=erms.media_type,
-        **_fixity(erms),
+        for number, one in enumerate(entries, start=1)
     )
+    return _M.fileGrp(*more, *files, ID=f"group-{_id(use)}", USE=use)
 
 
-def _group(files: Any, use: str, entries: Iterable[Entry], *, kind: str = "") -> None:
-    group = _mets_sub(files, "fileGrp", ID=f"group-{_id(use)}", USE=use)
-    if kind:
-        group.set(f"{{{CSIP}}}CONTENTINFORMATIONTYPE", kind)
-    for number, entry in enumerate(entries, start=1):
-        name = f"file-{_id(use)}-{number}"
-        file = _mets_sub(group, "file", ID=name, MIMETYPE=entry.media_type, **_fixity(entry))
-        _mets_sub(file, "FLocat", LOCTYPE="URL", **_link(entry.href))
+def _structure(label: str, *divs: Any) -> Any:
+    top = _M.div(*divs, ID="div-top", LABEL=label)
+    return _M.structMap(top, ID="structMap", TYPE="PHYSICAL", LABEL="CSIP")
 
 
-def _structure(root: Any, label: str) -> Any:
-    structure = _mets_sub(root, "structMap", ID="structMap", TYPE="PHYSICAL", LABEL="CSIP")
-    return _mets_sub(structure, "div", ID="div-top", LABEL=label)
+def _div(use: str) -> Any:
+    return _M.div(_M.fptr(FILEID=f"group-{_id(use)}"), ID=f"div-{_id(use)}", LABEL=use)
 
 
-def _pointer(div: Any, href: str) -> None:
-    pointer = _mets_sub(div, "mptr", LOCTYPE="URL", **_link(href))
-    pointer.set(f"{{{XLINK}}}title", f"group-{_id(FILE_GROUP)}")
+def _link(entry: MetsFile) -> dict[str, str]:
+    return {"LOCTYPE": "URL", f"{{{XLINK}}}type": "simple", f"{{{XLINK}}}href": entry.href}
 
 
-def _link(href: str) -> dict[str, str]:
-    return {f"{{{XLINK}}}type": "simple", f"{{{XLINK}}}href": href}
-
-
-def _fixity(entry: Entry) -> dict[str, str]:
+def _fixity(entry: MetsFile) -> dict[str, str]:
     return {
         "SIZE": str(entry.size),
         "CREATED": entry.created,
@@ -322,14 +241,6 @@ def _fixity(entry: Entry) -> dict[str, str]:
 
 def _id(name: str) -> str:
     return name.lower().replace("/", "-")
-
-
-def _mets_sub(parent: Any, name: str, /, **attributes: str) -> Any:
-    return etree.SubElement(parent, f"{{{METS}}}{name}", attributes)
-
-
-def _written(root: Any) -> bytes:
-    return etree.tostring(root, xml_declaration=True, encoding="UTF-8", pretty_print=True)
 
 
 PAGE = "archive/package/index.html"

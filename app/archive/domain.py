@@ -65,14 +65,15 @@ class MarkFacts:
 
 @dataclass(frozen=True, slots=True)
 class RecordFacts:
-    """One document with its files; ``corrects`` is the identifier of what a rättelse is about."""
+    """One document with its files; ``corrects`` is the key of what a rättelse is about."""
 
-    identifier: str
+    key: str  # "minutes_version 3"
     kind: RecordKind
     title: str
     created: datetime
     decided_on: date
-    files: tuple[FileFacts, ...]
+    identifier: str = ""  # given with the files, when the package is gathered
+    files: tuple[FileFacts, ...] = ()
     agents: tuple[AgentFacts, ...] = ()
     acts: tuple[ActFacts, ...] = ()
     notes: tuple[str, ...] = ()

@@ -1,6 +1,7 @@
 """The page of archive and verification, and the office's task when something was found."""
 
 from datetime import date, timedelta
+from textwrap import wrap
 
 from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
@@ -8,7 +9,6 @@ from sqlalchemy.orm import Session
 from app.archive import domain, queries
 from app.kernel import audit, clock, db
 from app.kernel.actor import Actor
-from app.kernel.audit import AuditCheck
 from app.kernel.authz import requires
 from app.kernel.hooks import Task
 from app.kernel.web import Answer
@@ -29,20 +29,12 @@ def index() -> Answer:
     return render_template(
         "archive/index.html",
         check=check,
-        late=_late(check),
+        late=check is None or clock.now() - check.checked_at > _LATE,
         head=head,
-        groups=_groups(head.sha256) if head else [],
+        groups=wrap(head.sha256, _GROUP) if head else [],
         packages=queries.exports(session),
         years=queries.years(session),
     )
-
-
-def _late(check: AuditCheck | None) -> bool:
-    return check is None or clock.now() - check.checked_at > _LATE
-
-
-def _groups(sha256: str) -> list[str]:
-    return [sha256[place : place + _GROUP] for place in range(0, len(sha256), _GROUP)]
 
 
 def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
@@ -52,8 +44,7 @@ def trust_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
     last = audit.last_check(session)
     if last is None or not last.findings:
         return []
-    number = len(last.findings)
-    fault = counted(number, "ett fel", "fel")
+    fault = counted(len(last.findings), "ett fel", "fel")
     # It should never have become so: the task is late already the day it is found.
     due = clock.day_of(last.checked_at) - timedelta(days=1)
     return [

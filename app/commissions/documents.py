@@ -36,11 +36,8 @@ def _summary(left: list[CommissionRow], today: date) -> str:
     if not left:
         return "Alla uppdrag är redovisade."
     words = counted(len(left), "ett uppdrag är öppet", "uppdrag är öppna")
-    return capfirst(f"{words}, varav {late} försenade." if late > 1 else _few(words, late))
-
-
-def _few(words: str, late: int) -> str:
-    return f"{words}, varav ett försenat." if late else f"{words}."
+    of_them = f", varav {counted(late, 'ett försenat', 'försenade')}" if late else ""
+    return capfirst(f"{words}{of_them}.")
 
 
 def _left(row: CommissionRow, today: date) -> Context:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import date
 from typing import Any
 
 from wtforms import BooleanField, SelectField
@@ -36,14 +35,11 @@ class CommissionForm(Form):
         }
         return form
 
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        return {
-            "to_words": self.to_words.data or "",
-            "person_id": self.person.data or None,
-            "what": self.what.data or "",
-            "due_on": self.due_on.data,
-        }
+        typed = super().given
+        return {"person_id": typed.pop("person") or None, **typed}
 
 
 class ReportForm(Form):
@@ -52,8 +48,3 @@ class ReportForm(Form):
     text = LongText("Vad har gjorts?", "Skriv vad som har gjorts.", limit=20_000)
     reported_on = Day("Redovisat den", "Ange vilken dag uppdraget redovisades.")
     register = BooleanField("Registrera redovisningen i ärendet")
-
-    @classmethod
-    def of(cls, today: date) -> ReportForm:
-        """Return the form with today's date."""
-        return cls(data={"reported_on": today})

@@ -13,8 +13,7 @@ from app.association.domain import Charter
 from app.association.models import Body
 from app.commissions.domain import AHEAD, CommissionRow
 from app.commissions.models import Commission
-from app.kernel import history
-from app.kernel.errors import NotFound
+from app.kernel import db, history
 from app.meetings.models import Meeting, WaitingMatter
 from app.minutes.domain.terms import ATTESTED, label
 from app.minutes.models import Paragraph
@@ -75,10 +74,7 @@ def _row(
 
 def commission(session: Session, commission_id: int) -> CommissionRow:
     """Return one commission; raises NotFound."""
-    found = commissions(session, Commission.id == commission_id)
-    if not found:
-        raise NotFound
-    return found[0]
+    return db.required(next(iter(commissions(session, Commission.id == commission_id)), None))
 
 
 def given_at(session: Session, paragraph_id: int) -> list[CommissionRow]:
@@ -105,12 +101,8 @@ def to_bring_up(session: Session, today: date) -> list[CommissionRow]:
 
 def entity(session: Session, commission_id: int) -> Commission:
     """Return one commission's row, held for this transaction; raises NotFound."""
-    found = session.scalar(
-        select(Commission).where(Commission.id == commission_id).with_for_update()
-    )
-    if found is None:
-        raise NotFound
-    return found
+    wanted = select(Commission).where(Commission.id == commission_id).with_for_update()
+    return db.required(session.scalar(wanted))
 
 
 def events(session: Session, commission_id: int) -> Sequence[history.AuditEntry]:

@@ -1,6 +1,5 @@
 """Pages of commissions: the list, one of them, giving one at a §; and what they show elsewhere."""
 
-from collections.abc import Sequence
 from datetime import date
 
 from flask import Blueprint, render_template, request, url_for
@@ -20,7 +19,7 @@ from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink, Task
-from app.kernel.web import Answer, download, see_done, see_other
+from app.kernel.web import BOTH, Answer, download, see_done, see_other
 from app.kernel.words import capfirst
 from app.meetings import queries as meetings
 from app.minutes import queries as minutes
@@ -37,7 +36,6 @@ _FILTERS = {
     CommissionState.REPORTED: "Redovisade",
     "alla": "Alla",
 }
-_BOTH = ["GET", "POST"]
 
 
 @pages.get("/uppdrag")
@@ -45,11 +43,7 @@ _BOTH = ["GET", "POST"]
 def index() -> Answer:
     """List the commissions: those left, the late ones, the reported; one person's or all."""
     today = clock.today()
-    every = [
-        row
-        for row in queries.commissions(db.session())
-        if acting().may(domain.READ_COMMISSION, row)
-    ]
+    every = _readable()
     chosen = request.args.get("visa", _LEFT)
     person = request.args.get("person", "")
     rows = [row for row in every if _shown(row.state(today), chosen) and person in {"", row.whom}]
@@ -68,6 +62,11 @@ def index() -> Answer:
     )
 
 
+def _readable() -> list[CommissionRow]:
+    every = queries.commissions(db.session())
+    return [row for row in every if acting().may(domain.READ_COMMISSION, row)]
+
+
 def _shown(state: CommissionState, chosen: str) -> bool:
     if chosen == "alla":
         return True
@@ -82,12 +81,9 @@ def word() -> Answer:
     """Give the list as a Word document."""
     session, today = db.session(), clock.today()
     head = association.get_association(session)
-    rows = [
-        row for row in queries.commissions(session) if acting().may(domain.READ_COMMISSION, row)
-    ]
     body = association.board(session).name
     rendered = documents.fill(
-        session, UPPDRAGSLISTA, list_context(rows, head, body=body, today=today)
+        session, UPPDRAGSLISTA, list_context(_readable(), head, body=body, today=today)
     )
     filename = f"uppdragslista-{today.isoformat()}.docx"
     return download(rendered.content, filename=filename, media_type=DOCX)
@@ -105,7 +101,9 @@ def _opened(commission_id: int, needed: Permission) -> CommissionRow:
 @requires(domain.READ_COMMISSION)
 def commission(commission_id: int) -> Answer:
     """Show one commission, with the form to report it."""
-    return _page(_opened(commission_id, domain.READ_COMMISSION), ReportForm.of(clock.today()))
+    return _page(
+        _opened(commission_id, domain.READ_COMMISSION), ReportForm(reported_on=clock.today())
+    )
 
 
 @pages.post("/uppdrag/<int:commission_id>")
@@ -113,20 +111,10 @@ def commission(commission_id: int) -> Answer:
 def report(commission_id: int) -> Answer:
     """Tell what was done."""
     row = _opened(commission_id, domain.REPORT_COMMISSION)
-    form = ReportForm.of(clock.today())
-    if form.validate_on_submit() and form.does(
-        services.report,
-        actor=acting(),
-        commission_id=row.id,
-        text=form.text.data or "",
-        reported_on=form.reported_on.data,
-        register=bool(form.register.data),
-    ):
-        return see_done(
-            "Uppdraget är redovisat. Det tas upp vid nästa sammanträde.",
-            "commissions.commission",
-            commission_id=row.id,
-        )
+    form = ReportForm(reported_on=clock.today())
+    if form.submits(services.report, commission_id=row.id):
+        words = "Uppdraget är redovisat. Det tas upp vid nästa sammanträde."
+        return see_done(words, "commissions.commission", commission_id=row.id)
     return _page(row, form)
 
 
@@ -138,7 +126,6 @@ def _page(row: CommissionRow, form: ReportForm) -> Answer:
         "commissions/commission.html",
         row=row,
         heading=capfirst(row.what),
-        state=state,
         word=domain.STATE_WORDS[state],
         mark=domain.STATE_MARKS[state],
         reports=row.stands and row.reported_on is None and actor.may(domain.REPORT_COMMISSION, row),
@@ -165,7 +152,7 @@ def take_back(commission_id: int) -> Answer:
 
 
 @pages.route(
-    "/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=_BOTH
+    "/sammantraden/<day:day>/protokoll/skriv/<int(min=1, max=9999):place>/uppdrag", methods=BOTH
 )
 @requires(WRITE_MINUTES)
 def give(day: date, place: int) -> Answer:
@@ -180,15 +167,9 @@ def give(day: date, place: int) -> Answer:
         raise NotFound
     one = facts.paragraph(request.form.get("paragraph", 0, type=int)) or facts.at(place)
     form = CommissionForm.of(accounts.people(session))
-    if form.validate_on_submit():
-        with form.refusals(), db.transaction() as writing:
-            services.give(
-                writing, actor=acting(), meeting=meeting, paragraph_id=one.id, **form.to_values()
-            )
-        if not form.summary_errors:
-            return see_done(
-                "Uppdraget är inskrivet i beslutet.", "minutes.edit", day=day, place=one.place
-            )
+    if form.submits(services.give, meeting=meeting, paragraph_id=one.id):
+        words = "Uppdraget är inskrivet i beslutet."
+        return see_done(words, "minutes.edit", day=day, place=one.place)
     return form.rendered("commissions/give.html", meeting=meeting, paragraph=one)
 
 
@@ -214,7 +195,7 @@ def given_panel(
 
 def commission_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     """Return what a person has in commission, and for the office what is late or nobody's."""
-    rows: Sequence[CommissionRow] = queries.unreported(session)
+    rows = queries.unreported(session)
     office = actor.may(FREEZE_MINUTES)
     return [
         Task(

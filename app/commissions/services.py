@@ -74,8 +74,6 @@ def give(
         due_on=due_on,
         given_at=clock.now(),
         given_by=actor.name,
-        reported_on=None,
-        record_id=None,
     )
     session.add(made)
     _note(session, actor, made, "given", f"skrev in uppdraget till {whom} att {task}")
@@ -164,7 +162,10 @@ def report(
     made.reported_on, made.report = reported_on, text.strip()
     made.reported_by = actor.name
     if register and row.case_id is not None:
-        made.record_id = _register(session, actor, row, row.case_id, reported_on)
+        content = f"Redovisning av uppdraget i {row.given_at}: {row.what}"
+        made.record_id = registry.register_record(
+            session, actor=actor, case_id=row.case_id, dated=reported_on, content=content
+        ).id
     _note(session, actor, made, "reported", f"redovisade uppdraget att {row.what}")
     _bring_report(session, actor, row, made.report)
     return made
@@ -186,24 +187,13 @@ def _check_report(row: CommissionRow, text: str, reported_on: date, *, register:
         raise DomainError("commission.no_case", field="register")
 
 
-def _register(session: Session, actor: Actor, row: CommissionRow, case_id: int, dated: date) -> int:
-    record = registry.register_record(
-        session,
-        actor=actor,
-        case_id=case_id,
-        dated=dated,
-        content=f"Redovisning av uppdraget i {row.given_at}: {row.what}",
-    )
-    return int(record.id)
-
-
 def _bring_report(session: Session, actor: Actor, row: CommissionRow, text: str) -> None:
     """Put the report in the queue, in the place of what said that it was due."""
     source = queries.source_of(row.id)
     earlier = meetings.matter_from(session, source)
     if earlier is not None:
         source = f"{source}:report"
-        if earlier.agenda_item_id is None and earlier.dropped_at is None:
+        if earlier.waits:
             reason = "Uppdraget är redovisat."
             meeting_services.drop(session, actor=actor, waiting_id=earlier.id, reason=reason)
     background = f"{_origin(row)}\n\n{text}"
@@ -216,14 +206,8 @@ def bring_up_due(session: Session) -> None:
     They come up at the first meeting after their last day.
     """
     for row in queries.to_bring_up(session, clock.today()):
-        _wait(
-            session,
-            None,
-            row,
-            background=_origin(row),
-            source=queries.source_of(row.id),
-            not_before=row.due_on,
-        )
+        source = queries.source_of(row.id)
+        _wait(session, None, row, background=_origin(row), source=source, not_before=row.due_on)
 
 
 def report_treated(session: Session, _actor: Actor | None, attested: AttestedMinutes) -> None:

@@ -50,7 +50,10 @@ class HandForm(Form):
         description="Exakt som den står i protokollet. Den maskas överallt på det stället.",
     )
     kind = RadioField(
-        "Vad det är", choices={str(kind): KIND_WORDS[kind].capitalize() for kind in BY_HAND}
+        "Vad det är",
+        choices={str(kind): KIND_WORDS[kind].capitalize() for kind in BY_HAND},
+        coerce=Kind,
+        default=BY_HAND[0],
     )
     provision = Text(
         "Bestämmelse",
@@ -65,13 +68,11 @@ class HandForm(Form):
             str(at): f"{one['nummer']} {one['rubrik']}" for at, one in enumerate(data["paragrafer"])
         }
         self.place.choices = {FRONT: "Första sidan"} | rows
-        if self.kind.data is None:
-            self.kind.data = str(BY_HAND[0])
 
     @property
-    def chosen_place(self) -> int | None:
-        """Return the index of the §; None for the front page."""
-        return None if self.place.data == FRONT else int(self.place.data)
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in, with the index of the §; None for the front page."""
+        return super().given | {"place": None if self.place.data == FRONT else int(self.place.data)}
 
 
 class PublishForm(Form):

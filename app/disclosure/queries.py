@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Sequence
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, and_, exists, func, or_, select, text
+from sqlalchemy import ColumnElement, and_, exists, func, or_, select, text
 from sqlalchemy import extract as part_of
 from sqlalchemy.orm import Session, aliased, joinedload
 
@@ -15,10 +15,9 @@ from app.correction.models import Correction
 from app.disclosure.domain import Decision, Passage
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
 from app.kernel import db, lemmas, searching
-from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
-from app.meetings.domain import MeetingState
 from app.meetings.models import Meeting
+from app.minutes.domain.terms import ATTESTED
 from app.minutes.models import MinutesVersion, Paragraph
 from app.registry import queries as registry
 from app.registry.models import Case, Record, RecordFile
@@ -27,17 +26,6 @@ from app.sealing.models import PdfExport
 MOST_HITS = 100
 PUBLISHED = "disclosure.published"
 """The action of the log row that says what was published, with its SHA-256."""
-
-
-class ArchiveRow(NamedTuple):
-    """One meeting's minutes in the public archive."""
-
-    meeting_on: date
-    body_name: str
-    paragraphs: str
-    number: int
-    published_at: datetime
-    data: dict[str, Any]
 
 
 class NewestRow(NamedTuple):
@@ -49,6 +37,8 @@ class NewestRow(NamedTuple):
     minutes_version_id: int
     published_at: datetime
     data: dict[str, Any]
+    paragraphs: str = ""
+    number: int = 1
 
 
 class Hit(NamedTuple):
@@ -74,7 +64,6 @@ class DecidedRow(NamedTuple):
 class Waiting(NamedTuple):
     """Attested minutes that have never been published, or corrected since they were."""
 
-    meeting_id: int
     held_on: date
     published: bool
 
@@ -105,24 +94,6 @@ def years(session: Session, today: date) -> list[int]:
     year = part_of("year", PublishedVersion.meeting_on)
     found = session.scalars(select(year).where(shown(today)).distinct())
     return sorted(map(int, found), reverse=True)
-
-
-def of_year(session: Session, year: int, today: date) -> list[ArchiveRow]:
-    """Return the published minutes of a year, the latest meeting first."""
-    statement = (
-        select(
-            Meeting.day.label("meeting_on"),
-            *(getattr(PublishedVersion, name) for name in ArchiveRow._fields[1:]),
-        )
-        .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
-        .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
-        .where(
-            shown(today),
-            PublishedVersion.meeting_on.between(date(year, 1, 1), date(year, 12, 31)),
-        )
-        .order_by(PublishedVersion.meeting_on.desc(), PublishedVersion.id.desc())
-    )
-    return db.read(session, ArchiveRow, statement)
 
 
 def search(session: Session, typed: str, today: date) -> list[Hit]:
@@ -189,6 +160,8 @@ def newest(
             PublishedVersion.minutes_version_id,
             PublishedVersion.published_at,
             PublishedVersion.data,
+            PublishedVersion.paragraphs,
+            PublishedVersion.number,
         )
         .join(MinutesVersion, MinutesVersion.id == PublishedVersion.minutes_version_id)
         .join(Meeting, Meeting.id == MinutesVersion.meeting_id)
@@ -286,14 +259,10 @@ def marks(session: Session, numbers: Iterable[str]) -> dict[str, list[str]]:
     return found
 
 
-def paragraph_ids(session: Session, meeting_id: int) -> dict[int, int]:
-    """Return the ids of a meeting's numbered §§ by their numbers."""
-    rows = session.execute(
-        select(Paragraph.number, Paragraph.id).where(
-            Paragraph.meeting_id == meeting_id, Paragraph.number.is_not(None)
-        )
-    )
-    return {number: paragraph_id for number, paragraph_id in rows if number is not None}
+def paragraph_numbers(session: Session, meeting_id: int) -> dict[int, int]:
+    """Return the numbers of a meeting's numbered §§ by their ids."""
+    rows = session.execute(select(Paragraph.id, Paragraph.number).filter_by(meeting_id=meeting_id))
+    return {paragraph_id: number for paragraph_id, number in rows if number is not None}
 
 
 def corrected_since(
@@ -319,10 +288,6 @@ def waiting(session: Session, since: date) -> list[Waiting]:
 
     Those of meetings since a day that never have been, and any that were corrected since.
     """
-    return db.read(session, Waiting, _waiting(since))
-
-
-def _waiting(since: date) -> Select[*tuple[Any, ...]]:
     published = (
         select(PublishedVersion.id)
         .where(PublishedVersion.minutes_version_id == MinutesVersion.id)
@@ -341,21 +306,18 @@ def _waiting(since: date) -> Select[*tuple[Any, ...]]:
         .where(Correction.meeting_id == Meeting.id, Correction.made_at > last)
         .exists()
     )
-    return (
-        select(
-            Meeting.id.label("meeting_id"),
-            Meeting.day.label("held_on"),
-            published.label("published"),
-        )
+    statement = (
+        select(Meeting.day.label("held_on"), published.label("published"))
         .join(MinutesVersion, MinutesVersion.meeting_id == Meeting.id)
         .where(
-            Meeting.state.in_([MeetingState.ATTESTED, MeetingState.POSTED, MeetingState.FINAL]),
+            Meeting.state.in_(sorted(ATTESTED)),
             MinutesVersion.paragraph_id.is_(None),
             MinutesVersion.voided_at.is_(None),
             or_(and_(Meeting.held_on >= since, ~published), corrected),
         )
         .order_by(Meeting.held_on, Meeting.id)
     )
+    return db.read(session, Waiting, statement)
 
 
 def newest_number(session: Session, meeting_id: int) -> tuple[int, datetime | None] | None:
@@ -397,10 +359,7 @@ def logged(session: Session) -> dict[int, str]:
 
 def one_of(found: Sequence[PublishedVersion], number: int) -> PublishedVersion:
     """Return the version with a number; raises NotFound."""
-    for version in found:
-        if version.number == number:
-            return version
-    raise NotFound
+    return db.required(next((one for one in found if one.number == number), None))
 
 
 def public_pdf(session: Session, one: PublishedVersion) -> PdfExport | None:

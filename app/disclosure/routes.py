@@ -33,7 +33,7 @@ from app.kernel.authz import PUBLIC, acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
-from app.kernel.web import Answer, download, download_stored, see_done, see_other
+from app.kernel.web import BOTH, Answer, download, download_stored, see_done, see_other
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLink
 from app.minutes import queries as minutes
@@ -101,7 +101,7 @@ def _year(year: int, years: Sequence[int]) -> Answer:
         "disclosure/archive.html",
         year=year,
         years=years,
-        rows=queries.of_year(db.session(), year, clock.today()),
+        rows=queries.newest(db.session(), clock.today(), year=year),
         headings=_headings,
         title_of=title_of,
     )
@@ -218,8 +218,7 @@ def word(year: int, day: date, number: int) -> Answer:
     one = queries.one_of(_versions(year, day), number)
     if _ended(one) is not None:
         return version(year, day, number)
-    file = one.word
-    return download_stored(file)
+    return download_stored(one.word)
 
 
 @public.get(f"{_VERSION}/protokoll.pdf")
@@ -260,27 +259,13 @@ def show(day: date) -> Answer:
 def decide(day: date, mark: str) -> Answer:
     """Mask one finding, or let it stand with a reason."""
     meeting = _meeting(day)
-    finding = _finding(services.gather(db.session(), meeting.id), mark)
+    found = services.gather(db.session(), meeting.id).found
+    finding = db.required(next((one for one in found if domain.mark_of(one.key) == mark), None))
     form = VerdictForm.about(finding, mark, sent=True)
     verdict = Verdict.STAND if request.form.get("verdict") == Verdict.STAND else Verdict.MASK
-    if form.validate_on_submit() and form.does(
-        services.decide,
-        actor=acting(),
-        meeting_id=meeting.id,
-        key=finding.key,
-        verdict=verdict,
-        reason=form.reason.data or "",
-        provision=form.provision.data or "",
-    ):
+    if form.submits(services.decide, meeting_id=meeting.id, key=finding.key, verdict=verdict):
         return see_done(f"Beslutet om {finding.where} är noterat.", "disclosure.show", day=day)
     return _office_page(meeting, verdicts={mark: form})
-
-
-def _finding(treatment: Treatment, mark: str) -> Finding:
-    for one in treatment.found:
-        if domain.mark_of(one.key) == mark:
-            return one
-    raise NotFound
 
 
 @pages.post("/maska")
@@ -290,17 +275,7 @@ def mask(day: date) -> Answer:
     meeting = _meeting(day)
     form = HandForm(prefix="hand-")
     form.offer(services.gather(db.session(), meeting.id).data)
-    if form.validate_on_submit() and form.does(
-        services.mask_by_hand,
-        actor=acting(),
-        meeting_id=meeting.id,
-        place=form.chosen_place,
-        part=form.part.data,
-        text=form.text.data or "",
-        kind=Kind(form.kind.data),
-        reason=form.reason.data or "",
-        provision=form.provision.data or "",
-    ):
+    if form.submits(services.mask_by_hand, meeting_id=meeting.id):
         return see_done("Texten är maskad.", "disclosure.show", day=day)
     return _office_page(meeting, hand=form)
 
@@ -311,13 +286,10 @@ def undo(day: date, mark: str) -> Answer:
     """Take back a decision."""
     meeting = _meeting(day)
     held = services.gather(db.session(), meeting.id).held
-    key = next((key for key in held if domain.mark_of(key) == mark), None)
-    if key is None:
-        raise NotFound
+    key = db.required(next((key for key in held if domain.mark_of(key) == mark), None))
     form = Form()
     if form.validate_on_submit():
-        with form.refusals(), db.transaction() as session:
-            services.undo(session, actor=acting(), meeting_id=meeting.id, key=key)
+        form.does(services.undo, actor=acting(), meeting_id=meeting.id, key=key)
         flash("Beslutet är ångrat.", "success")
     return see_other("disclosure.show", day=day)
 
@@ -389,7 +361,7 @@ def _decision(place: str, one: Decision) -> dict[str, Any]:
     }
 
 
-@pages.route("/forhandsgranska", methods=["GET", "POST"])
+@pages.route("/forhandsgranska", methods=BOTH)
 @requires(PUBLISH_MINUTES)
 def preview(day: date) -> Answer:
     """Show the minutes as the public will read them, and publish them."""
@@ -397,10 +369,11 @@ def preview(day: date) -> Answer:
     session = db.session()
     treatment = services.gather(session, meeting.id)
     form = PublishForm()
-    if form.validate_on_submit():
-        done = _published(meeting, form)
-        if done is not None:
-            return done
+    if form.validate_on_submit() and (
+        made := form.makes(services.publish, actor=acting(), meeting_id=meeting.id, **form.given)
+    ):
+        words = f"Protokollet är publicerat, version {made.number}."
+        return see_done(words, "disclosure.show", day=meeting.day)
     if request.method == "GET":
         form.unpublish_on.data = services.default_end(session)
     form.sha256.data = treatment.sha256
@@ -413,32 +386,13 @@ def preview(day: date) -> Answer:
     )
 
 
-def _published(meeting: Meeting, form: PublishForm) -> Answer | None:
-    """Publish what was previewed; None when it is refused."""
-    with form.refusals(), db.transaction() as session:
-        made = services.publish(
-            session,
-            actor=acting(),
-            meeting_id=meeting.id,
-            sha256=form.sha256.data or "",
-            unpublish_on=form.unpublish_on.data,
-        )
-    if form.summary_errors:
-        return None
-    return see_done(
-        f"Protokollet är publicerat, version {made.number}.", "disclosure.show", day=meeting.day
-    )
-
-
-@pages.route("/avpublicera", methods=["GET", "POST"])
+@pages.route("/avpublicera", methods=BOTH)
 @requires(PUBLISH_MINUTES)
 def unpublish(day: date) -> Answer:
     """Ask for the reason, and take the published minutes away."""
     meeting = _meeting(day)
     form = UnpublishForm()
-    if form.validate_on_submit() and form.does(
-        services.unpublish, actor=acting(), meeting_id=meeting.id, reason=form.reason.data or ""
-    ):
+    if form.submits(services.unpublish, meeting_id=meeting.id):
         return see_done("Protokollet är inte längre publicerat.", "disclosure.show", day=day)
     return form.rendered("disclosure/unpublish.html", meeting=meeting)
 
@@ -494,8 +448,7 @@ def marked_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
             state="Pröva om den ska maskas",
             kind="warning",
         )
-        for year in queries.years(session, clock.today())
-        for row in queries.of_year(session, year, clock.today())
+        for row in queries.newest(session, clock.today())
         for one in row.data["paragrafer"]
         if one["dnr"] == case.number and clock.day_of(row.published_at) <= marked_on
         if not _MASK.fullmatch(one["rubrik"])  # the whole § is masked already
@@ -509,12 +462,9 @@ def publishing_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         return []
     return [
         Task(
-            f"Publicera {_what(row)} från den {ui.long_date(row.held_on)}",
+            f"Publicera {'rättelsen i protokollet' if row.published else 'protokollet'} "
+            f"från den {ui.long_date(row.held_on)}",
             url_for("disclosure.show", day=row.held_on),
         )
         for row in queries.waiting(session, today - _ASKED_FOR)
     ]
-
-
-def _what(row: queries.Waiting) -> str:
-    return "rättelsen i protokollet" if row.published else "protokollet"

@@ -14,7 +14,7 @@ from app.association import queries as association
 from app.correction import queries as correction
 from app.disclosure import domain, queries
 from app.disclosure.documents import bare_properties, title_of, without_metadata, word_context
-from app.disclosure.domain import Data, Decision, Finding, Kind, Passage, Verdict, masking
+from app.disclosure.domain import Data, Decision, Finding, Kind, Verdict, masking
 from app.disclosure.domain.masking import masked
 from app.disclosure.models import Masking, PublishedParagraph, PublishedVersion
 from app.documents import services as documents
@@ -107,10 +107,9 @@ def _signed(version: MinutesVersion) -> list[tuple[str, str, str, str]]:
 
 def _corrections(session: Session, meeting_id: int) -> dict[int, list[str]]:
     """Return the rättelser as sentences, by the number of the §."""
-    rows = correction.of_meeting(session, meeting_id)
-    numbers = {one: number for number, one in queries.paragraph_ids(session, meeting_id).items()}
+    numbers = queries.paragraph_numbers(session, meeting_id)
     told: dict[int, list[str]] = {}
-    for row in rows:
+    for row in correction.of_meeting(session, meeting_id):
         told.setdefault(numbers[row.paragraph_id], []).append(_correction(row))
     return told
 
@@ -123,6 +122,7 @@ def _correction(row: CorrectionRow) -> str:
     )
 
 
+_note = history.Noting("disclosure")
 _LOGGED = {
     Verdict.MASK: "maskade {what} i {where} inför publiceringen",
     Verdict.STAND: "lät {what} stå kvar i {where} inför publiceringen",
@@ -208,32 +208,24 @@ def _locked(session: Session, meeting_id: int) -> Treatment:
 def _write(
     session: Session, actor: Actor, treatment: Treatment, made: Decision, place: str
 ) -> None:
-    passage: Passage = made.passage
     session.add(
         Masking(
             minutes_version_id=treatment.version.id,
             key=made.key,
             kind=made.kind,
             verdict=made.verdict,
-            path=passage.path,
-            starts_at=passage.start,
-            ends_at=passage.end,
+            path=made.passage.path,
+            starts_at=made.passage.start,
+            ends_at=made.passage.end,
             provision=made.provision,
             reason=made.reason,
             decided_at=clock.now(),
             decided_by=actor.name,
         )
     )
-    history.note(
-        session,
-        actor=actor,
-        action=f"disclosure.{made.verdict}",
-        subject=treatment.version,
-        sentence=_LOGGED[made.verdict].format(what=domain.IN_THE_LOG[made.kind], where=place),
-        kind=made.kind,
-        provision=made.provision,
-        reason=made.reason,
-    )
+    sentence = _LOGGED[made.verdict].format(what=domain.IN_THE_LOG[made.kind], where=place)
+    details = {"kind": made.kind, "provision": made.provision, "reason": made.reason}
+    _note(session, actor, treatment.version, made.verdict, sentence, **details)
 
 
 decided_in: Hook[[Session, queries.NewestRow], tuple[DecisionLine, ...]] = Hook(
@@ -263,8 +255,7 @@ def publish(
             ``disclosure.number_left``, ``disclosure.changed``, ``disclosure.same``; on
             ``unpublish_on`` when the day has passed.
     """
-    meetings.lock_meeting(session, meeting_id)
-    treatment = gather(session, meeting_id)
+    treatment = _locked(session, meeting_id)
     masking.check_publishable(treatment.masked, treatment.found, treatment.held)
     if treatment.sha256 != sha256:
         raise DomainError("disclosure.changed")
@@ -303,18 +294,18 @@ def _make(
         published_at=clock.now(),
         published_by=actor.name,
         unpublish_on=unpublish_on,
-        unpublished_at=None,
         published_paragraphs=_paragraphs(data),
     )
     session.add(made)
     session.flush()
     sealing.ask(session, source=word, sealed=True)
-    history.note(
+    sentence = f"publicerade protokollet, version {number}"
+    _note(
         session,
-        actor=actor,
-        action=queries.PUBLISHED,
-        subject=held,
-        sentence=f"publicerade protokollet, version {number}",
+        actor,
+        held,
+        "published",
+        sentence,
         published_version_id=made.id,
         sha256=made.sha256,
     )
@@ -363,8 +354,7 @@ def unpublish(session: Session, *, actor: Actor, meeting_id: int, reason: str) -
     Raises:
         DomainError: ``disclosure.not_attested``, ``disclosure.not_published``; on ``reason``.
     """
-    meetings.lock_meeting(session, meeting_id)
-    version = gather(session, meeting_id).version
+    version = _locked(session, meeting_id).version
     shown = [one for one in queries.versions(session, version.id) if one.unpublished_at is None]
     if not shown:
         raise DomainError("disclosure.not_published")
@@ -399,14 +389,8 @@ def _take_away(one: PublishedVersion, actor: Actor | None, reason: str) -> None:
 def _note_unpublished(
     session: Session, actor: Actor | None, one: PublishedVersion, sentence: str
 ) -> None:
-    history.note(
-        session,
-        actor=actor,
-        action="disclosure.unpublished",
-        subject=one.minutes_version.meeting,
-        sentence=sentence,
-        published_version_id=one.id,
-    )
+    meeting = one.minutes_version.meeting
+    _note(session, actor, meeting, "unpublished", sentence, published_version_id=one.id)
 
 
 def verify_published(session: Session) -> list[Verified]:
@@ -435,14 +419,10 @@ def _faults(session: Session, one: PublishedVersion, logged: dict[int, str]) -> 
     elif logged[one.id] != own:
         yield "Texten är en annan än den som loggen säger publicerades."
     shown = {row.anchor: row.text for row in one.published_paragraphs}
-    if shown != _searched(one):
+    if shown != {row.anchor: row.text for row in _paragraphs(one.data)}:
         yield "Det som sökningen letar i är något annat än det som publicerades."
     if masking.numbers_left(one.data):
         ever = queries.decisions(session, one.minutes_version_id)
         stood = {row.key: row for row in ever if row.verdict is Verdict.STAND}
         for place in masking.numbers_left(one.data, stood.values()):
             yield f"Något som liknar ett personnummer står i {place}."
-
-
-def _searched(one: PublishedVersion) -> dict[str, str]:
-    return {domain.anchor(row["nummer"]): domain.plain(row) for row in one.data["paragrafer"]}

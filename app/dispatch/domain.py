@@ -15,15 +15,8 @@ SENTENCES = {
         "Alla mottagare av paragrafen har redan fått sitt utdrag eller behöver det inte."
     ),
     "dispatch.no_address": "Skriv e-postadressen till {name}, eller välj ett annat sätt.",
-    "dispatch.not_email": (
-        "{address} är ingen e-postadress. Skriv den med @ och punkt, till exempel "
-        "anna@kommunen.se, eller välj brev."
-    ),
+    "dispatch.not_email": "{why}",
     "dispatch.no_reason": "Skriv varför {name} inte behöver något utdrag.",
-    "dispatch.already_sent": (
-        "Utdraget är redan skickat till {address}. Skicka det en gång till bara om mottagaren "
-        "har bett om det."
-    ),
     "dispatch.not_letter": "Utdraget har skickats med e-post. Det är inget brev att posta.",
     "dispatch.already_posted": "Det är redan noterat att brevet är postat.",
     "dispatch.posted_in_future": "Dagen har inte varit ännu. Ange den dag då brevet postades.",

@@ -9,9 +9,9 @@ from wtforms import FieldList, FormField, RadioField
 from wtforms import Form as PlainForm
 from wtforms.widgets import HiddenInput
 
-from app.dispatch.domain import SENTENCES, WAY_WORDS, Suggestion, Way
-from app.dispatch.services import Choice
-from app.kernel import reading
+from app.dispatch.domain import WAY_WORDS, Suggestion, Way
+from app.dispatch.services import Choice, checked
+from app.kernel.errors import DomainError, sentence
 from app.kernel.forms import Day, Form, ReleaseReason, Text
 
 
@@ -35,22 +35,13 @@ class RecipientRow(PlainForm):
     def validate(self, extra_validators: Any = None) -> bool:
         """Ask for what the chosen way needs; a letter's envelope may do with the name."""
         fine = super().validate(extra_validators)
-        wrong = self._lacks(self.address.data or "", self.name.data or "mottagaren")
-        if wrong and not self.address.errors:
-            self.address.errors = [wrong]
-        return bool(fine and not wrong)
-
-    def _lacks(self, text: str, name: str) -> str:
-        if self.way.data is Way.NOT_NEEDED and not text:
-            return SENTENCES["dispatch.no_reason"].format(name=name)
-        if self.way.data is Way.MAIL and not text:
-            return SENTENCES["dispatch.no_address"].format(name=name)
-        if self.way.data is Way.MAIL:
-            try:
-                self.address.data = reading.email(text)
-            except reading.UnreadableError as error:
-                return str(error)
-        return ""
+        text, name = self.address.data or "", self.name.data or "mottagaren"
+        try:
+            self.address.data = checked(self.way.data, text, name)
+        except DomainError as error:
+            self.address.errors = self.address.errors or [sentence(error)]
+            return False
+        return bool(fine)
 
 
 class SendForm(Form):
@@ -105,7 +96,3 @@ class PostedForm(Form):
     """The day when a letter was posted."""
 
     posted_on = Day("Dagen då brevet postades", "Ange den dag då brevet postades.")
-
-
-class AgainForm(Form):
-    """A question that is answered by its button alone."""

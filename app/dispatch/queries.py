@@ -32,7 +32,6 @@ class WaitingLine(NamedTuple):
 
     meeting_id: int
     held_on: date
-    paragraph_id: int
     case_id: int | None
     name: str
     way: Way | None  # None: nothing has been done yet
@@ -124,15 +123,10 @@ def frozen_rows(version: MinutesVersion) -> list[dict[str, Any]]:
 
 def sent_of(dispatch: Dispatch) -> Sent:
     """Return what is known about a sending, as a value; its mail is loaded."""
-    message = dispatch.message
-    if message is None:
+    mail = dispatch.message
+    if mail is None:
         return Sent(dispatch.way, posted_on=dispatch.posted_on)
-    return Sent(
-        dispatch.way,
-        sent_at=message.sent_at,
-        failed_at=message.failed_at,
-        last_error=message.last_error or "",
-    )
+    return Sent(dispatch.way, mail.sent_at, mail.failed_at, mail.last_error or "")
 
 
 def listed(session: Session, paragraph_ids: Iterable[int]) -> set[tuple[int, str]]:
@@ -222,7 +216,6 @@ def waiting(session: Session) -> list[WaitingLine]:
         select(
             DispatchRecipient.meeting_id,
             Meeting.day.label("held_on"),
-            DispatchRecipient.paragraph_id,
             Paragraph.case_id,
             DispatchRecipient.name,
             Dispatch.way,
@@ -236,12 +229,11 @@ def waiting(session: Session) -> list[WaitingLine]:
     )
     cases = {one.case_id for one in found if one.case_id is not None and one.way is None}
     letters = decision_letters(session, cases)
-    return [one for one in found if one.way is not None or letter_to(one, letters) is None]
-
-
-def letter_to(line: WaitingLine, letters: Iterable[LetterRow]) -> LetterRow | None:
-    """Return the decision letter that an applicant gets instead of the extract, or None."""
-    return applicants_letter(line.name, line.case_id, line.held_on, letters)
+    return [
+        one
+        for one in found
+        if one.way or not applicants_letter(one.name, one.case_id, one.held_on, letters)
+    ]
 
 
 def applicants_letter(

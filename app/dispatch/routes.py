@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.dispatch import domain, queries, services
 from app.dispatch.domain import Sent, State, Way
-from app.dispatch.forms import AgainForm, PostedForm, SendForm
+from app.dispatch.forms import PostedForm, SendForm
 from app.dispatch.models import DispatchRecipient
 from app.dispatch.queries import LetterRow
 from app.dispatch.services import Outcome
@@ -20,11 +20,12 @@ from app.kernel import clock, db, ui
 from app.kernel.actor import Actor, Permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
+from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.mail_states import SENT, letter_state
 from app.kernel.outbox import OutboxMessage, letter_of
 from app.kernel.ui import long_date
-from app.kernel.web import Answer, download_stored, see_done, see_other
+from app.kernel.web import BOTH, Answer, download_stored, see_done, see_other
 from app.kernel.words import counted
 from app.meetings import queries as meetings
 from app.meetings.domain import Panel, PanelLack, PanelLink
@@ -42,7 +43,7 @@ pages = Blueprint("dispatch", __name__, url_prefix="/sammantraden/<day:day>/expe
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class RecipientLine:
     """One recipient of one §, as a page shows it."""
 
     row: DispatchRecipient
@@ -75,7 +76,7 @@ class Section:
 
     paragraph: Paragraph
     label: str  # "§ 62"
-    lines: list[Line]
+    lines: list[RecipientLine]
 
     @property
     def open(self) -> bool:
@@ -105,11 +106,13 @@ def sections(session: Session, meeting: Meeting) -> list[Section]:
     return list(found.values())
 
 
-def _line(row: DispatchRecipient, meeting: Meeting, letters: Iterable[LetterRow]) -> Line:
+def _line(row: DispatchRecipient, meeting: Meeting, letters: Iterable[LetterRow]) -> RecipientLine:
     letter = queries.applicants_letter(row.name, row.paragraph.case_id, meeting.day, letters)
     sent = queries.sent_of(row.dispatch) if row.dispatch else None
     state = domain.state_of(sent, not_needed=row.not_needed, by_letter=letter is not None)
-    return Line(row, state, _word(row, state, letter), letter.application_id if letter else None)
+    return RecipientLine(
+        row, state, _word(row, state, letter), letter.application_id if letter else None
+    )
 
 
 def _word(row: DispatchRecipient, state: State, letter: LetterRow | None) -> str:
@@ -125,12 +128,10 @@ def _sent_word(row: DispatchRecipient) -> str:
     made = row.dispatch
     if made is None:
         return "Inte skickat"
-    if made.way is Way.LETTER:
-        posted = made.posted_on
-        return f"Postat {ui.short_date(posted)}" if posted else "Brev att skriva ut och posta"
     message = made.message
     if message is None:
-        return ""
+        posted = made.posted_on
+        return f"Postat {ui.short_date(posted)}" if posted else "Brev att skriva ut och posta"
     letter = letter_of(message)
     return f"Skickat {ui.moment(message.sent_at)}" if letter == SENT else letter.sentence
 
@@ -170,11 +171,10 @@ def extract_file(day: date, dispatch_id: int) -> Answer:
     """Give the extract as it was sent, to be printed for a letter for instance."""
     meeting = attested_meeting(day, domain.READ_DISPATCHES)
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
-    file = found.extract.file_version
-    return download_stored(file)
+    return download_stored(found.extract.file_version)
 
 
-@pages.route("/skicka", methods=["GET", "POST"])
+@pages.route("/skicka", methods=BOTH)
 @requires(domain.SEND_EXTRACTS)
 def send(day: date) -> Answer:
     """Ask how each recipient gets the extract, with what the register suggests, and send it.
@@ -182,59 +182,37 @@ def send(day: date) -> Answer:
     The §§ stand in the address: ?p=62&p=63.
     """
     meeting = attested_meeting(day, domain.SEND_EXTRACTS)
-    chosen = [one for one in sections(db.session(), meeting) if _number(one) in _wanted()]
+    wanted = {int(one) for one in request.args.getlist("p") if one.isdecimal()}
+    chosen = [one for one in sections(db.session(), meeting) if one.paragraph.number in wanted]
     lines = open_lines(chosen)
     if not lines:
-        flash(_nothing(chosen), "info")
+        why = "dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"
+        flash(domain.SENTENCES[why], "info")
         return see_other("dispatch.index", day=day)
     known = queries.known(db.session())
     found = {name: domain.suggest(name, known) for name, _, _ in lines}
     form = SendForm.of([(name, ids, found[name]) for name, ids, _ in lines])
-    if form.validate_on_submit():
-        numbers = [_number(one) for one in chosen]
-        with form.refusals(), db.transaction() as session:
-            done = services.send(
-                session,
-                actor=acting(),
-                meeting_id=meeting.id,
-                numbers=numbers,
-                choices=form.choices(),
-                release_reason=form.release_reason.data or "",
-            )
-        if not form.summary_errors:
-            return see_done(_outcome_words(done), "dispatch.index", day=day)
+    if form.validate_on_submit() and (
+        done := form.makes(
+            services.send,
+            actor=acting(),
+            meeting_id=meeting.id,
+            numbers=[one.paragraph.number or 0 for one in chosen],
+            choices=form.choices(),
+            release_reason=form.release_reason.data or "",
+        )
+    ):
+        return see_done(_outcome_words(done), "dispatch.index", day=day)
     rows = [
         (name, labels, found[name], fields)
         for name, _, labels in lines
         if (fields := form.row_of(name)) is not None
     ]
-    return _page(meeting, chosen, form, rows)
-
-
-def _page(
-    meeting: Meeting, chosen: list[Section], form: SendForm, rows: Sequence[object]
-) -> Answer:
-    session = db.session()
-    finds = queries.finds(session, [one.paragraph for one in chosen])
+    finds = queries.finds(db.session(), [one.paragraph for one in chosen])
+    inside = release.undecided(db.session(), finds)
     return form.rendered(
-        "dispatch/send.html",
-        meeting=meeting,
-        chosen=chosen,
-        rows=rows,
-        inside=release.undecided(session, finds),
+        "dispatch/send.html", meeting=meeting, chosen=chosen, rows=rows, inside=inside
     )
-
-
-def _wanted() -> set[int]:
-    return {int(one) for one in request.args.getlist("p") if one.isdecimal()}
-
-
-def _number(section: Section) -> int:
-    return section.paragraph.number or 0
-
-
-def _nothing(chosen: list[Section]) -> str:
-    return domain.SENTENCES["dispatch.nothing_left" if chosen else "dispatch.nothing_chosen"]
 
 
 def _outcome_words(done: Outcome) -> str:
@@ -249,7 +227,7 @@ def _outcome_words(done: Outcome) -> str:
     return " ".join(parts) or "Det är noterat vilka som inte behöver något utdrag."
 
 
-@pages.route("/<int:dispatch_id>/igen", methods=["GET", "POST"])
+@pages.route("/<int:dispatch_id>/igen", methods=BOTH)
 @requires(domain.SEND_EXTRACTS)
 def again(day: date, dispatch_id: int) -> Answer:
     """Ask before the same extract goes to the same address once more, then send it."""
@@ -257,11 +235,11 @@ def again(day: date, dispatch_id: int) -> Answer:
     found = queries.dispatch(db.session(), meeting_id=meeting.id, dispatch_id=dispatch_id)
     if found.way is not Way.MAIL:
         raise NotFound
-    form = AgainForm()
+    form = Form()
     if form.validate_on_submit():
         with db.transaction() as session:
             services.send_again(
-                session, actor=acting(), meeting_id=meeting.id, dispatch_id=dispatch_id, sure=True
+                session, actor=acting(), meeting_id=meeting.id, dispatch_id=dispatch_id
             )
         return see_done("Utdraget skickas igen.", "dispatch.index", day=day)
     return render_template(
@@ -273,7 +251,7 @@ def again(day: date, dispatch_id: int) -> Answer:
     )
 
 
-@pages.route("/<int:dispatch_id>/postat", methods=["GET", "POST"])
+@pages.route("/<int:dispatch_id>/postat", methods=BOTH)
 @requires(domain.SEND_EXTRACTS)
 def posted(day: date, dispatch_id: int) -> Answer:
     """Register the day when a letter was posted."""
@@ -282,13 +260,7 @@ def posted(day: date, dispatch_id: int) -> Answer:
     if found.way is not Way.LETTER or found.posted_on is not None:
         raise NotFound
     form = PostedForm(data={"posted_on": clock.today()})
-    if form.validate_on_submit() and form.does(
-        services.register_posted,
-        actor=acting(),
-        meeting_id=meeting.id,
-        dispatch_id=dispatch_id,
-        posted_on=form.posted_on.data,
-    ):
+    if form.submits(services.register_posted, meeting_id=meeting.id, dispatch_id=dispatch_id):
         return see_done("Det är noterat att brevet är postat.", "dispatch.index", day=day)
     return form.rendered("dispatch/posted.html", meeting=meeting, dispatch=found)
 

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.association import queries as association
 from app.dispatch import queries
-from app.dispatch.domain import Decided, Letter, State, Way, letter, state_of
+from app.dispatch.domain import Decided, Letter, Way, letter
 from app.dispatch.models import Dispatch, DispatchRecipient
 from app.kernel import clock, history, outbox, reading
 from app.kernel.actor import Actor
@@ -28,51 +28,6 @@ from app.release import services as release
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
     from app.minutes.models import Extract, MinutesVersion
-
-
-def queue(session: Session, extract: Extract, mail: Letter, address: str) -> outbox.OutboxMessage:
-    """Put a mail with the extract attached in the outbox."""
-    file = extract.file_version
-    made = outbox.queue_mail(
-        session,
-        recipient=address,
-        heading=mail.heading,
-        body=mail.body,
-        subject_type="extract",
-        subject_id=extract.id,
-        attachments=[
-            {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
-        ],
-    )
-    session.flush()
-    return made
-
-
-def register(
-    session: Session,
-    actor: Actor | None,
-    meeting: Meeting,
-    extract: Extract,
-    lines: Iterable[DispatchRecipient],
-    dated: date,
-    how: str,
-) -> None:
-    """Register the extract as outgoing on the case of every § it was sent about (rule O1)."""
-    by_case: dict[int, list[str]] = {}
-    for line in lines:
-        case_id = line.paragraph.case_id or meeting.case_id
-        by_case.setdefault(case_id, []).append(line.name)
-    for case_id, names in by_case.items():
-        registry.register_record(
-            session,
-            actor=actor,
-            case_id=case_id,
-            direction=Direction.OUT,
-            dated=dated,
-            counterpart="; ".join(dict.fromkeys(names)),
-            content=f"Protokollsutdrag {extract.paragraphs}, expedierat {how}",
-            file_version_ids=[extract.file_version_id],
-        )
 
 
 _note = history.Noting("dispatch")
@@ -101,8 +56,6 @@ def list_recipients(session: Session, _actor: Actor | None, minutes: AttestedMin
             label=label,
             position=position,
             name=name,
-            dispatch_id=None,
-            not_needed="",
         )
         for paragraph, label, position, name in wanted
         if (paragraph.id, name) not in before
@@ -159,21 +112,21 @@ def send(
     meetings.lock_meeting(session, meeting_id)
     meeting = meetings.meeting(session, meeting_id)
     rows = _open_rows(session, meeting_id, numbers)
-    picked = _picked(rows, choices)
+    picked = [(one, [rows[n] for n in one.recipient_ids if n in rows]) for one in choices]
+    picked = [(choice, lines) for choice, lines in picked if lines]
+    for choice, lines in picked:
+        checked(choice.way, choice.address, lines[0].name)
     goes = [one for one in picked if one[0].way is not Way.NOT_NEEDED]
-    mailed = any(choice.way is Way.MAIL for choice, _ in picked)
-    if mailed:
+    if any(choice.way is Way.MAIL for choice, _ in picked):
         finds = queries.finds(session, [one.paragraph for one in rows.values()])
         if release.still_inside(session, actor=actor, finds=finds, reason=release_reason):
             raise DomainError("dispatch.secret", field="release_reason")
-    for choice, lines in picked:
-        if choice.way is Way.NOT_NEEDED:
-            _not_needed(session, actor, meeting, lines, choice.address)
+    _not_needed(session, actor, meeting, picked)
     if not goes:
         return Outcome(0, 0)
     version, extract = _extract(session, actor, meeting, numbers)
     mail = _letter(session, meeting, version, extract, numbers)
-    return _send_all(session, actor, meeting, extract, mail, goes)
+    return _Sending(session, actor, meeting, extract).to_all(mail, goes)
 
 
 Picked = tuple[Choice, list[DispatchRecipient]]
@@ -194,41 +147,28 @@ def _open_rows(
     return found
 
 
-def _picked(rows: dict[int, DispatchRecipient], choices: Iterable[Choice]) -> list[Picked]:
-    """Return each choice with its lines that are still open; choices are checked first."""
-    found = []
-    for choice in choices:
-        lines = [rows[one] for one in choice.recipient_ids if one in rows]
-        if lines:
-            _check(choice, lines[0].name)
-            found.append((choice, lines))
-    return found
-
-
-def _check(choice: Choice, name: str) -> None:
-    address = choice.address.strip()
-    if choice.way is Way.NOT_NEEDED and not address:
+def checked(way: Way, address: str, name: str) -> str:
+    """Return what a way needs as it is kept; raises DomainError when somebody lacks it."""
+    if way is Way.NOT_NEEDED and not address.strip():
         raise DomainError("dispatch.no_reason", name=name)
-    if choice.way is Way.MAIL and not address:
+    if way is not Way.MAIL:
+        return address
+    if not address.strip():
         raise DomainError("dispatch.no_address", name=name)
-    if choice.way is Way.MAIL:
-        try:
-            reading.email(address)
-        except reading.UnreadableError:
-            raise DomainError("dispatch.not_email", address=address) from None
+    try:
+        return reading.email(address)
+    except reading.UnreadableError as error:
+        raise DomainError("dispatch.not_email", why=str(error)) from None
 
 
 def _not_needed(
-    session: Session,
-    actor: Actor | None,
-    meeting: Meeting,
-    lines: Iterable[DispatchRecipient],
-    reason: str,
+    session: Session, actor: Actor | None, meeting: Meeting, picked: Iterable[Picked]
 ) -> None:
-    for line in lines:
-        line.not_needed = reason.strip()
-        told = f"noterade att {line.name} inte behöver något utdrag av {line.label}: "
-        _note(session, actor, meeting, "not_needed", f"{told}{reason.strip()}")
+    for choice, lines in picked:
+        for line in lines if choice.way is Way.NOT_NEEDED else ():
+            line.not_needed = choice.address.strip()
+            sentence = f"noterade att {line.name} inte behöver något utdrag av {line.label}"
+            _note(session, actor, meeting, "not_needed", f"{sentence}: {line.not_needed}")
 
 
 def _extract(
@@ -278,79 +218,98 @@ def _contact(telephone: str, email: str) -> str:
     return f"Har du frågor? Hör av dig till förbundets kansli: {reached}." if reached else ""
 
 
-def _send_all(
-    session: Session,
-    actor: Actor | None,
-    meeting: Meeting,
-    extract: Extract,
-    mail: Letter,
-    goes: Iterable[Picked],
-) -> Outcome:
-    together: dict[tuple[Way, str], list[DispatchRecipient]] = {}
-    for choice, lines in goes:
-        address = _address(choice, lines[0].name)
-        together.setdefault((choice.way, address), []).extend(lines)
-    told: list[DispatchRecipient] = []
-    counts = dict.fromkeys(Way, 0)
-    for (way, address), lines in together.items():
-        made = queries.dispatch_to(session, extract_id=extract.id, address=address)
-        if made is None:
-            made = _dispatch(session, actor, extract, mail, way, address, _names(lines))
-            counts[way] += 1
-            told += lines if way is Way.MAIL else []
-        for line in lines:
-            line.dispatch_id = made.id
-    session.flush()
-    if told:
-        register(session, actor, meeting, extract, told, clock.today(), "med e-post")
-        sentence = f"skickade protokollsutdrag, {extract.paragraphs}, till {_names(told)}"
-        _note(session, actor, meeting, "sent", sentence)
-    return Outcome(counts[Way.MAIL], counts[Way.LETTER])
-
-
-def _address(choice: Choice, name: str) -> str:
-    address = choice.address.strip()
-    return address.lower() if choice.way is Way.MAIL else address or name
-
-
 def _names(lines: Iterable[DispatchRecipient]) -> str:
     return "; ".join(dict.fromkeys(line.name for line in lines))
 
 
-def _dispatch(
-    session: Session,
-    actor: Actor | None,
-    extract: Extract,
-    mail: Letter,
-    way: Way,
-    address: str,
-    name: str,
-) -> Dispatch:
-    made = Dispatch(
-        extract_id=extract.id,
-        way=way,
-        recipient=name,
-        address=address,
-        outbox_message_id=queue(session, extract, mail, address).id if way is Way.MAIL else None,
-        posted_on=None,
-        made_at=clock.now(),
-        made_by=actor.name if actor else history.SYSTEM,
-    )
-    session.add(made)
-    session.flush()
-    return made
+@dataclass(frozen=True, slots=True)
+class _Sending:
+    """One extract of a meeting's minutes on its way out."""
+
+    session: Session
+    actor: Actor | None
+    meeting: Meeting
+    extract: Extract
+
+    def to_all(self, mail: Letter, goes: Iterable[Picked]) -> Outcome:
+        """Make one sending for each address that has none yet."""
+        together: dict[tuple[Way, str], list[DispatchRecipient]] = {}
+        for choice, lines in goes:
+            address = choice.address.strip()
+            address = address.lower() if choice.way is Way.MAIL else address or lines[0].name
+            together.setdefault((choice.way, address), []).extend(lines)
+        mailed: list[DispatchRecipient] = []
+        counts = dict.fromkeys(Way, 0)
+        for (way, address), lines in together.items():
+            made = queries.dispatch_to(self.session, extract_id=self.extract.id, address=address)
+            if made is None:
+                made = self._dispatch(mail, way, address, _names(lines))
+                counts[way] += 1
+                mailed += lines if way is Way.MAIL else []
+            for line in lines:
+                line.dispatch_id = made.id
+        self.session.flush()
+        if mailed:
+            self.register(mailed, clock.today(), "med e-post")
+            sentence = (
+                f"skickade protokollsutdrag, {self.extract.paragraphs}, till {_names(mailed)}"
+            )
+            _note(self.session, self.actor, self.meeting, "sent", sentence)
+        return Outcome(counts[Way.MAIL], counts[Way.LETTER])
+
+    def _dispatch(self, mail: Letter, way: Way, address: str, name: str) -> Dispatch:
+        made = Dispatch(
+            extract_id=self.extract.id,
+            way=way,
+            recipient=name,
+            address=address,
+            outbox_message_id=self.queue(mail, address) if way is Way.MAIL else None,
+            made_at=clock.now(),
+            made_by=self.actor.name if self.actor else history.SYSTEM,
+        )
+        self.session.add(made)
+        self.session.flush()
+        return made
+
+    def queue(self, mail: Letter, address: str) -> int:
+        """Put a mail with the extract attached in the outbox, and return its id."""
+        made = outbox.queue_mail(
+            self.session,
+            recipient=address,
+            heading=mail.heading,
+            body=mail.body,
+            subject_type="extract",
+            subject_id=self.extract.id,
+            attachments=[outbox.attachment(self.extract.file_version)],
+        )
+        self.session.flush()
+        return made.id
+
+    def register(self, lines: Iterable[DispatchRecipient], dated: date, how: str) -> None:
+        """Register the extract as outgoing on the case of every § it was sent about (rule O1)."""
+        by_case: dict[int, list[DispatchRecipient]] = {}
+        for line in lines:
+            by_case.setdefault(line.paragraph.case_id or self.meeting.case_id, []).append(line)
+        for case_id, own in by_case.items():
+            registry.register_record(
+                self.session,
+                actor=self.actor,
+                case_id=case_id,
+                direction=Direction.OUT,
+                dated=dated,
+                counterpart=_names(own),
+                content=f"Protokollsutdrag {self.extract.paragraphs}, expedierat {how}",
+                file_version_ids=[self.extract.file_version_id],
+            )
 
 
-def send_again(
-    session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int, sure: bool = False
-) -> None:
+def send_again(session: Session, *, actor: Actor | None, meeting_id: int, dispatch_id: int) -> None:
     """Send the same extract once more to the same address.
 
-    What did not leave is tried again at once. What has left is sent again only when somebody is
-    ``sure``.
+    What did not leave is tried again at once.
 
     Raises:
-        DomainError: ``dispatch.is_letter``; ``dispatch.already_sent`` unless ``sure``.
+        DomainError: ``dispatch.is_letter``.
         NotFound: when the sending is not about this meeting.
     """
     meetings.lock_meeting(session, meeting_id)
@@ -358,21 +317,20 @@ def send_again(
     message = found.message
     if message is None:
         raise DomainError("dispatch.is_letter")
-    state = state_of(queries.sent_of(found))
-    if state is State.SENT and not sure:
-        raise DomainError("dispatch.already_sent", address=message.recipient)
     meeting = meetings.meeting(session, meeting_id)
-    if state is State.SENT:
+    if message.sent_at:
+        sending = _Sending(session, actor, meeting, found.extract)
         mail = Letter(message.heading, message.body)
-        found.outbox_message_id = queue(session, found.extract, mail, message.recipient).id
-        lines = [
-            one for one in queries.recipients(session, meeting_id) if one.dispatch_id == found.id
-        ]
-        register(session, actor, meeting, found.extract, lines, clock.today(), "med e-post igen")
+        found.outbox_message_id = sending.queue(mail, message.recipient)
+        sending.register(_lines_of(session, meeting, found), clock.today(), "med e-post igen")
     else:
         outbox.send_again(message)
     sentence = f"skickade protokollsutdrag, {found.extract.paragraphs}, igen till {found.recipient}"
     _note(session, actor, meeting, "sent_again", sentence)
+
+
+def _lines_of(session: Session, meeting: Meeting, sent: Dispatch) -> list[DispatchRecipient]:
+    return [one for one in queries.recipients(session, meeting.id) if one.dispatch_id == sent.id]
 
 
 def register_posted(
@@ -399,8 +357,8 @@ def register_posted(
     found.posted_on = posted_on
     session.flush()
     meeting = meetings.meeting(session, meeting_id)
-    lines = [one for one in queries.recipients(session, meeting_id) if one.dispatch_id == found.id]
-    register(session, actor, meeting, found.extract, lines, posted_on, "som brev")
+    lines = _lines_of(session, meeting, found)
+    _Sending(session, actor, meeting, found.extract).register(lines, posted_on, "som brev")
     sentence = (
         f"noterade att utdraget av {found.extract.paragraphs} till {found.recipient} postades"
     )

@@ -8,7 +8,6 @@ from typing import TYPE_CHECKING
 from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
-from app.documents import services as documents
 from app.earlier import queries
 from app.earlier.domain import OWN_CASE, Attendee, ParagraphFacts, span
 from app.earlier.models import EarlierMinutes
@@ -18,7 +17,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, download
+from app.kernel.web import Answer, download_stored
 from app.registry import queries as register
 from app.registry.domain import READ_REGISTER, CasePanel, DecisionCited
 
@@ -63,9 +62,7 @@ def file(minutes_id: int, file_version_id: int) -> Answer:
             found = register.record_file(
                 session, case_id=minutes.case_id, serial=serial, file_version_id=row.id
             )
-            return download(
-                documents.content(found), filename=row.filename, media_type=row.media_type
-            )
+            return download_stored(found)
     raise NotFound
 
 

@@ -57,6 +57,11 @@ class OutboxMessage(Base):
     failed_at: Mapped[datetime | None]
 
 
+def attachment(file: Any) -> dict[str, str]:
+    """Return a stored file as a mail names what is attached to it."""
+    return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
+
+
 def queue_mail(
     session: Session,
     *,

@@ -6,6 +6,7 @@ import unicodedata
 from collections.abc import Callable, Iterable
 from functools import cache, partial
 from http import HTTPStatus
+from os import fstat
 from typing import Any, Protocol, cast
 from urllib.parse import quote
 
@@ -17,6 +18,7 @@ from itsdangerous import URLSafeTimedSerializer
 from sqlalchemy.orm.exc import StaleDataError
 from werkzeug.exceptions import HTTPException, RequestEntityTooLarge
 from werkzeug.routing import IntegerConverter, Rule
+from werkzeug.wsgi import wrap_file
 
 from app.kernel import causes, clock, partly, schema, signs, ui
 from app.kernel.actor import office
@@ -177,6 +179,16 @@ class Stored(Protocol):
 def download_stored(file: Stored) -> Response:
     """Answer with a stored file, byte by byte and under its own name."""
     return download(storage().get(file.sha256), filename=file.filename, media_type=file.media_type)
+
+
+def download_large(file: Stored) -> Response:
+    """Answer with a stored file a little at a time, so that it never lies whole in memory."""
+    answer = download(b"", filename=file.filename, media_type=file.media_type)
+    opened = storage().open(file.sha256)
+    answer.response = wrap_file(request.environ, opened)
+    answer.content_length = fstat(opened.fileno()).st_size
+    answer.direct_passthrough = True
+    return answer
 
 
 def download_xlsx(content: bytes, name: str) -> Response:

@@ -92,12 +92,8 @@ def _convener(session: Session, meeting: Meeting, association: Association) -> s
 
 
 def _called(convened: Convened) -> dict[str, list[dict[str, str]]]:
-    return {
-        "ledamoter": [_person(p) for p in convened.regulars],
-        "ersattare": [_person(p) for p in convened.substitutes],
-        "ovriga": [_person(p) for p in convened.others],
-        "for_kannedom": [_person(p) for p in convened.for_information],
-    }
+    columns = zip(changes.COLUMNS, convened, strict=True)
+    return {column: [_person(one) for one in people] for column, people in columns}
 
 
 def _person(person: Convenee) -> dict[str, str]:

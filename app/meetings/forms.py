@@ -96,18 +96,10 @@ class MeetingForm(forms.Form):
             self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
             self.place.data = latest.place
 
-    def chosen_body(self) -> int:
-        """Return the id of the body that meets; 0 when there was nothing to choose."""
-        return int(self.body_id.data) if "body_id" in self else 0
-
-    def to_values(self) -> dict[str, Any]:
+    @property
+    def given(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
-        moments = ("held_on", "starts_at", "ends_at", "ends_on")
-        return {
-            **{name: self[name].data for name in moments},
-            **{name: self[name].data or "" for name in ("place", "details", "digital_link")},
-            "convener_id": self.convener_id.data or None,
-        }
+        return super().given | {"convener_id": self.convener_id.data or None}
 
 
 class ItemForm(forms.ClauseForm):
@@ -161,9 +153,7 @@ class ItemForm(forms.ClauseForm):
         cls, item: AgendaItem | None, cases: Sequence[Case], *, subordinate: bool = False
     ) -> ItemForm:
         """Return the form filled from an item, or empty for a new one."""
-        form = cls(
-            data={"subordinate": subordinate, "version": 1} if item is None else _typed(item)
-        )
+        form = cls(data={"subordinate": subordinate, "version": 1} if item is None else typed(item))
         form.case_id.choices = {"0": "Inget ärende i diariet"} | {
             str(case.id): f"{case.number}  {case.heading}" for case in cases
         }
@@ -172,14 +162,11 @@ class ItemForm(forms.ClauseForm):
     def to_values(self) -> dict[str, Any]:
         """Return what was typed, as the services want it."""
         details = ((name, self[name].data) for name in ItemDetails.__slots__)
+        same, given = ("heading", "kind", "background", "presenter", "subordinate"), self.given
         return {
-            "heading": self.heading.data or "",
-            "kind": self.kind.data,
-            "background": self.background.data or "",
-            "presenter": self.presenter.data or "",
+            **{name: given[name] for name in same},
             "clauses": self.clause_texts,
             "case_id": self.case_id.data or None,
-            "subordinate": bool(self.subordinate.data),
             "details": ItemDetails(**{name: one for name, one in details if one is not None}),
         }
 
@@ -189,18 +176,14 @@ class ItemForm(forms.ClauseForm):
         return any(text.strip() for text in self.clause_texts)
 
 
-def _typed(item: AgendaItem) -> dict[str, Any]:
+def typed(item: AgendaItem) -> dict[str, Any]:
     """Return what the form would have held when the item was saved."""
+    same = ("heading", "kind", "background", "presenter", "subordinate", *ItemDetails.__slots__)
     return {
-        "heading": item.heading,
-        "kind": item.kind,
-        "background": item.background,
-        "presenter": item.presenter,
+        **{name: getattr(item, name) for name in same},
         "clauses": [clause.text for clause in item.clauses],
         "case_id": item.case_id or _NOBODY,
-        "subordinate": item.subordinate,
         "version": item.version_id,
-        **{name: getattr(item, name) for name in ItemDetails.__slots__},
     }
 
 
@@ -248,11 +231,6 @@ class AuthorForm(forms.ClauseForm):
     background = forms.RunningText("Bakgrund", description="Det som ledamöterna behöver veta.")
     clauses = forms.clause_rows()
     version = forms.Version()
-
-    @classmethod
-    def for_item(cls, item: AgendaItem) -> AuthorForm:
-        """Return the form filled from an item."""
-        return cls(data=_typed(item))
 
 
 class AnnexForm(forms.Form):

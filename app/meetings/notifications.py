@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from app.association.domain import in_text, whose
 from app.kernel import clock, occasion
-from app.kernel.outbox import OutboxMessage, queue_mail
+from app.kernel.outbox import OutboxMessage, attachment, queue_mail
 from app.meetings.domain import SUMMONS_WORDS, MeetingState, SummonsKind, day_in_words
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import Convenee
@@ -209,7 +209,7 @@ def send(
         body=text(meeting, letter, person),
         subject_type=Summons.__tablename__,
         subject_id=sent.id,
-        attachments=[_attachment(letter.file)] if letter.file else (),
+        attachments=[attachment(letter.file)] if letter.file else (),
         calendar=event,
         calendar_method=method,
     )
@@ -262,14 +262,10 @@ def _about_papers(letter: Letter) -> str:
 
 def enclose(message: OutboxMessage, packet: FileVersion) -> None:
     """Add the packet to a letter of the summons that has not left."""
-    message.attachments = [*message.attachments, _attachment(packet)]
+    message.attachments = [*message.attachments, attachment(packet)]
     message.body = message.body.replace(
         _ATTACHED, f"{_ATTACHED[:-1]} och alla handlingar som en PDF."
     )
-
-
-def _attachment(file: FileVersion) -> dict[str, str]:
-    return {"sha256": file.sha256, "filename": file.filename, "media_type": file.media_type}
 
 
 def _when(context: Mapping[str, Any]) -> str:

@@ -29,7 +29,7 @@ from app.minutes.policies import WRITE_MINUTES
 from app.overview import domain, queries
 from app.overview.domain import When
 from app.reading import queries as reading
-from app.reading.queries import Standing
+from app.reading.queries import ReadSoFar
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
@@ -127,13 +127,13 @@ class Card(NamedTuple):
     meeting: Meeting
     today: bool
     answer: tuple[str, str]  # its mark and its word, or nothing when nobody has asked
-    read: Standing | None  # nothing before there is anything to read
+    read: ReadSoFar | None  # nothing before there is anything to read
     leads: bool  # it goes on or is about to, and this person leads it
 
 
 def _cards(session: Session, actor: Actor, meetings: Sequence[Meeting], day: date) -> list[Card]:
     asked = {
-        row.meeting_id: answer_words(row.answer)[:2]
+        row.meeting_id: answer_words(row.answer)
         for row in replies_ahead(session, day)
         if row.person_id == actor.person_id
     }

@@ -146,11 +146,6 @@ def progress_words(done: int, total: int) -> str:
     return f"{done} av {total} handlingar"
 
 
-FAILED_WORDS = (
-    "Arbetet avbröts flera gånger. Försök igen, och be den som sköter servern om hjälp om det "
-    "händer igen."
-)
-
 SENTENCES = {
     "packets.nothing_to_make": "Dagordningen är tom. Lägg till minst ett ärende först.",
 }

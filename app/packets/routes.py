@@ -5,19 +5,17 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
-from werkzeug.wsgi import wrap_file
 
-from app.documents import services as documents
-from app.documents.domain import PDF, size_words
+from app.documents.domain import size_words
 from app.kernel import db, ui
 from app.kernel.actor import Actor, office, permission
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
 from app.kernel.machine import UNDER_WAY, JobState
-from app.kernel.web import Answer, download, see_done
+from app.kernel.web import Answer, download_large, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import PaperPanel
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
@@ -96,12 +94,7 @@ def packet_file(day: date) -> Answer:
     meeting = _meeting(day)
     drafts = acting().may(MAKE_PACKETS, meeting)
     found = queries.newest(db.session(), meeting.id, drafts=drafts, states={JobState.DONE})
-    file = db.required(found.file_version if found else None)
-    answer = download(b"", filename=file.filename, media_type=PDF)
-    answer.response = wrap_file(request.environ, documents.open_content(file))
-    answer.content_length = file.size
-    answer.direct_passthrough = True
-    return answer
+    return download_large(db.required(found.file_version if found else None))
 
 
 def paper_panel(session: Session, meeting: Meeting, actor: Actor) -> PaperPanel | None:

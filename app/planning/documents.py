@@ -10,7 +10,6 @@ from app.association.domain import Charter, Letterhead, letterhead, whose
 from app.documents.engine import Properties, Value
 from app.kernel import clock
 from app.kernel.words import day_words
-from app.meetings.domain import MeetingState
 from app.planning.domain import DeadlineKind, Duty, deadlines
 
 if TYPE_CHECKING:
@@ -61,12 +60,11 @@ def plan_properties(plan: MeetingPlan, association: Letterhead, created: datetim
 
 def _meeting(day: PlannedMeeting, charter: Charter) -> Context:
     held = day.meeting or day  # the day follows the meeting once it has become one
-    cancelled = day.meeting is not None and day.meeting.state is MeetingState.CANCELLED
-    left = () if cancelled else deadlines(held.held_on, charter)
-    days = dict.fromkeys(DeadlineKind, "–") | {one.kind: _short(one.day) for one in left}
+    left = () if day.cancelled else deadlines(held.held_on, charter)
+    days = dict.fromkeys(DeadlineKind, "–") | {one.kind: short_day(one.day) for one in left}
     return {
-        "dag": _short(held.held_on, weekday=True),
-        "tid": "inställt" if cancelled else held.hours.text.removeprefix("kl. "),
+        "dag": short_day(held.held_on, weekday=True),
+        "tid": "inställt" if day.cancelled else held.hours.text.removeprefix("kl. "),
         "plats": held.place,
         "sok_senast": days[DeadlineKind.APPLY],
         "grupp": days[DeadlineKind.GROUP],
@@ -75,11 +73,12 @@ def _meeting(day: PlannedMeeting, charter: Charter) -> Context:
     }
 
 
-def _short(day: date, *, weekday: bool = False) -> str:
+def short_day(day: date, *, weekday: bool = False) -> str:
+    """Return "fre 24 feb", or without the weekday."""
     pattern = "EEE d MMM" if weekday else "d MMM"
     return day_words(day, pattern).replace(".", "")
 
 
 def _duty(duty: Duty) -> Context:
     done = f"{duty.done_on.isoformat()}, {duty.reference}" if duty.done_on else ""
-    return {"uppgift": duty.heading, "senast": _short(duty.due_on), "gjort": done}
+    return {"uppgift": duty.heading, "senast": short_day(duty.due_on), "gjort": done}

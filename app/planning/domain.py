@@ -135,21 +135,21 @@ def shortcomings(days: Iterable[date], year: int, today: date) -> list[str]:
         for one, other in pairwise(held)
         if (other - one).days < _CLOSE and other >= today
     ]
-    if today <= date(year, 11, 30) and not any(
-        date(year, 9, 1) <= day <= date(year, 11, 30) for day in held
-    ):
+    if _none_between(date(year, 9, 1), date(year, 11, 30), held, today):
         found.append(
             "Inget sammanträde ligger mellan den 1 september och den 30 november, då budgeten "
             f"för {year + 1} ska beslutas."
         )
-    if today <= date(year, 3, 31) and not any(
-        date(year, 1, 1) <= day <= date(year, 3, 31) for day in held
-    ):
+    if _none_between(date(year, 1, 1), date(year, 3, 31), held, today):
         found.append(
             "Inget sammanträde ligger före den 31 mars, då årsredovisningen för "
             f"{year - 1} ska lämnas."
         )
     return found
+
+
+def _none_between(first: date, last: date, days: Iterable[date], today: date) -> bool:
+    return today <= last and not any(first <= day <= last for day in days)
 
 
 def _long(day: date) -> str:

@@ -8,7 +8,6 @@ from flask import request
 
 from app.kernel import reading
 from app.kernel.forms import Clock, Day, Form, Text
-from app.planning.domain import Duty
 from app.planning.models import PlannedMeeting
 from app.planning.services import DayFacts
 
@@ -40,13 +39,7 @@ class DayForm(Form):
 
     def to_facts(self) -> DayFacts:
         """Return what was typed, as the services want it."""
-        return DayFacts(
-            self.held_on.data,
-            self.starts_at.data,
-            self.ends_at.data,
-            self.place.data or "",
-            self.ends_on.data,
-        )
+        return DayFacts(**self.given)
 
 
 class DutyForm(Form):
@@ -59,11 +52,3 @@ class DutyForm(Form):
         limit=200,
         description="Till exempel § 45, eller handlingens nummer i diariet.",
     )
-
-    @classmethod
-    def for_duty(cls, duty: Duty) -> DutyForm:
-        """Return the form, filled when it is done already."""
-        form = cls()
-        if not form.is_submitted():
-            form.done_on.data, form.reference.data = duty.done_on, duty.reference
-        return form

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Mapped, mapped_column, relationship
 
 from app.association.models import Body
 from app.kernel.db import Base, in_enum
-from app.meetings.domain import Hours
+from app.meetings.domain import Hours, MeetingState
 from app.meetings.models import Meeting
 from app.planning.domain import DutyKind, PlanState
 
@@ -69,6 +69,11 @@ class PlannedMeeting(Base):
         if self.meeting is not None:
             return self.meeting.hours
         return Hours(self.held_on, self.starts_at, self.ends_at, self.ends_on)
+
+    @property
+    def cancelled(self) -> bool:
+        """Say whether it has become a meeting that is cancelled."""
+        return self.meeting is not None and self.meeting.state is MeetingState.CANCELLED
 
 
 class DutyDone(Base):

@@ -1,6 +1,7 @@
 """Every question about the year, with a deterministic order."""
 
 from collections.abc import Sequence
+from dataclasses import asdict
 from datetime import date
 
 from sqlalchemy import func, select
@@ -33,14 +34,7 @@ def plan(session: Session, *, body_id: int, year: int) -> MeetingPlan | None:
 
 def as_planned(meeting: Meeting) -> PlannedMeeting:
     """Return a meeting that was planned by itself as one of the year's days; nothing is kept."""
-    return PlannedMeeting(
-        meeting=meeting,
-        held_on=meeting.held_on,
-        starts_at=meeting.starts_at,
-        ends_at=meeting.ends_at,
-        ends_on=meeting.ends_on,
-        place=meeting.place,
-    )
+    return PlannedMeeting(meeting=meeting, place=meeting.place, **asdict(meeting.hours))
 
 
 def days(
@@ -49,7 +43,7 @@ def days(
     """Return all days on which a body is to meet in a year: the plan's, and those beside it."""
     found = list(plan.days) if plan else []
     known = {day.meeting_id for day in found}
-    beside = held(session, body_id=body_id, year=year)
+    beside = meetings_in(session, body_id=body_id, year=year)
     found += [as_planned(meeting) for meeting in beside if meeting.id not in known]
     return sorted(found, key=lambda day: day.hours.begins)
 
@@ -78,7 +72,7 @@ def last_planned(session: Session) -> int | None:
     return session.scalar(years.order_by(PlannedMeeting.id.desc()).limit(1))
 
 
-def held(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
+def meetings_in(session: Session, *, body_id: int, year: int) -> Sequence[Meeting]:
     """Return the meetings of a body in a year, the first one first; cancelled ones left out."""
     within = Meeting.held_on.between(date(year, 1, 1), date(year, 12, 31))
     not_off = Meeting.state != MeetingState.CANCELLED

@@ -17,11 +17,11 @@ from app.kernel import clock, db, history
 from app.kernel.actor import Actor, office
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.hooks import Task
-from app.kernel.web import Answer, download, see_done, see_other
-from app.kernel.words import counted, day_words
-from app.meetings.domain import STATE_WORDS, MeetingState
-from app.planning import domain, notifications, queries, services
-from app.planning.domain import Duty, DutyKind, PlanState, deadlines
+from app.kernel.web import BOTH, Answer, download, see_done, see_other, year_tabs
+from app.kernel.words import counted
+from app.meetings.domain import STATE_WORDS
+from app.planning import documents, domain, notifications, queries, services
+from app.planning.domain import Duty, PlanState, deadlines
 from app.planning.forms import DayForm, DutyForm
 from app.planning.models import MeetingPlan, PlannedMeeting
 
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
     from app.meetings.models import Meeting
 
 pages = Blueprint("planning", __name__)
-BOTH = ["GET", "POST"]
 YEAR = "/sammantraden/plan/<int(fixed_digits=4, min=1, max=9998):year>"
 _DAY = f"{YEAR}/<int:day_id>"
 _LATENESS = {
@@ -73,11 +72,11 @@ def year(year: int) -> Answer:
     board = association.board(session).id
     days = queries.days(session, plan, body_id=board, year=year)
     asked = queries.asked(session, year)
-    planned = [day.held_on for day in days if not _cancelled(day)]
+    planned = [day.held_on for day in days if not day.cancelled]
     return render_template(
         "planning/year.html",
         year=year,
-        years=_years(year),
+        years=year_tabs((year - 1, year, year + 1), year, "planning.year"),
         plan=plan,
         word=domain.PLAN_WORDS[plan.state] if plan else "",
         rows=[_row(day, charter, today) for day in days],
@@ -93,29 +92,18 @@ def year(year: int) -> Answer:
     )
 
 
-def _years(year: int) -> list[dict[str, Any]]:
-    return [
-        {"label": one, "href": url_for("planning.year", year=one), "current": one == year}
-        for one in (year - 1, year, year + 1)
-    ]
-
-
-def _cancelled(day: PlannedMeeting) -> bool:
-    return day.meeting is not None and day.meeting.state is MeetingState.CANCELLED
-
-
 def _row(day: PlannedMeeting, charter: Charter, today: date) -> dict[str, Any]:
     meeting = day.meeting
     held_on = meeting.day if meeting else day.held_on
     return {
         "id": day.id,
-        "day": day_words(held_on, "EEE d MMM").replace(".", ""),
+        "day": documents.short_day(held_on, weekday=True),
         "held_on": held_on,
         "hours": day.hours.text,
         "place": meeting.place if meeting else day.place,
         "href": url_for("meetings.workspace", day=held_on) if meeting else "",
         "state": STATE_WORDS[meeting.state] if meeting else "I planen",
-        "cancelled": _cancelled(day),
+        "cancelled": day.cancelled,
         "past": held_on < today,
         "deadlines": {str(one.kind): one.day for one in deadlines(held_on, charter)},
     }
@@ -130,7 +118,7 @@ def _marks(
     days: list[PlannedMeeting], charter: Charter, asked: tuple[Duty, ...]
 ) -> Iterator[tuple[str, date, str]]:
     for day in days:
-        if _cancelled(day):
+        if day.cancelled:
             continue
         for one in deadlines(day.held_on, charter):
             kind = "meeting" if one.kind == "meeting" else "deadline"
@@ -228,15 +216,8 @@ def _one_asked(year: int, kind: str) -> Duty:
 def duty(year: int, kind: str) -> Answer:
     """Note when something the year asks for was done, and where it is written."""
     asked = _one_asked(year, kind)
-    form = DutyForm.for_duty(asked)
-    if form.validate_on_submit() and form.does(
-        services.mark_duty,
-        actor=acting(),
-        year=year,
-        kind=asked.kind,
-        done_on=form.done_on.data,
-        reference=form.reference.data or "",
-    ):
+    form = DutyForm(obj=asked)
+    if form.submits(services.mark_duty, year=year, kind=asked.kind):
         return see_done("Det är noterat.", "planning.year", year=year)
     return form.rendered("planning/duty.html", year=year, duty=asked)
 
@@ -245,16 +226,9 @@ def duty(year: int, kind: str) -> Answer:
 @requires(domain.MAKE_PLAN)
 def not_ours(year: int, kind: str) -> Answer:
     """Note that it does not concern the association that year."""
-    asked = _one_asked(year, kind)
+    duty: dict[str, Any] = {"actor": acting(), "year": year, "kind": _one_asked(year, kind).kind}
     with db.transaction() as session:
-        services.mark_duty(
-            session,
-            actor=acting(),
-            year=year,
-            kind=asked.kind,
-            done_on=clock.today(),
-            reference=domain.NOT_OURS,
-        )
+        services.mark_duty(session, **duty, done_on=clock.today(), reference=domain.NOT_OURS)
     return see_done("Det är noterat.", "planning.year", year=year)
 
 
@@ -264,7 +238,7 @@ def undo_duty(year: int, kind: str) -> Answer:
     """Take back that it is done."""
     asked = _one_asked(year, kind)
     with db.transaction() as session:
-        services.unmark_duty(session, actor=acting(), year=year, kind=DutyKind(asked.kind))
+        services.unmark_duty(session, actor=acting(), year=year, kind=asked.kind)
     return see_done("Noteringen är tillbakatagen.", "planning.year", year=year)
 
 

@@ -54,18 +54,17 @@ def propose(session: Session, *, actor: Actor | None, body_id: int, year: int) -
     except IntegrityError as error:  # two people at the same moment
         raise DomainError("plan.exists", year=year) from error
     _propose_days(session, plan)
-    session.flush()
     _note(session, actor, plan, "proposed", f"gjorde ett förslag till sammanträdesplan för {year}")
     return plan
 
 
 def _propose_days(session: Session, plan: MeetingPlan) -> None:
-    present = queries.held(session, body_id=plan.body_id, year=plan.year)
+    present = queries.meetings_in(session, body_id=plan.body_id, year=plan.year)
     plan.days += [queries.as_planned(one) for one in present]
     year = queries.last_before(session, body_id=plan.body_id, year=plan.year)
     if year is None:
         return
-    earlier = queries.held(session, body_id=plan.body_id, year=year)
+    earlier = queries.meetings_in(session, body_id=plan.body_id, year=year)
     planned = [day.held_on for day in plan.days]
     days = proposed_days([one.held_on for one in earlier], plan.year, planned)
     for day, before in days.items():
@@ -124,7 +123,6 @@ def edit_day(
     before = row.held_on
     for name, value in asdict(facts).items():
         setattr(row, name, value)
-    session.flush()
     text = f"ändrade sammanträdet {before.isoformat()} i planen"
     _note(session, actor, plan, "day_edited", text, before=before.isoformat())
 
@@ -137,7 +135,6 @@ def remove_day(session: Session, *, actor: Actor | None, plan: MeetingPlan, day_
     """
     row = _changeable(plan, day_id)
     plan.days.remove(row)
-    session.flush()
     text = f"tog bort sammanträdet {row.held_on.isoformat()} ur planen"
     _note(session, actor, plan, "day_removed", text)
 
@@ -174,7 +171,6 @@ def adopt(session: Session, *, actor: Actor | None, plan: MeetingPlan) -> int:
     made = sum(_make_meeting(session, actor, plan, day) for day in plan.days)
     if plan.state is not PlanState.ADOPTED:
         plan.state, plan.adopted_at = PlanState.ADOPTED, clock.now()
-        session.flush()
         _note(session, actor, plan, "adopted", f"fastställde sammanträdesplanen för {plan.year}")
     return made
 
@@ -189,16 +185,8 @@ def _make_meeting(
         if other.hours.overlaps(day.hours):
             day.meeting_id = other.id
             return False
-    meeting = meetings.create_meeting(
-        session,
-        actor=actor,
-        body_id=plan.body_id,
-        held_on=day.held_on,
-        starts_at=day.starts_at,
-        ends_at=day.ends_at,
-        ends_on=day.ends_on,
-        place=day.place,
-    )
+    where = {"place": day.place, **asdict(day.hours)}
+    meeting = meetings.create_meeting(session, actor=actor, body_id=plan.body_id, **where)
     day.meeting_id = meeting.id
     session.flush()
     return True
@@ -227,7 +215,6 @@ def mark_duty(
         row = DutyDone(year=year, kind=kind)
         session.add(row)
     row.done_on, row.reference = done_on, reference.strip()
-    session.flush()
     what = next(one.heading for one in duties(year, {}) if one.kind is kind).lower()
     _note(session, actor, row, "duty_done", f"noterade att det är gjort: {what} ({row.reference})")
 
@@ -272,7 +259,6 @@ def make_feed(session: Session, *, actor: Actor) -> str:
         feed = CalendarFeed(person_id=actor.person_id)
         session.add(feed)
     feed.token_hash, feed.made_at = hash_token(token), clock.now()
-    session.flush()
     _note(session, actor, feed, "feed_made", "gjorde en ny kalenderadress")
     return token
 

@@ -8,7 +8,7 @@ from app.association.domain import Charter
 from app.kernel.history import SYSTEM
 from app.kernel.words import day_words, moment_words
 from app.minutes.domain.freezing import AttestedMinutes
-from app.publication.domain import NOTABLE, Pause, Shown, duration
+from app.publication.domain import Pause, Shown, duration
 from app.publication.models import Posting
 
 Context = dict[str, Any]
@@ -27,30 +27,39 @@ def proof_context(
 
     ``address`` is where a digital board is read, ``signed_by`` a name and what the person is.
     """
-    board = posting.notice_board
     return {
-        "forbund": dict(minutes.letterhead),
-        "dokumenttyp": "Bevis om anslag",
-        "organ": f"{posting.body_name} för {minutes.letterhead['namn']}",
+        **_about(posting, minutes, "Bevis om anslag", address, signed_by),
         "datum": posting.posted_on.isoformat(),
-        "dnr": minutes.case_number,
-        "rubrik": "Bevis om anslag",
         "inledning": _introduction(minutes),
-        "tavla": {"namn": board.name, "plats": address if board.digital else board.place},
-        "sammantradesdatum": minutes.dates,
-        "paragrafspann": posting.paragraphs,
-        "justerat": posting.attested_on.isoformat(),
         "justerare": "; ".join(minutes.signers),
-        "anslaget_satts_upp": posting.posted_on.isoformat(),
-        "overklagande_sista_dag": posting.last_day.isoformat(),
         "anslaget_tas_ned": posting.take_down_on.isoformat(),
-        "forvaras": posting.kept_at,
         "avbrott": "Ett tidigare anslag visades inte hela tiden och har ersatts av detta."
         if replaces_broken
         else "",
         "overklagande": charter.how_to_appeal,
+    }
+
+
+def _about(
+    posting: Posting, minutes: AttestedMinutes, heading: str, address: str, signed: tuple[str, str]
+) -> Context:
+    """Return what both proofs say."""
+    board = posting.notice_board
+    return {
+        "forbund": dict(minutes.letterhead),
+        "dokumenttyp": heading,
+        "organ": f"{posting.body_name} för {minutes.letterhead['namn']}",
+        "dnr": minutes.case_number,
+        "rubrik": heading,
+        "tavla": {"namn": board.name, "plats": address if board.digital else board.place},
+        "sammantradesdatum": minutes.dates,
+        "paragrafspann": posting.paragraphs,
+        "justerat": posting.attested_on.isoformat(),
+        "anslaget_satts_upp": posting.posted_on.isoformat(),
+        "overklagande_sista_dag": posting.last_day.isoformat(),
+        "forvaras": posting.kept_at,
         "fingeravtryck": minutes.sha256,
-        "underskrift": {"namn": signed_by[0], "roll": signed_by[1]},
+        "underskrift": {"namn": signed[0], "roll": signed[1]},
     }
 
 
@@ -82,33 +91,19 @@ def closing_context(
     ``tolerance`` does not break the period. ``vouched`` are sentences on longer ones that somebody
     answers for.
     """
-    board = posting.notice_board
     whole = posting.broken_at is None
     return {
-        "forbund": dict(minutes.letterhead),
-        "dokumenttyp": "Bevis om anslagstid",
-        "organ": f"{posting.body_name} för {minutes.letterhead['namn']}",
+        **_about(posting, minutes, "Bevis om anslagstid", address, signed_by),
         "datum": down_on.isoformat(),
-        "dnr": minutes.case_number,
-        "rubrik": "Bevis om anslagstid",
         "slutsats": _conclusion(posting, down_on),
         "avbrott": ""
         if whole
         else "Överklagandetiden räknas från det nya anslaget, som har ett eget bevis.",
-        "tavla": {"namn": board.name, "plats": address if board.digital else board.place},
-        "sammantradesdatum": minutes.dates,
-        "paragrafspann": posting.paragraphs,
-        "justerat": posting.attested_on.isoformat(),
-        "anslaget_satts_upp": posting.posted_on.isoformat(),
         "uppsatt_av": _by(posting.posted_by),
-        "overklagande_sista_dag": posting.last_day.isoformat(),
         "anslaget_togs_ned": down_on.isoformat(),
         "nedtaget_av": _by(down_by),
-        "forvaras": posting.kept_at,
         "visning": [*_how(posting, shown, tolerance), *vouched],
-        "uppehall": [_pause(one) for one in shown.pauses if _is_notable(one)] if shown else [],
-        "fingeravtryck": minutes.sha256,
-        "underskrift": {"namn": signed_by[0], "roll": signed_by[1]},
+        "uppehall": [_pause(one) for one in shown.notable] if shown else [],
     }
 
 
@@ -146,10 +141,6 @@ def _how(posting: Posting, shown: Shown | None, tolerance: timedelta) -> Iterato
     )
     yield shown.sentence
     yield f"Ett uppehåll på högst {duration(tolerance)} bryter inte överklagandetiden."
-
-
-def _is_notable(pause: Pause) -> bool:
-    return pause.length >= NOTABLE
 
 
 def _pause(pause: Pause) -> dict[str, str]:

@@ -97,6 +97,11 @@ class Shown:
     pauses: tuple[Pause, ...]  # between the spans, in order of time
 
     @property
+    def notable(self) -> list[Pause]:
+        """Return the pauses that are named one by one."""
+        return [one for one in self.pauses if one.length >= NOTABLE]
+
+    @property
     def sentence(self) -> str:
         """Return "Visad 22 dagar av 22, längsta uppehåll 4 minuter."."""
         days = "dag" if self.days_seen == 1 else "dagar"

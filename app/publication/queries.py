@@ -1,10 +1,10 @@
 """Every question about notices, with a deterministic order; no draft is public (K18, O5)."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
 from functools import cache
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, and_, case, func, or_, select
 from sqlalchemy.orm import Session, contains_eager, joinedload, selectinload
@@ -186,12 +186,8 @@ def _coming(*, today: date) -> Statement:
     )
 
 
-def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
-    """Return every notice about a meeting's minutes, by board and then as they were posted.
-
-    Those about one § attested at once are among them: their ``minutes_version`` says which.
-    """
-    found = session.scalars(
+def _postings(meeting_id: int) -> Select[Posting]:
+    return (
         select(Posting)
         .join(Posting.minutes_version)
         .where(MinutesVersion.meeting_id == meeting_id)
@@ -202,11 +198,18 @@ def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
             joinedload(Posting.closing_proof),
             contains_eager(Posting.minutes_version),
         )
-    ).all()
-    return _last_of_each(found)
+    )
 
 
-def _last_of_each(postings: Sequence[Posting]) -> list[Posting]:
+def postings_of(session: Session, meeting_id: int) -> Sequence[Posting]:
+    """Return every notice about a meeting's minutes, by board and then as they were posted.
+
+    Those about one § attested at once are among them: their ``minutes_version`` says which.
+    """
+    return _last_of_each(session.scalars(_postings(meeting_id)))
+
+
+def _last_of_each(postings: Iterable[Posting]) -> list[Posting]:
     """Leave out a notice that was taken for broken and then let count, by one like it."""
     last = {(one.minutes_version_id, one.notice_board_id, one.posted_at): one for one in postings}
     return list(last.values())
@@ -296,18 +299,7 @@ def postings_of_version(session: Session, version_id: int) -> Sequence[Posting]:
 
 def posting(session: Session, *, meeting_id: int, posting_id: int) -> Posting:
     """Return one notice about this very meeting; raises NotFound."""
-    found = session.scalar(
-        select(Posting)
-        .join(MinutesVersion, MinutesVersion.id == Posting.minutes_version_id)
-        .where(Posting.id == posting_id, MinutesVersion.meeting_id == meeting_id)
-        .options(
-            joinedload(Posting.notice_board),
-            joinedload(Posting.proof),
-            joinedload(Posting.closing_proof),
-            joinedload(Posting.minutes_version),
-        )
-    )
-    return db.required(found)
+    return db.required(session.scalar(_postings(meeting_id).where(Posting.id == posting_id)))
 
 
 def still_up(session: Session) -> Sequence[Posting]:
@@ -333,10 +325,6 @@ def waiting_boards(session: Session, today: date) -> list[WaitingBoard]:
 
     A § attested at once waits from its own last signature, whatever the meeting's state (IMM).
     """
-    return db.read(session, WaitingBoard, _waiting(today))
-
-
-def _waiting(today: date) -> Select[*tuple[Any, ...]]:
     attested_on = (
         select(func.max(Attestation.attested_on))
         .where(Attestation.minutes_version_id == MinutesVersion.id)
@@ -353,7 +341,7 @@ def _waiting(today: date) -> Select[*tuple[Any, ...]]:
         Meeting.state != MeetingState.FINAL,
         ~_unsigned().exists(),
     )
-    return (
+    statement = (
         select(
             Meeting.day.label("held_on"),
             NoticeBoard.name.label("board_name"),
@@ -373,6 +361,7 @@ def _waiting(today: date) -> Select[*tuple[Any, ...]]:
         )
         .order_by(Meeting.held_on, MinutesVersion.id, NoticeBoard.id)
     )
+    return db.read(session, WaitingBoard, statement)
 
 
 def spans(session: Session, since: datetime) -> list[Span]:
@@ -428,7 +417,7 @@ def every_posting(session: Session) -> Sequence[Posting]:
     ).all()
 
 
-def told_of_postings(session: Session) -> dict[int, str]:
+def logged_postings(session: Session) -> dict[int, str]:
     """Return {id of a notice: what the log says of its putting up}."""
     rows = session.execute(
         select(AuditEntry.details, AuditEntry.sentence).where(

@@ -53,10 +53,12 @@ def changes(before: Digests | None, now: Digests) -> dict[str, str]:
     """
     if before is None:
         return {}
-    return {key: said for key, parts in now.items() if (said := _said(before.get(key), parts))}
+    return {
+        key: said for key, parts in now.items() if (said := _change_words(before.get(key), parts))
+    }
 
 
-def _said(before: Mapping[str, str] | None, now: Mapping[str, str]) -> str:
+def _change_words(before: Mapping[str, str] | None, now: Mapping[str, str]) -> str:
     if before is None:
         return "Nytt sedan du läste"
     known = {**before, "text": now["text"]} if "background" in before else before

@@ -78,7 +78,7 @@ def _digests(item: ItemRow) -> Mapping[str, str]:
     )
 
 
-class Standing(NamedTuple):
+class ReadSoFar(NamedTuple):
     """How far a person has come with the papers: when they were read, what is other since."""
 
     read_at: datetime | None
@@ -87,17 +87,17 @@ class Standing(NamedTuple):
     agenda: tuple[tuple[int, str], ...] = ()  # id and label of each item
 
 
-def standing(session: Session, meeting: Meeting, person_id: int) -> Standing:
+def standing(session: Session, meeting: Meeting, person_id: int) -> ReadSoFar:
     """Return how far a person has come with the papers of a meeting."""
     own = {"meeting_id": meeting.id, "person_id": person_id}
     mark = read_mark(session, **own)
     if mark is None:
-        return Standing(None, (), 0)
+        return ReadSoFar(None, (), 0)
     items = meetings.papers(session, meeting, written=False).items
     found = changes(mark.digests, shown(items))
     changed = tuple(f"{one.label}. {one.heading}" for one in items if str(one.id) in found)
     agenda = tuple((one.id, one.label) for one in items)
-    return Standing(mark.read_at, changed, len(notes(session, **own)), agenda)
+    return ReadSoFar(mark.read_at, changed, len(notes(session, **own)), agenda)
 
 
 class MarkRow(NamedTuple):

@@ -127,7 +127,7 @@ def papers(day: date) -> Answer:
         meeting=meeting,
         time=read.time,
         contents=_part("contents", rows),
-        sections=_sections(items, here, _said(read, meeting, changed), notes, copies),
+        sections=_sections(items, here, _news(read, meeting, changed), notes, copies),
         changed=[item for item in items if str(item.id) in changed],
         read_at=mark.read_at if mark else None,
         left=[note for note in notes if note.item_id is None],
@@ -144,7 +144,7 @@ def papers(day: date) -> Answer:
     return answer
 
 
-def _said(read: Papers, meeting: Meeting, changed: Mapping[str, str]) -> Mapping[str, str]:
+def _news(read: Papers, meeting: Meeting, changed: Mapping[str, str]) -> Mapping[str, str]:
     """Return by item what is new; to the office also where others read something else."""
     if read.sent is not None:
         return changed
@@ -320,8 +320,7 @@ def note(day: date, item_id: int) -> Answer:
             actor=acting(),
             meeting=meeting,
             item_id=item_id,
-            text=form.text.data or "",
-            version=form.version.data or 0,
+            **form.given,
             sent={item.id: item.heading for item in _read(session, meeting).items},
         )
     if web.wants_json():
@@ -334,10 +333,12 @@ def note(day: date, item_id: int) -> Answer:
 @requires(READ_AGENDA)
 def paper(day: date, number: int) -> Answer:
     """Give one annex to read in the browser when it can show it, else to save."""
-    meeting = _meeting(day)
-    found = _annex(meeting, number)
+    found = _annex(_meeting(day), number)
     content = documents.content(found)
-    answer = web.download(content, filename=found.filename, media_type=_media_type(found, content))
+    kind = found.media_type
+    if kind in {TXT, CSV}:  # a table of values is read as text
+        kind = f"{TXT}; charset={_encoding(content)}"
+    answer = web.download(content, filename=found.filename, media_type=kind)
     return web.in_place(answer) if found.media_type in _SHOWN else answer
 
 
@@ -345,9 +346,8 @@ def paper(day: date, number: int) -> Answer:
 @requires(READ_AGENDA)
 def paper_as_pdf(day: date, number: int) -> Answer:
     """Give an office file to read in the browser, as the PDF that it became for a packet."""
-    meeting, session = _meeting(day), db.session()
-    found = _annex(meeting, number)
-    copy = db.required(packets.copy_of(session, found.sha256))
+    found = _annex(_meeting(day), number)
+    copy = db.required(packets.copy_of(db.session(), found.sha256))
     name = f"{found.filename.rpartition('.')[0]}.pdf"
     return web.in_place(web.download(storage().get(copy), filename=name, media_type=PDF))
 
@@ -364,14 +364,11 @@ def paper_page(day: date, number: int, page: int) -> Answer:
     return answer
 
 
-def _media_type(found: AnnexRow, content: bytes) -> str:
-    """Return the type with the text's encoding; a table of values is read as text."""
-    if found.media_type not in {TXT, CSV}:
-        return found.media_type
+def _encoding(content: bytes) -> str:
     if content[:2] in {b"\xff\xfe", b"\xfe\xff"}:
-        return f"{TXT}; charset=utf-16"
+        return "utf-16"
     try:
         content.decode("utf-8")
     except UnicodeDecodeError:
-        return f"{TXT}; charset=windows-1252"
-    return f"{TXT}; charset=utf-8"
+        return "windows-1252"
+    return "utf-8"

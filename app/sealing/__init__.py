@@ -12,7 +12,7 @@ def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    cli.init_app(app)
+    app.cli.add_command(cli.commands)
     worker.long_work.subscribe(make_pdfs)
     tasks.subscribe(routes.sealing_tasks)
     audit.verifications.subscribe(verify_pdfs)

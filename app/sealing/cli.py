@@ -3,7 +3,6 @@
 from pathlib import Path
 
 import click
-from flask import Flask
 from flask.cli import AppGroup
 
 from app.kernel import db, ui
@@ -34,8 +33,3 @@ def check(file: Path) -> None:
     if not found.valid:
         raise click.ClickException(found.fault)
     click.echo(f"Förseglad av {found.signer} {ui.moment(found.at)} och oförändrad.")
-
-
-def init_app(app: Flask) -> None:
-    """Register the commands."""
-    app.cli.add_command(commands)

@@ -8,7 +8,6 @@ from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.documents.models import FileVersion
 from app.kernel import db
-from app.kernel.errors import NotFound
 from app.kernel.machine import JobState
 from app.sealing.models import PdfExport
 
@@ -44,25 +43,14 @@ def export_of_bytes(session: Session, sha256: str) -> PdfExport | None:
 
 def export(session: Session, export_id: int) -> PdfExport:
     """Return one making with its document and its PDF; raises NotFound."""
-    found = session.get(
-        PdfExport,
-        export_id,
-        options=[
-            joinedload(PdfExport.source).joinedload(FileVersion.document),
-            joinedload(PdfExport.file_version),
-        ],
-    )
-    if found is None:
-        raise NotFound
-    return found
+    source = joinedload(PdfExport.source).joinedload(FileVersion.document)
+    options = source, joinedload(PdfExport.file_version)
+    return db.required(session.get(PdfExport, export_id, options=options))
 
 
 def export_for_update(session: Session, export_id: int) -> PdfExport:
     """Return one making, locked until the commit; raises NotFound."""
-    found = session.get(PdfExport, export_id, with_for_update=True)
-    if found is None:
-        raise NotFound
-    return found
+    return db.required(session.get(PdfExport, export_id, with_for_update=True))
 
 
 def troubled(session: Session) -> Sequence[PdfExport]:

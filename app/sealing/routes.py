@@ -2,15 +2,14 @@
 
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import date, timedelta
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, render_template, url_for
 from flask_wtf.file import FileField, FileRequired
 from sqlalchemy.orm import Session
-from werkzeug.wsgi import wrap_file
 
 from app.documents import domain
-from app.documents import services as documents
 from app.kernel import clock, db, machine
 from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, authorize, requires
@@ -18,7 +17,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.forms import Form
 from app.kernel.hooks import Task
 from app.kernel.settings import settings
-from app.kernel.web import Answer, download, see_other
+from app.kernel.web import BOTH, Answer, download_large, see_other
 from app.kernel.words import counted
 from app.sealing import queries, services
 from app.sealing.domain import FOLLOW_PDF, MAKE_PDF_AGAIN, SealCheck
@@ -72,11 +71,8 @@ def again(export_id: int) -> Answer:
     """Put a PDF that was given up back in the queue; one that is not is followed instead."""
     found = _export(export_id)
     authorize(MAKE_PDF_AGAIN, found)
-    try:
-        with db.transaction() as session:
-            services.ask_again(session, actor=acting(), export=found)
-    except DomainError:
-        pass  # somebody else was first: the page tells how far it has come
+    with suppress(DomainError), db.transaction() as session:  # somebody else may have been first
+        services.ask_again(session, actor=acting(), export=found)
     return see_other("sealing.pdf", export_id=export_id)
 
 
@@ -89,22 +85,17 @@ def pdf_file(export_id: int) -> Answer:
     authorize(FOLLOW_PDF, found)
     if found.file_version is None or not services.may_read(session, acting(), found):
         raise NotFound
-    answer = download(b"", filename=found.file_version.filename, media_type=domain.PDF)
-    answer.response = wrap_file(request.environ, documents.open_content(found.file_version))
-    answer.content_length = found.file_version.size
-    answer.direct_passthrough = True
-    return answer
+    return download_large(found.file_version)
 
 
-@pages.route("/kontrollera", methods=["GET", "POST"])
+@pages.route("/kontrollera", methods=BOTH)
 @requires(PUBLIC)
 def check() -> Answer:
     """Tell anybody whether a PDF has the association's seal and is unchanged; nothing is kept."""
     form = CheckForm()
     found = _checked(form.file.data.read()) if form.validate_on_submit() else None
     name = form.file.data.filename if found else ""
-    page = render_template("sealing/check.html", form=form, check=found, name=name)
-    return page, 422 if form.errors else 200
+    return form.rendered("sealing/check.html", check=found, name=name)
 
 
 def _checked(content: bytes) -> SealCheck:
@@ -150,11 +141,5 @@ def _renewal(today: date) -> list[Task]:
     day = clock.day_of(ends)
     if day > today + _WARNED_BEFORE:
         return []
-    return [
-        Task(
-            text="Skaffa ett nytt certifikat till förbundets sigill",
-            href=url_for("sealing.check"),
-            due=day,
-            rule="den dag då certifikatet slutar gälla",
-        )
-    ]
+    text = "Skaffa ett nytt certifikat till förbundets sigill"
+    return [Task(text, url_for("sealing.check"), day, "den dag då certifikatet slutar gälla")]

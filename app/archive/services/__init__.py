@@ -12,10 +12,9 @@ from typing import Any
 from lxml import etree
 from sqlalchemy.orm import Session
 
-import app
 from app.archive import documents as texts
 from app.archive import queries
-from app.archive.documents import METS, XLINK, Entry, erms, index
+from app.archive.documents import METS, XLINK, MetsFile
 from app.archive.domain import FileFacts, PackageFacts, RecordKind, written
 from app.archive.services.papers import Paper, archival_pdf, bundles, gather
 from app.association import queries as association
@@ -66,7 +65,8 @@ def _unmade(paper: Paper) -> bool:
 SCHEMAS = Path(__file__).parents[1] / "schemas"
 ERMS_PATH = "metadata/descriptive/erms.xml"
 REPRESENTATION = "representations/rep1"
-_TOLD = f"{{{METS}}}file", f"{{{METS}}}mdRef"
+_INNER = f"{REPRESENTATION}/METS.xml"
+_NAMING = f"{{{METS}}}file", f"{{{METS}}}mdRef"
 
 
 def packages_in(path: Path) -> list[Path]:
@@ -84,12 +84,8 @@ def verify_package(root: Path) -> list[str]:
     """
     if not (root / "METS.xml").is_file():
         return [f"{root} är inget arkivpaket: METS.xml saknas."]
-    return [
-        *_by_grammar(root, "METS.xml"),
-        *_by_grammar(root, f"{REPRESENTATION}/METS.xml"),
-        *_by_grammar(root, ERMS_PATH),
-        *_files(root),
-    ]
+    faults = [one for path in ("METS.xml", _INNER, ERMS_PATH) for one in _by_grammar(root, path)]
+    return [*faults, *_files(root)]
 
 
 @cache
@@ -119,13 +115,13 @@ def _read(path: Path) -> Any:
 def _files(root: Path) -> Iterator[str]:
     """Hold what METS tells of against what lies there."""
     told: set[Path] = {root / "METS.xml"}
-    for mets in ("METS.xml", f"{REPRESENTATION}/METS.xml"):
+    for mets in ("METS.xml", _INNER):
         try:
             document = _read(root / mets)
         except (OSError, etree.XMLSyntaxError):
             continue  # the grammar has told
         folder = (root / mets).parent
-        for entry in document.iter(*_TOLD):
+        for entry in document.iter(*_NAMING):
             path = folder / _href(entry)
             told.add(path)
             yield from _wrong(root, path, entry)
@@ -146,9 +142,7 @@ def _wrong(root: Path, path: Path, entry: Any) -> Iterator[str]:
         return
     if str(path.stat().st_size) != entry.get("SIZE"):
         yield f"{name} har en annan storlek än METS anger."
-    with path.open("rb") as file:
-        digest = hashlib.file_digest(file, "sha256").hexdigest()
-    if digest != entry.get("CHECKSUM"):
+    if _digest(path) != entry.get("CHECKSUM"):
         yield f"{name} har en annan kontrollsumma än METS anger."
 
 
@@ -226,52 +220,32 @@ def _put_in_place(unfinished: Path, target: Path) -> None:
 
 
 def _write(root: Path, package: PackageFacts) -> None:
-    data = list(_data(root / REPRESENTATION, package))
-    version = app.__version__
-    inner = texts.representation_mets(package, version=version, data=data)
-    representation = _put(root, f"{REPRESENTATION}/METS.xml", inner, XML, package)
+    def put(href: str, content: bytes, media_type: str = XML) -> MetsFile:
+        path = root / href
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)
+        return MetsFile(href, _digest(path), len(content), media_type, package.moment)
+
+    data = [_copy(file, root / REPRESENTATION / file.path) for file in package.files]
     outer = texts.package_mets(
         package,
-        version=version,
-        erms=_put(root, ERMS_PATH, erms(package), XML, package),
-        documentation=list(_documentation(root, package)),
-        schemas=list(_schemas(root, package)),
-        representation=representation,
+        erms=put(ERMS_PATH, texts.erms(package)),
+        documentation=[
+            put(Path(texts.PAGE).name, texts.index(package), "text/html"),
+            put(Path(texts.STYLE).name, texts.style(), "text/css"),
+            put("documentation/om-paketet.txt", texts.about(package), "text/plain"),
+        ],
+        schemas=[put(f"schemas/{one.name}", one.read_bytes()) for one in sorted(SCHEMAS.iterdir())],
+        representation=put(_INNER, texts.representation_mets(package, data)),
     )
-    _put(root, "METS.xml", outer, XML, package)
+    put("METS.xml", outer)
 
 
-def _data(root: Path, package: PackageFacts) -> Iterator[Entry]:
-    for file in package.files:
-        _copy(file, root / file.path)
-        created = written(file.created)
-        yield Entry(file.path, file.sha256, file.size, file.media_type, created)
-
-
-def _copy(file: FileFacts, target: Path) -> None:
+def _copy(file: FileFacts, target: Path) -> MetsFile:
     target.parent.mkdir(parents=True, exist_ok=True)
     with documents.open_content(file) as kept, target.open("wb") as copy:
         shutil.copyfileobj(kept, copy)
-
-
-def _documentation(root: Path, package: PackageFacts) -> Iterator[Entry]:
-    yield _put(root, Path(texts.PAGE).name, index(package), "text/html", package)
-    yield _put(root, Path(texts.STYLE).name, texts.style(), "text/css", package)
-    about = texts.about(package)
-    yield _put(root, "documentation/om-paketet.txt", about, "text/plain", package)
-
-
-def _schemas(root: Path, package: PackageFacts) -> Iterator[Entry]:
-    for path in sorted(SCHEMAS.iterdir()):
-        yield _put(root, f"schemas/{path.name}", path.read_bytes(), XML, package)
-
-
-def _put(root: Path, href: str, content: bytes, media_type: str, package: PackageFacts) -> Entry:
-    path = root / href
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_bytes(content)
-    digest = hashlib.sha256(content).hexdigest()
-    return Entry(href, digest, len(content), media_type, package.moment)
+    return MetsFile(file.path, file.sha256, file.size, file.media_type, written(file.created))
 
 
 def _checksums(target: Path) -> Path:

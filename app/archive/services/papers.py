@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
-from datetime import date, datetime
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import date
 from itertools import groupby
 from pathlib import PurePath
 from typing import TYPE_CHECKING, Any
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from app.annual_report.models import YearDocument
     from app.delegation.models import DelegatedDecision
     from app.documents.models import FileVersion
-    from app.minutes.models import Attestation, MinutesVersion
+    from app.minutes.models import Attestation, MinutesVersion, Signer
     from app.per_capsulam.models import PerCapsulamDecision
     from app.publication.models import Posting
     from app.registry.models import Case
@@ -47,24 +47,13 @@ class Other:
     words: str
 
 
-@dataclass(frozen=True, slots=True)
-class Paper:
-    """One document: what its PDF is made of, what goes beside it, and who signed."""
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Paper(domain.RecordFacts):
+    """One document with what its PDF is made of, and what goes beside it."""
 
-    key: str  # "minutes_version 3"
-    kind: domain.RecordKind
-    title: str
-    decided_on: date
     source: FileVersion
     sealed: bool
     others: tuple[Other, ...]
-    created: datetime
-    agents: tuple[domain.AgentFacts, ...] = ()
-    acts: tuple[domain.ActFacts, ...] = ()
-    notes: tuple[str, ...] = ()
-    corrects: str = ""  # the key of another paper
-    e_signed: bool = False
-    sha256: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,10 +79,10 @@ def mark_of(case: Case) -> domain.MarkFacts:
     )
 
 
-def name_and_role(printed: str) -> tuple[str, str]:
-    """Part "Bo Almqvist, ordförande" in two; the role may be empty."""
+def _main_signatory(printed: str) -> domain.AgentFacts:
+    """Return who "Bo Almqvist, ordförande" is; the role may be empty."""
     name, _, role = printed.partition(", ")
-    return name, role
+    return domain.AgentFacts("main_signatory", name, role)
 
 
 _AS_MADE = "Beslutet som det gjordes (Word)"
@@ -111,7 +100,6 @@ def outside(session: Session, year: int) -> Iterator[Bundle]:
 
 
 def _bundle(paper: Paper, body_name: str, case: Case | None, label: str) -> Bundle:
-    marked = case is not None and case.confidentiality_provision
     return Bundle(
         key=f"outside {paper.key}",
         title=paper.title,
@@ -120,7 +108,7 @@ def _bundle(paper: Paper, body_name: str, case: Case | None, label: str) -> Bund
         held_on=paper.decided_on,
         case_number=case.number if case else "",
         papers=(paper,),
-        marks=(mark_of(case),) if case is not None and marked else (),
+        marks=(mark_of(case),) if case and case.confidentiality_provision else (),
     )
 
 
@@ -131,7 +119,6 @@ def _notified(where: str | None, day: object) -> list[str]:
 def _delegated(one: DelegatedDecision) -> Paper:
     """Return a delegated decision, or the chair's urgent one (rules F17/K16)."""
     file = one.file_version
-    name, role = name_and_role(one.decided_by)
     return Paper(
         key=f"delegated_decision {one.id}",
         kind=domain.RecordKind.DELEGATED,
@@ -141,7 +128,7 @@ def _delegated(one: DelegatedDecision) -> Paper:
         sealed=False,
         others=(Other(file, "original", _AS_MADE),),
         created=file.created_at,
-        agents=(domain.AgentFacts("main_signatory", name, role),),
+        agents=(_main_signatory(one.decided_by),),
         acts=(domain.ActFacts(one.ground, "beslut", (("decision_date", one.decided_on),)),),
         notes=(*one.clauses, *_notified(one.notified_in, one.notified_on)),
         sha256=file.sha256,
@@ -182,21 +169,13 @@ def bundles(session: Session, year: int) -> list[Bundle]:
 
 def _year_document(session: Session, one: YearDocument) -> Bundle:
     """Return an årsredovisning or its like with what has come in about it, as it came."""
-    final, frozen, day = (
-        db.required(one.final),
-        db.required(one.frozen),
-        db.required(one.adopted_on),
-    )
+    final, frozen = db.required(one.final), db.required(one.frozen)
     others = [
         Other(frozen, "original", "De byte som fastställdes (Word)"),
         Other(final, "faststalld", "Med beslut och underskrifter (Word)"),
     ]
     scans = dict.fromkeys(row.paper_id for row in one.signatures if row.paper_id)
-    for number, file_id in enumerate(scans, start=1):
-        page = documents.file_version(session, file_id)
-        others.append(
-            Other(page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad")
-        )
+    others += _scanned(documents.file_version(session, file_id) for file_id in scans)
     if one.audit:
         others.append(Other(one.audit, "revisionsberattelse", "Revisionsberättelse"))
     for number, file in enumerate(filter(None, (row.extract for row in one.discharges)), start=1):
@@ -207,7 +186,7 @@ def _year_document(session: Session, one: YearDocument) -> Bundle:
         key=f"year_document {one.id}",
         kind=domain.RecordKind.YEAR_DOCUMENT,
         title=one.title,
-        decided_on=day,
+        decided_on=db.required(one.adopted_on),
         source=final,
         sealed=True,
         others=tuple(others),
@@ -297,10 +276,7 @@ def _minutes(session: Session, version: MinutesVersion) -> Paper:
         sealed=True,
         others=(*others, *_evidence(session, version.attestations)),
         created=version.frozen_at,
-        agents=tuple(
-            domain.AgentFacts(_SIGNATORY[signer.role], signer.name, SIGNER_WORDS[signer.role])
-            for signer in version.signers
-        ),
+        agents=tuple(map(_signatory, version.signers)),
         acts=tuple(_signatures(version)),
         notes=tuple(_headings(data)),
         e_signed=any(one.method is not AttestationMethod.ON_PAPER for one in version.attestations),
@@ -308,24 +284,17 @@ def _minutes(session: Session, version: MinutesVersion) -> Paper:
     )
 
 
-_SIGNATORY = {
-    SignerRole.CHAIR: "main_signatory",
-    SignerRole.SECRETARY: "other_signatory",
-    SignerRole.ATTESTER: "other_signatory",
-}
+def _signatory(signer: Signer) -> domain.AgentFacts:
+    kind = "main_signatory" if signer.role is SignerRole.CHAIR else "other_signatory"
+    return domain.AgentFacts(kind, signer.name, SIGNER_WORDS[signer.role])
 
 
 def _signatures(version: MinutesVersion) -> Iterator[domain.ActFacts]:
-    signers = {signer.person_id: signer for signer in version.signers}
+    agents = {signer.person_id: _signatory(signer) for signer in version.signers}
     for one in version.attestations:
-        signer = signers[one.person_id]
-        kind = _SIGNATORY[signer.role]
-        yield domain.ActFacts(
-            text=how_signed(one),
-            kind="justering",
-            days=((kind.replace("signatory", "signature"), one.attested_on),),
-            agents=(domain.AgentFacts(kind, signer.name, SIGNER_WORDS[signer.role]),),
-        )
+        agent = agents[one.person_id]
+        day = agent.kind.replace("signatory", "signature"), one.attested_on
+        yield domain.ActFacts(how_signed(one), "justering", (day,), (agent,))
 
 
 def _headings(data: dict[str, Any]) -> Iterator[str]:
@@ -333,16 +302,18 @@ def _headings(data: dict[str, Any]) -> Iterator[str]:
         yield " ".join(filter(None, (row.get("nummer") or f"§ {row['tal']}", row["rubrik"])))
 
 
-def _evidence(session: Session, signed: Iterable[Attestation]) -> Iterator[Other]:
-    """Give the scanned pages and the outside signatures, each file once."""
-    found = list(signed)
-    first = dict.fromkeys(one.scan_id for one in found if one.scan_id)
-    scans = [documents.file_version(session, file_id).document_id for file_id in first]
-    # A wrong scan that has been replaced is kept too.
-    pages = [page for document_id in scans for page in documents.versions(session, document_id)]
+def _scanned(pages: Iterable[FileVersion]) -> Iterator[Other]:
     for number, page in enumerate(pages, start=1):
         yield Other(page, f"skannad-sida-{number}", f"Undertecknad sida {number}, inskannad")
-    proofs = dict.fromkeys(one.evidence_id for one in found if one.evidence_id)
+
+
+def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other]:
+    """Give the scanned pages and the outside signatures, each file once."""
+    first = dict.fromkeys(one.scan_id for one in signed if one.scan_id)
+    scans = [documents.file_version(session, file_id).document_id for file_id in first]
+    # A wrong scan that has been replaced is kept too.
+    yield from _scanned(page for one in scans for page in documents.versions(session, one))
+    proofs = dict.fromkeys(one.evidence_id for one in signed if one.evidence_id)
     for number, file_id in enumerate(proofs, start=1):
         proof = documents.file_version(session, file_id)
         yield Other(proof, f"underskrift-{number}", f"Underskrift {number}, från en tjänst")
@@ -352,7 +323,6 @@ def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
     for one in correction.of_meeting(session, meeting_id):
         file = documents.file_version(session, one.file_version_id)
         day = one.made_at.date()
-        signer = domain.AgentFacts("main_signatory", *name_and_role(one.made_by))
         yield Paper(
             key=f"correction {one.id}",
             kind=domain.RecordKind.CORRECTION,
@@ -362,7 +332,7 @@ def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
             sealed=True,
             others=(Other(file, "original", "De byte som undertecknades (Word)"),),
             created=one.made_at,
-            agents=(signer,),
+            agents=(_main_signatory(one.made_by),),
             acts=(
                 domain.ActFacts("Rättelsen undertecknad", "rättelse", (("main_signature", day),)),
             ),
@@ -449,20 +419,8 @@ def _aggregation(session: Session, owner: str, bundle: Bundle) -> domain.Aggrega
 
 
 def _record(session: Session, owner: str, paper: Paper, folder: str) -> domain.RecordFacts:
-    return domain.RecordFacts(
-        identifier=domain.identifier_of(owner, paper.key),
-        kind=paper.kind,
-        title=paper.title,
-        created=paper.created,
-        decided_on=paper.decided_on,
-        files=tuple(_files(paper, archival_pdf(session, paper), folder)),
-        agents=paper.agents,
-        acts=paper.acts,
-        notes=paper.notes,
-        corrects=domain.identifier_of(owner, paper.corrects) if paper.corrects else "",
-        e_signed=paper.e_signed,
-        sha256=paper.sha256,
-    )
+    files = tuple(_files(paper, archival_pdf(session, paper), folder))
+    return replace(paper, identifier=domain.identifier_of(owner, paper.key), files=files)
 
 
 def _files(paper: Paper, pdf: FileVersion | None, folder: str) -> Iterator[domain.FileFacts]:

@@ -34,7 +34,7 @@ def measure() -> list[Row]:
     made = to_archival_pdf(word)
     with tempfile.TemporaryDirectory() as folder:
         own = keys.seal_of(Path(folder), "Mätförbundet", _NOW, timedelta())
-    key = SealKey(own.key, own.certificate, (own.authority,))
+    key = own
     sealed = pades.seal(made, key=key, moment=_NOW)
     return [_making(word, made), _sealing(made, sealed, key), _checking(sealed, key)]
 

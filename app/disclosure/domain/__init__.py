@@ -4,7 +4,6 @@ Signatures, places to sign, who took part in each § as figures and the posting'
 before anything is looked for (rule GDPR).
 """
 
-import calendar
 import hashlib
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -12,6 +11,8 @@ from dataclasses import dataclass
 from datetime import date
 from enum import StrEnum
 from typing import Any
+
+from dateutil.relativedelta import relativedelta
 
 from app.kernel.words import day_words
 
@@ -270,24 +271,15 @@ def _paragraph(one: Mapping[str, Any], corrections: Sequence[str]) -> Data:
     }
 
 
-def texts(data: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def texts(value: Any, *steps: str) -> Iterator[tuple[str, str]]:
     """Give the path and the text of everything that is read, in the order of the data."""
-    for name, value in data.items():
-        if name not in _NOT_TEXT:
-            yield from _walk(name, value)
-
-
-def _walk(path: str, value: Any) -> Iterator[tuple[str, str]]:
     if isinstance(value, str):
         if value:
-            yield path, value
-    elif isinstance(value, Mapping):
-        for name, inner in value.items():
+            yield ".".join(steps), value
+    elif isinstance(value, Mapping | Sequence):
+        for name, inner in value.items() if isinstance(value, Mapping) else enumerate(value):
             if name not in _NOT_TEXT:
-                yield from _walk(f"{path}.{name}", inner)
-    elif isinstance(value, Sequence):
-        for at, inner in enumerate(value):
-            yield from _walk(f"{path}.{at}", inner)
+                yield from texts(inner, *steps, str(name))
 
 
 def part_of(path: str) -> str:
@@ -326,20 +318,12 @@ def plain(paragraph: Mapping[str, Any]) -> str:
     )
 
 
-_MONTHS = 12
-
-
 def last_day_default(published_on: date, months: int) -> date | None:
     """Return the day when publication ends, so many months later; None without an end.
 
     The last day of a shorter month stands in for a day that it lacks.
     """
-    if not months:
-        return None
-    years, month = divmod(published_on.month - 1 + months, _MONTHS)
-    year = published_on.year + years
-    last = calendar.monthrange(year, month + 1)[1]
-    return date(year, month + 1, min(published_on.day, last))
+    return published_on + relativedelta(months=months) if months else None
 
 
 _AROUND = 90  # letters on each side of the first hit
@@ -393,11 +377,7 @@ _FORMAL = re.compile(
 )
 
 
-def _clauses(paragraph: Mapping[str, Any]) -> list[str]:
-    """Return the att-satser of a § as texts."""
-    return [one["text"] if isinstance(one, Mapping) else one for one in paragraph["beslut"]]
-
-
 def matters(paragraph: Mapping[str, Any]) -> list[str]:
     """Return the att-satser that decide something else than how the meeting goes on."""
-    return [one for one in _clauses(paragraph) if not _FORMAL.match(one.strip())]
+    clauses = (one["text"] if isinstance(one, Mapping) else one for one in paragraph["beslut"])
+    return [one for one in clauses if not _FORMAL.match(one.strip())]

@@ -117,7 +117,8 @@ def _confidential(data: Mapping[str, Any], marks: Marks) -> Iterator[Finding]:
         front = _register(data["dnr"], marks)
         yield _confidentiality("dnr", "Första sidan", [front], marks[data["dnr"]])
     for place, one in enumerate(data["paragrafer"]):
-        grounds = [*_register_of(one, marks), *_secrecy_grounds(one)]
+        registered = [_register(one["dnr"], marks)] if one["dnr"] in marks else []
+        grounds = [*registered, *dict.fromkeys(_grounds_in(one))]
         if grounds:
             provisions = marks.get(one["dnr"], ())
             path = f"paragrafer.{place}"
@@ -139,22 +140,13 @@ def _confidentiality(
     )
 
 
-def _register_of(one: Mapping[str, Any], marks: Marks) -> list[str]:
-    return [_register(one["dnr"], marks)] if one["dnr"] in marks else []
-
-
 def _register(number: str, marks: Marks) -> str:
     provisions = "; ".join(marks[number])
     return f"Ärendet {number} är sekretessmarkerat i diariet ({provisions})."
 
 
-def _secrecy_grounds(one: Mapping[str, Any]) -> Iterator[str]:
-    """Say what in the text of the § speaks of secrecy, each ground once."""
-    told = dict.fromkeys(_grounds_in(one))
-    yield from told
-
-
 def _grounds_in(one: Mapping[str, Any]) -> Iterator[str]:
+    """Yield what in the text of the § speaks of secrecy."""
     for path, text in domain.texts(one):
         if _CLOSED.search(text):
             yield "Ärendet behandlades inom stängda dörrar."
@@ -232,21 +224,13 @@ def occurrences(
     if len(wanted) < _SHORTEST:
         raise DomainError("disclosure.too_short", field="text")
     found = [
-        Passage(path, start, start + len(wanted))
+        Passage(path, *hit.span())
         for path, whole in domain.texts(data)
         if Passage(path).place == place and part in {"", domain.part_of(path)}
-        for start in _starts(whole, wanted)
+        for hit in re.finditer(re.escape(wanted), whole)
     ]
     if not found:
         raise DomainError("disclosure.not_there", field="text")
-    return found
-
-
-def _starts(whole: str, wanted: str) -> list[int]:
-    found, at = [], whole.find(wanted)
-    while at >= 0:
-        found.append(at)
-        at = whole.find(wanted, at + len(wanted))
     return found
 
 

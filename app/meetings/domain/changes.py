@@ -1,7 +1,6 @@
 """What a revised summons changes, told in sentences (rule SUM). Pure, on frozen contexts."""
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
 from typing import Any
 
 from app.kernel.words import listed
@@ -26,7 +25,8 @@ _TIME_PARTS = (
     ("detaljer", "Detaljerna om sammanträdet är ändrade."),
     ("lank", "Länken till det digitala mötet är ändrad."),
 )
-_CALLED = ("sammankallande", "ledamoter", "ersattare", "ovriga", "for_kannedom")
+COLUMNS = ("ledamoter", "ersattare", "ovriga", "for_kannedom")  # of those who are convened
+_CALLED = ("sammankallande", *COLUMNS)
 
 
 def mark_changes(old: Context, new: Context) -> dict[int, str]:
@@ -115,19 +115,11 @@ def _paper_sentences(old: Context, new: Context) -> Iterable[str]:
         yield "Bilagorna utan ärende är ändrade."
 
 
-@dataclass(frozen=True, slots=True)
-class News:
-    """The summons with every item's mark for this reader, and what has changed in sentences."""
-
-    context: Mapping[str, Any]
-    sentences: tuple[str, ...]
-
-
-def since_read(read: Context, now: Context) -> News:
+def since_read(read: Context, now: Context) -> Context:
     """Return the summons marked for one who has read an earlier one (rule SUM)."""
     marks = mark_changes(read, now)
     items = [
         {**item, "andrad": f"{mark} sedan du läste" if (mark := marks.get(item["id"])) else ""}
         for item in now.get("arenden", ())
     ]
-    return News({**now, "arenden": items}, tuple(change_sentences(read, now)))
+    return {**now, "arenden": items}

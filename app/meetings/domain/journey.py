@@ -66,9 +66,9 @@ def steps(
     for number, (label, event) in enumerate(_STEPS):
         place = "done" if number < at else "current" if number == at else "coming"
         day = known.get(label) or (taken.get(event) if event else None)
-        late_day = label == "Kallelse" and day is None and summons_days is not None
-        if late_day and summons_days is not None:
-            day = domain.last_summons_day(held_on, summons_days)
+        late_day = False
+        if label == "Kallelse" and day is None and summons_days is not None:
+            day, late_day = domain.last_summons_day(held_on, summons_days), True
         shown = day if place == "done" or late_day or label in known or state is _S.POSTED else None
         made.append(Step(label, place, shown, at_latest=late_day))
     return tuple(made)

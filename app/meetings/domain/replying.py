@@ -10,11 +10,11 @@ COMING = frozenset({Answer.ATTENDS, Answer.DISTANCE})
 NEAR = timedelta(days=7)  # from then on a missing quorum is something for the office to see to
 
 
-def answer_words(answer: Answer | None) -> tuple[str, str, str]:
+def answer_words(answer: Answer | None) -> tuple[str, str]:
     """Return the mark and the word of an answer: "Kommer", "Inget svar än"."""
     if answer is None:
-        return "coming", "Inget svar än", ""
-    return "rejected" if answer is Answer.ABSENT else "done", ANSWER_WORDS[answer], ""
+        return "coming", "Inget svar än"
+    return "rejected" if answer is Answer.ABSENT else "done", ANSWER_WORDS[answer]
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,7 +5,6 @@ from app.meetings.queries.agenda import (
     PARAGRAPH_REMOVED,
     agenda,
     annex,
-    annex_by_number,
     annex_entities,
     annex_of_document,
     annexes,

@@ -56,11 +56,6 @@ def _annexes(*, meeting_id: int) -> Statement:
     )
 
 
-def annex_by_number(session: Session, *, meeting_id: int, number: int) -> AnnexRow:
-    """Return one annex of the meeting; raises NotFound."""
-    return db.required(numbered(annexes(session, meeting_id), number))
-
-
 def numbered(rows: Iterable[AnnexRow], number: int) -> AnnexRow | None:
     """Return the annex with a number, or None."""
     return next((row for row in rows if row.number == number), None)
@@ -254,13 +249,8 @@ def items_about(session: Session, case_id: int) -> Sequence[AgendaItem]:
 
 def cases_on_agenda(session: Session, meeting_id: int) -> Sequence[int]:
     """Return the ids of the cases that a meeting's items are about, each once."""
-    found = session.scalars(
-        select(AgendaItem.case_id)
-        .where(AgendaItem.meeting_id == meeting_id, AgendaItem.case_id.is_not(None))
-        .distinct()
-        .order_by(AgendaItem.case_id)
-    )
-    return [case_id for case_id in found if case_id is not None]
+    found = session.scalars(select(AgendaItem.case_id).filter_by(meeting_id=meeting_id))
+    return sorted(set(filter(None, found)))
 
 
 def annex_of_document(session: Session, *, item_id: int, file_version_id: int) -> Annex | None:
@@ -342,11 +332,7 @@ def possible_authors(session: Session) -> dict[int, str]:
 
 def author_ids(session: Session, item_id: int) -> Sequence[int]:
     """Return the persons (ids) who may write an item with the office."""
-    return session.scalars(
-        select(ItemAuthor.person_id)
-        .where(ItemAuthor.agenda_item_id == item_id)
-        .order_by(ItemAuthor.person_id)
-    ).all()
+    return sorted(session.scalars(select(ItemAuthor.person_id).filter_by(agenda_item_id=item_id)))
 
 
 def items_written_by(session: Session, person_id: int, day: date) -> Sequence[AgendaItem]:

@@ -16,7 +16,6 @@ from app.association.models import Body
 from app.documents.domain import size_words
 from app.documents.engine import prose
 from app.kernel import db, finding, notation
-from app.kernel.actor import Role
 from app.kernel.db import Statement, ask, prepared
 from app.kernel.errors import NotFound
 from app.kernel.history import AuditEntry
@@ -148,18 +147,6 @@ class Convened(NamedTuple):
     def everybody(self) -> tuple[Convenee, ...]:
         """Return all of them, each once."""
         return (*self.regulars, *self.substitutes, *self.others, *self.for_information)
-
-
-class InvitedRow(NamedTuple):
-    """Somebody outside the body who gets the summons, with the seat in the office if any."""
-
-    part: domain.InviteePart
-    person_id: int
-    name: str
-    title: str
-    organisation: str
-    email: str
-    office_role: Role | None
 
 
 class RecipientRow(NamedTuple):

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from sqlalchemy import ColumnElement, Select, exists, or_, select
+from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session, aliased, joinedload
 
 from app.accounts.models import Person
@@ -52,9 +52,10 @@ def _still_called() -> ColumnElement[bool]:
     return or_(seated.correlate_except(Seat), invited.correlate_except(Invitee))
 
 
-def _replies(meeting_id: int) -> Select[*tuple[Any, ...]]:
+def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
+    """Return everybody who is asked about the meeting, by name, with the answers."""
     regular = aliased(Person)
-    return (
+    statement = (
         select(
             Reply.person_id,
             Person.name,
@@ -73,11 +74,7 @@ def _replies(meeting_id: int) -> Select[*tuple[Any, ...]]:
         .where(Reply.meeting_id == meeting_id, _still_called())
         .order_by(Person.sort_key, Person.id)
     )
-
-
-def replies(session: Session, meeting_id: int) -> tuple[ReplyRow, ...]:
-    """Return everybody who is asked about the meeting, by name, with the answers."""
-    return tuple(db.read(session, ReplyRow, _replies(meeting_id)))
+    return tuple(db.read(session, ReplyRow, statement))
 
 
 def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
@@ -184,9 +181,10 @@ class AheadRow(NamedTuple):
     body_kind: BodyKind
 
 
-def _ahead(today: date) -> Select[*tuple[Any, ...]]:
+def replies_ahead(session: Session, today: date) -> list[AheadRow]:
+    """Return the replies about meetings that have been summoned to and not been held."""
     regular = aliased(Person)
-    return (
+    statement = (
         select(
             Meeting.id.label("meeting_id"),
             Meeting.day.label("held_on"),
@@ -209,8 +207,4 @@ def _ahead(today: date) -> Select[*tuple[Any, ...]]:
         )
         .order_by(Meeting.held_on, Meeting.id, Reply.id)
     )
-
-
-def replies_ahead(session: Session, today: date) -> list[AheadRow]:
-    """Return the replies about meetings that have been summoned to and not been held."""
-    return db.read(session, AheadRow, _ahead(today))
+    return db.read(session, AheadRow, statement)

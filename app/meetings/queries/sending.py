@@ -3,11 +3,10 @@
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date, datetime
 from itertools import groupby
-from typing import Any
+from typing import NamedTuple
 
 from sqlalchemy import (
     ColumnElement,
-    Select,
     Text,
     and_,
     case,
@@ -45,7 +44,6 @@ from app.meetings.queries.agenda import AUTOSAVED
 from app.meetings.queries.meetings import (
     Convened,
     Convenee,
-    InvitedRow,
     MeetingWhole,
     RecipientRow,
     Story,
@@ -66,6 +64,18 @@ _GOT = (
     OutboxMessage.failed_at,
     OutboxMessage.last_error,
 )
+
+
+class InvitedRow(NamedTuple):
+    """Somebody outside the body who gets the summons, with the seat in the office if any."""
+
+    part: InviteePart
+    person_id: int
+    name: str
+    title: str
+    organisation: str
+    email: str
+    office_role: Role | None
 
 
 def convened(session: Session, meeting: Meeting) -> Convened:
@@ -107,8 +117,7 @@ def _invited(
 
 def invitees(session: Session, meeting: Meeting) -> list[InvitedRow]:
     """Return who outside the body gets the summons, in the order they were added."""
-    invited = _invitees(meeting_id=meeting.id, held_on=meeting.held_on)
-    return db.read(session, InvitedRow, invited)
+    return db.read(session, InvitedRow, _invitees(meeting_id=meeting.id, held_on=meeting.held_on))
 
 
 @prepared
@@ -266,13 +275,9 @@ def meeting_whole(session: Session, meeting: Meeting, *, written: bool = True) -
 
     ``written``: the agenda as it is being written, and not as it was sent.
     """
-    found = papers(session, meeting, written=written)
     return MeetingWhole(
-        meeting=meeting,
-        items=found.items,
-        annexes=found.annexes,
-        time=found.time,
-        sent=found.sent,
+        meeting,
+        *papers(session, meeting, written=written),
         convened=convened(session, meeting),
         summonses=summonses(session, meeting.id) if meeting.state not in UNSENT else (),
         story=story(session, meeting),
@@ -303,7 +308,8 @@ def _has_got(session: Session, person_id: int, *wanted: ColumnElement[bool]) -> 
     return session.scalar(found) is not None
 
 
-def _deliveries(summons_id: int) -> Select[*tuple[Any, ...]]:
+def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
+    """Return everybody who got a sending, in the order of the document."""
     earlier, opened = aliased(Summons), aliased(SummonsOpening)
     before = exists().where(
         earlier.meeting_id == Summons.meeting_id,
@@ -311,7 +317,7 @@ def _deliveries(summons_id: int) -> Select[*tuple[Any, ...]]:
         opened.summons_id == earlier.id,
         opened.person_id == SummonsRecipient.person_id,
     )
-    return (
+    statement = (
         select(
             *_GOT,
             SummonsOpening.first_at.label("opened_at"),
@@ -329,11 +335,7 @@ def _deliveries(summons_id: int) -> Select[*tuple[Any, ...]]:
         .where(SummonsRecipient.summons_id == summons_id)
         .order_by(SummonsRecipient.id)
     )
-
-
-def deliveries(session: Session, summons_id: int) -> list[RecipientRow]:
-    """Return everybody who got a sending, in the order of the document."""
-    return db.read(session, RecipientRow, _deliveries(summons_id))
+    return db.read(session, RecipientRow, statement)
 
 
 def opened_at(session: Session, *, summons_id: int, person_id: int) -> datetime | None:

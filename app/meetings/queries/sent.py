@@ -16,6 +16,7 @@ from app.documents.models import FileVersion
 from app.kernel import db
 from app.meetings.domain import AGENDA_OPEN, UNSENT, ItemDetails, ItemKind, Standing, day_in_words
 from app.meetings.domain.agenda import standing_of
+from app.meetings.domain.changes import COLUMNS
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries.agenda import agenda, annexes, numbered
 from app.meetings.queries.meetings import (
@@ -147,12 +148,7 @@ def _read(version: int, data: str, files: tuple[tuple[Any, ...], ...]) -> SentPa
         version,
         context.get("tid", {}),
         str(context.get("sammankallande", "")),
-        Convened(
-            _people(context.get("ledamoter", ())),
-            _people(context.get("ersattare", ())),
-            _people(context.get("ovriga", ())),
-            _people(context.get("for_kannedom", ())),
-        ),
+        Convened(*(_people(context.get(column, ())) for column in COLUMNS)),
         tuple(
             _item(item, place, found) for place, item in enumerate(context.get("arenden", ()), 1)
         ),

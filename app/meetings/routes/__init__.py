@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import date
 from http import HTTPStatus
-from typing import TYPE_CHECKING, NamedTuple, cast
+from typing import NamedTuple, cast
 
-from flask import Blueprint, current_app, redirect, request, url_for
+from flask import Blueprint, Response, current_app, redirect, request, url_for
 from werkzeug.routing import BaseConverter, ValidationError
 
 from app.kernel import db
@@ -21,11 +21,7 @@ from app.meetings.models import Meeting
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
 from app.meetings.queries import MovedMeeting
 
-if TYPE_CHECKING:
-    from flask import Response
-
 pages = Blueprint("meetings", __name__, url_prefix="/sammantraden")
-BOTH = ["GET", "POST"]
 
 
 class DayConverter(BaseConverter):

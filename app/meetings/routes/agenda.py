@@ -13,7 +13,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import acting, authorize, requires
 from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
-from app.kernel.web import Answer
+from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
 from app.meetings import domain, forms, queries, services
 from app.meetings.domain import MeetingState, Standing
@@ -21,7 +21,7 @@ from app.meetings.domain.agenda import ItemAccess, planned_beyond, starting_time
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
-from app.meetings.routes import BOTH, meeting_for, pages
+from app.meetings.routes import meeting_for, pages
 from app.meetings.routes.parts import times_of
 from app.meetings.routes.planning import waiting_part
 from app.meetings.services import waiting
@@ -155,9 +155,8 @@ def _edit(meeting: Meeting, found: AgendaItem | None) -> Answer:
     under = request.args.get("under") == "ovriga"
     cases = queries.cases_for_items(db.session(), found)
     form = forms.ItemForm.for_item(found, cases, subordinate=under)
-    if form.is_submitted() and form.act_on_rows(request.form.get("do", "")):
-        return _item_page(meeting, form, found)
-    if form.validate_on_submit():
+    rows_changed = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
+    if not rows_changed and form.validate_on_submit():
         stored = None
         for _ in form.tries():
             stored = form.makes(_store, meeting, found, form)
@@ -254,8 +253,11 @@ def annex(day: date, number: int) -> Answer:
 
     ``?kallelse=2`` asks for the one that went with that sending.
     """
-    found = _readable(day, number, request.args.get("kallelse", type=int))
-    return web.download_stored(found)
+    return web.download_stored(_readable(day, number, request.args.get("kallelse", type=int)))
+
+
+def _numbered(meeting: Meeting, number: int) -> AnnexRow:
+    return db.required(queries.numbered(queries.annexes(db.session(), meeting.id), number))
 
 
 def _readable(day: date, number: int, version: int | None) -> AnnexRow:
@@ -275,17 +277,10 @@ def _readable(day: date, number: int, version: int | None) -> AnnexRow:
 def edit_annex(day: date, number: int) -> Answer:
     """Give an annex another title, or mark it as one that may be secret."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    found = queries.annex_by_number(db.session(), meeting_id=meeting.id, number=number)
+    found = _numbered(meeting, number)
     form = forms.RenameForm(obj=found)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
-    if form.validate_on_submit() and form.does(
-        services.edit_annex,
-        actor=acting(),
-        meeting=meeting,
-        number=number,
-        title=form.title.data or "",
-        secrecy=form.secrecy.data or "",
-    ):
+    if form.submits(services.edit_annex, meeting=meeting, number=number):
         return web.see_done("Bilagan är ändrad.", "meetings.item_annexes", **back)
     href = url_for("meetings.item_annexes", **back)
     return form.rendered("meetings/rename_annex.html", meeting=meeting, annex=found, back=href)
@@ -296,7 +291,7 @@ def edit_annex(day: date, number: int) -> Answer:
 def remove_annex(day: date, number: int) -> Answer:
     """Ask, then take an annex away."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    found = queries.annex_by_number(db.session(), meeting_id=meeting.id, number=number)
+    found = _numbered(meeting, number)
     if request.method == "POST":
         with db.transaction() as session:
             services.remove_annex(session, actor=acting(), meeting=meeting, number=number)
@@ -343,16 +338,12 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
 def write_item(day: date, item_id: int) -> Answer:
     """Write the background and the proposal of an item, and nothing else of it."""
     meeting, item = _item_to_write(day, item_id)
-    form = forms.AuthorForm.for_item(item)
-    if form.is_submitted() and form.act_on_rows(request.form.get("do", "")):
-        return _writing_page(meeting, item, form)
-    if form.validate_on_submit() and form.does(
+    form = forms.AuthorForm(data=forms.typed(item))
+    rows_changed = form.is_submitted() and form.act_on_rows(request.form.get("do", ""))
+    if not rows_changed and form.submits(
         services.edit_item,
-        actor=acting(),
         meeting=meeting,
         item_id=item_id,
-        version=form.version.data or 0,
-        background=form.background.data or "",
         clauses=form.clause_texts,
         autosaved=web.wants_json(),
     ):
@@ -362,10 +353,6 @@ def write_item(day: date, item_id: int) -> Answer:
         return web.see_done(words, "meetings.write_item", day=day, item_id=item_id)
     if form.summary_errors and web.wants_json():
         return web.unsaved(form)
-    return _writing_page(meeting, item, form)
-
-
-def _writing_page(meeting: Meeting, item: AgendaItem, form: forms.AuthorForm) -> Answer:
     session = db.session()
     return form.rendered(
         "meetings/write_item.html",
@@ -394,7 +381,7 @@ def written_annexes(day: date, item_id: int) -> Answer:
 def written_annex(day: date, item_id: int, number: int) -> Answer:
     """Give one annex of the item to one who writes it."""
     meeting, item = _item_to_write(day, item_id)
-    found = queries.annex_by_number(db.session(), meeting_id=meeting.id, number=number)
+    found = _numbered(meeting, number)
     if found.item_id != item.id:
         raise NotFound
     return web.download_stored(found)
@@ -415,13 +402,7 @@ def copy_item(day: date) -> Answer:
     rows = queries.agenda(session, source.id) if source else ()
     form.item_id.choices = {str(row.id): f"{row.label}. {row.heading}" for row in rows}
     if form.validate_on_submit() and (
-        made := form.makes(
-            services.copy_item,
-            actor=acting(),
-            meeting=meeting,
-            item_id=form.item_id.data,
-            with_annexes=bool(form.with_annexes.data),
-        )
+        made := form.makes(services.copy_item, actor=acting(), meeting=meeting, **form.given)
     ):
         words = f"Ärendet ”{made.heading}” är kopierat. Läs igenom det."
         return web.see_done(words, "meetings.item", day=day, item_id=made.id)
@@ -441,14 +422,7 @@ def copy_agenda(day: date) -> Answer:
     rows = waiting.missing(session, meeting, source)
     form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
-    if form.validate_on_submit() and form.does(
-        waiting.copy_agenda,
-        actor=acting(),
-        meeting=meeting,
-        source=source,
-        item_ids=form.items.data or (),
-        with_texts=bool(form.with_texts.data),
-    ):
+    if form.submits(waiting.copy_agenda, meeting=meeting, source=source):
         return web.see_done("Ärendena är inlagda. Läs igenom dem.", "meetings.agenda", day=day)
     return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=source.held_on)
 

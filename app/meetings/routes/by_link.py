@@ -7,11 +7,10 @@ from flask import Blueprint, Response, render_template, url_for
 from app.documents.domain import JPEG, PDF, PNG
 from app.kernel import db
 from app.kernel.authz import PUBLIC, requires
-from app.kernel.errors import NotFound
 from app.kernel.web import Answer, download_stored, in_place
 from app.meetings import queries, services
 from app.meetings.domain import MeetingState
-from app.meetings.domain.by_link import LASTS, without
+from app.meetings.domain.by_link import LASTS, Withheld, without
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import AnnexRow
 from app.meetings.queries.by_link import last_day, withheld
@@ -55,11 +54,11 @@ def _behind(meeting_id: int, token: str) -> tuple[Meeting, Summons, int]:
     return meeting, sent, person_id
 
 
-def _annexes(meeting: Meeting, sent: Summons) -> list[AnnexRow]:
-    session = db.session()
-    closed = withheld(session, meeting, sent.data).files
-    papers = db.required(queries.sent_papers(session, meeting, sent.version))
-    return [one for one in papers.annexes if one.sha256 not in closed]
+def _parted(meeting: Meeting, sent: Summons) -> tuple[Withheld, list[AnnexRow]]:
+    """Return what is read after logging in, and the annexes that are left."""
+    closed = withheld(db.session(), meeting, sent.data)
+    papers = db.required(queries.sent_papers(db.session(), meeting, sent.version))
+    return closed, [one for one in papers.annexes if one.sha256 not in closed.files]
 
 
 @pages.get("")
@@ -67,7 +66,7 @@ def _annexes(meeting: Meeting, sent: Summons) -> list[AnnexRow]:
 def papers(meeting_id: int, token: str) -> Answer:
     """Show the newest summons without what may be secret."""
     meeting, sent, person_id = _behind(meeting_id, token)
-    closed, annexes = withheld(db.session(), meeting, sent.data), _annexes(meeting, sent)
+    closed, annexes = _parted(meeting, sent)
     here: dict[str, Any] = {"meeting_id": meeting_id, "token": token}
     return render_template(
         "meetings/by_link.html",
@@ -90,9 +89,7 @@ def papers(meeting_id: int, token: str) -> Answer:
 def annex(meeting_id: int, token: str, number: int) -> Answer:
     """Give an annex as it was sent; one that may be secret is not there."""
     meeting, sent, person_id = _behind(meeting_id, token)
-    found = queries.numbered(_annexes(meeting, sent), number)
-    if found is None:
-        raise NotFound
+    found = db.required(queries.numbered(_parted(meeting, sent)[1], number))
     # Not at the page itself, which mail scanners open.
     services.remember_opening(db.session(), summons_id=sent.id, person_id=person_id)
     answer = download_stored(found)

@@ -43,7 +43,8 @@ from app.meetings.queries import (
     SummonsRow,
 )
 
-_AGENDA_ACTS = (
+# What in the log means that the summons no longer says what the agenda does.
+AGENDA_ACTS = (
     "agenda.",
     "agenda_item.",
     "meeting.edited",
@@ -52,31 +53,23 @@ _AGENDA_ACTS = (
 )
 
 
-def _since_sent(whole: MeetingWhole) -> SinceSent:
+def since_sent_of(whole: MeetingWhole) -> SinceSent:
     """Return how what is being written differs from what others read."""
     data = whole.summonses[0].data if whole.summonses else None
     return since_sent(db.session(), whole.meeting, whole.items, data)
 
 
-def _unsummoned(whole: MeetingWhole) -> list[str]:
-    """Return those who are called and are not among the recipients of the newest sending."""
+def _since_summons(whole: MeetingWhole) -> tuple[bool, list[str]]:
+    """Return whether anything was touched after the newest sending, and who has not had it."""
     if not whole.summonses:
-        return []
-    had = {one.person_id for one in whole.summonses[0].recipients}
-    return [one.name for one in whole.convened.everybody if one.person_id not in had]
-
-
-def _changed_since(whole: MeetingWhole) -> bool:
-    """Say whether the agenda was touched after the newest sending."""
-    if not whole.summonses:
-        return False
-    sent_at = whole.summonses[0].sent_at
-    called = {one.person_id for one in whole.convened.everybody}
-    if any(one.person_id not in called for one in whole.summonses[0].recipients):
-        return True
-    return bool(_since_sent(whole)) or any(
-        event.at > sent_at and event.action.startswith(_AGENDA_ACTS) for event in whole.story.events
-    )
+        return False, []
+    newest = whole.summonses[0]
+    had = {one.person_id for one in newest.recipients}
+    called = {one.person_id: one.name for one in whole.convened.everybody}
+    later = (event.action for event in whole.story.events if event.at > newest.sent_at)
+    touched = any(action.startswith(AGENDA_ACTS) for action in later)
+    changed = bool(had - called.keys() or touched or since_sent_of(whole))
+    return changed, [name for person_id, name in called.items() if person_id not in had]
 
 
 def facts_of(whole: MeetingWhole, days: int | None) -> AgendaFacts:
@@ -84,6 +77,7 @@ def facts_of(whole: MeetingWhole, days: int | None) -> AgendaFacts:
     meeting, called = whole.meeting, whole.convened
     charter = association_queries.charter(db.session())
     fixed = {one.heading for one in standing_items(charter.fixed_items, "")}
+    changed, unsummoned = _since_summons(whole)
     return AgendaFacts(
         state=meeting.state,
         held_on=meeting.day,
@@ -94,8 +88,8 @@ def facts_of(whole: MeetingWhole, days: int | None) -> AgendaFacts:
         items=[_item_facts(item, fixed) for item in whole.items],
         regulars=len(called.regulars),
         without_address=[(one.person_id, one.name) for one in called.everybody if not one.email],
-        changed_since=_changed_since(whole),
-        unsummoned=_unsummoned(whole),
+        changed_since=changed,
+        unsummoned=unsummoned,
     )
 
 
@@ -127,10 +121,9 @@ def _place(meeting: Meeting, lack: Lack) -> str:
         return "/forbundet"
     if place == "person":
         return url_for("accounts.person", person_id=int(number))
-    if place == "annexes":
-        return url_for("meetings.item_annexes", day=meeting.day, item_id=int(number))
-    if place == "item":
-        return url_for("meetings.item", day=meeting.day, item_id=int(number))
+    if number:
+        page = "meetings.item_annexes" if place == "annexes" else "meetings.item"
+        return url_for(page, day=meeting.day, item_id=int(number))
     return url_for(f"meetings.{place}", day=meeting.day)
 
 
@@ -166,25 +159,12 @@ def listed_meetings(
     rows: Iterable[MeetingRow], today: date
 ) -> tuple[tuple[str, tuple[Listed, ...]], ...]:
     """Group a year's meetings: to come, under way, done; what is done begins with the latest."""
-    coming: list[MeetingRow] = []
-    open_: list[MeetingRow] = []
-    done: list[MeetingRow] = []
-    for row in rows:
-        if row.state in _OVER:
-            done.append(row)
-        elif row.state in NOT_OVER and row.hours.last_day >= today:
-            coming.append(row)
-        else:
-            open_.append(row)
-    groups = [("Kommande", coming), ("Inte klara", open_), ("Klara", done[::-1])]
-    return tuple((heading, tuple(map(listed, found))) for heading, found in groups if found)
-
-
-def delivery(recipient: RecipientRow) -> tuple[str, str]:
-    """Return mark and words for how far one mail has come."""
-    if not recipient.email:
-        return ("info", "Skickas på papper")
-    return (recipient.letter.mark, recipient.letter.word)
+    found = list(rows)
+    done = [row for row in found if row.state in _OVER]
+    coming = [row for row in found if row.state in NOT_OVER and row.hours.last_day >= today]
+    left = [row for row in found if row not in done and row not in coming]
+    groups = [("Kommande", coming), ("Inte klara", left), ("Klara", done[::-1])]
+    return tuple((heading, tuple(map(listed, own))) for heading, own in groups if own)
 
 
 def delivered(recipients: Sequence[RecipientRow]) -> str:
@@ -237,12 +217,7 @@ def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
 def people_part(called: Convened, answers: tuple[tuple[int, Answer | None], ...] = ()) -> Markup:
     """Return who is called, with what each has answered."""
     said = dict(answers)
-    columns = (
-        ("Ledamöter", called.regulars),
-        ("Ersättare", called.substitutes),
-        ("Övriga", called.others),
-        ("För kännedom", called.for_information),
-    )
+    columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), called, strict=True)
     groups = [
         (heading, [_person(p, said) for p in people]) for heading, people in columns if people
     ]
@@ -253,7 +228,7 @@ def _person(called: Convenee, said: Mapping[int, Answer | None]) -> dict[str, st
     note = ", ".join(filter(None, (called.role, called.organisation)))
     person = {"name": called.name, "note": note}
     if called.person_id in said:
-        person["kind"], person["state"], _ = answer_words(said[called.person_id])
+        person["kind"], person["state"] = answer_words(said[called.person_id])
     return person
 
 
@@ -261,6 +236,11 @@ def _person(called: Convenee, said: Mapping[int, Answer | None]) -> dict[str, st
 def sendings_part(summonses: tuple[SummonsRow, ...], day: date) -> Markup:
     """Return what has been sent, and how far each mail has come."""
     return _part("sendings")([_sending(sent) for sent in summonses], day)
+
+
+def _recipient(one: RecipientRow) -> dict[str, str]:
+    mark, word = (one.letter.mark, one.letter.word) if one.email else ("info", "Skickas på papper")
+    return {"name": one.name, "note": one.email, "kind": mark, "state": word}
 
 
 def _sending(sent: SummonsRow) -> dict[str, Any]:
@@ -273,11 +253,7 @@ def _sending(sent: SummonsRow) -> dict[str, Any]:
         "late": sent.late,
         "count": counted(len(sent.recipients), "en person", "personer"),
         "delivered": delivered(sent.recipients),
-        "recipients": [
-            {"name": r.name, "note": r.email, "kind": mark, "state": word}
-            for r in sent.recipients
-            for mark, word in (delivery(r),)
-        ],
+        "recipients": [_recipient(one) for one in sent.recipients],
     }
 
 

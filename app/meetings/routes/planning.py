@@ -14,14 +14,14 @@ from app.kernel import clock, db, history, settings, ui
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
 from app.kernel.forms import Form
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.meetings import domain, queries, services
 from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason
 from app.meetings.domain.agenda import WAITING_WORDS
 from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
-from app.meetings.routes import BOTH, meeting_for, pages
+from app.meetings.routes import meeting_for, pages
 from app.meetings.routes.parts import listed, listed_meetings
 from app.registry import services as registry
 
@@ -65,13 +65,10 @@ def new() -> Answer:
     board = association_queries.board(session)
     if not form.is_submitted():
         form.suggest(acting().person_id, queries.latest_meeting(session, body_id=board.id))
+    values = {"body_id": board.id} | form.given
+    del values["version"]
     if form.validate_on_submit() and (
-        made := form.makes(
-            services.create_meeting,
-            actor=acting(),
-            body_id=form.chosen_body() or board.id,
-            **form.to_values(),
-        )
+        made := form.makes(services.create_meeting, actor=acting(), **values)
     ):
         words = "Sammanträdet är planerat. De fasta ärendena finns på dagordningen."
         return see_done(words, "meetings.workspace", day=made.day)
@@ -94,13 +91,7 @@ def edit(day: date) -> Answer:
     """Change when and where the meeting is held."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     form = MeetingForm.for_meeting(meeting, accounts_queries.people(db.session()))
-    if form.validate_on_submit() and form.does(
-        services.edit_meeting,
-        actor=acting(),
-        meeting=meeting,
-        version=form.version.data or 0,
-        **form.to_values(),
-    ):
+    if form.submits(services.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
         if meeting.state is MeetingState.SUMMONED:
             flash("De kallade får veta det när du skickar en reviderad kallelse.", "warning")
@@ -115,13 +106,8 @@ def cancel(day: date) -> Answer:
     """Ask why, then cancel the meeting."""
     meeting = meeting_for(day, PLAN_MEETINGS)
     form = CancelForm()
-    if form.validate_on_submit() and form.does(
-        services.cancel_meeting,
-        actor=acting(),
-        meeting=meeting,
-        reason=form.reason.data or "",
-        link=settings.full_address(url_for("meetings.workspace", day=day)),
-    ):
+    link = settings.full_address(url_for("meetings.workspace", day=day))
+    if form.submits(services.cancel_meeting, meeting=meeting, link=link):
         return see_done("Sammanträdet är inställt.", "meetings.workspace", day=day)
     newest = queries.last_summons(db.session(), meeting.id)
     told = len(newest.recipients) if newest else 0
@@ -248,9 +234,7 @@ def drop_matter(day: date, waiting_id: int) -> Answer:
     if found.body_id != meeting.body_id:
         raise NotFound
     form = DropForm()
-    if form.validate_on_submit() and form.does(
-        services.drop, actor=acting(), waiting_id=waiting_id, reason=form.reason.data or ""
-    ):
+    if form.submits(services.drop, waiting_id=waiting_id):
         return see_done(f"Ärendet ”{found.heading}” är struket.", "meetings.agenda", day=day)
     return form.rendered("meetings/drop_matter.html", meeting=meeting, matter=found)
 
@@ -263,14 +247,11 @@ def wish(day: date) -> Answer:
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), acting()
-    if form.validate_on_submit() and form.does(
+    if form.submits(
         services.wait,
-        actor=actor,
         body_id=meeting.body_id,
         reason=WaitingReason.WISHED,
         kind=ItemKind.DECISION,
-        heading=form.heading.data or "",
-        background=form.background.data or "",
         told=f"Önskat av {actor.name}",
     ):
         flash("Önskemålet är sparat. Kansliet avgör när ärendet tas upp.", "success")

@@ -14,7 +14,7 @@ from app.kernel.actor import Actor
 from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
-from app.kernel.web import Answer, see_done, see_other
+from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack
 from app.meetings.domain import Answer as Said
@@ -23,16 +23,11 @@ from app.meetings.forms import ReplyForm
 from app.meetings.models import Meeting, Reply
 from app.meetings.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.queries import Convened, Convenee, MeetingWhole, ReplyRow
-from app.meetings.queries import replies as meetings_replies
 from app.meetings.queries.replies import called_by_column, is_called, reply_of
-from app.meetings.routes import BOTH, meeting_for, pages
+from app.meetings.routes import meeting_for, pages
 from app.meetings.services import replying
 
-_COLUMNS = (
-    ("Ledamöter", "regulars"),
-    ("Ersättare", "substitutes"),
-    ("Övriga kallade", "others"),
-)
+_COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not asked
 
 
 def foreseen(meeting: Meeting, convened: Convened, rows: Sequence[ReplyRow]) -> Forecast:
@@ -47,10 +42,9 @@ def listed(convened: Convened, rows: Sequence[ReplyRow]) -> list[tuple[str, list
     by_person = {row.person_id: row for row in rows}
     serving = {row.serves_for_id: row for row in rows if row.serves_for_id}
     found = []
-    for heading, column in _COLUMNS:
-        people: tuple[Convenee, ...] = getattr(convened, column)
+    for heading, people in zip(_COLUMNS, convened, strict=False):
         lines = [
-            _line(one, row, serving.get(one.person_id), regular=column == "regulars")
+            _line(one, row, serving.get(one.person_id), regular=one in convened.regulars)
             for one in people
             if (row := by_person.get(one.person_id))
         ]
@@ -62,7 +56,7 @@ def listed(convened: Convened, rows: Sequence[ReplyRow]) -> list[tuple[str, list
 def _line(
     one: Convenee, row: ReplyRow, stand_in: ReplyRow | None, *, regular: bool
 ) -> dict[str, Any]:
-    mark, word, _ = answer_words(row.answer)
+    mark, word = answer_words(row.answer)
     unserved = regular and row.answer is Said.ABSENT and stand_in is None
     return {
         "person_id": one.person_id,
@@ -93,13 +87,13 @@ def replies_part(whole: MeetingWhole, actor: Actor, *, office: bool) -> dict[str
     meeting = whole.meeting
     if meeting.state is not MeetingState.SUMMONED or meeting.held_on < clock.today():
         return None
-    rows = meetings_replies(db.session(), meeting.id)
+    rows = queries.replies(db.session(), meeting.id)
     own = next((row for row in rows if row.person_id == actor.person_id), None)
     follows = office or chairs_its_body(actor, meeting)
     if not rows or not (follows or own):
         return None
     found = foreseen(meeting, whole.convened, rows) if follows else None
-    mark, word, _ = answer_words(own.answer if own else None)
+    mark, word = answer_words(own.answer if own else None)
     return {
         "own": own,
         "word": word,
@@ -117,9 +111,8 @@ def _lacks(meeting: Meeting, found: Forecast | None) -> list[PanelLack]:
     """Say to the office that the quorum is in danger (rule F13/K11)."""
     if found is None or not worries(found, meeting.held_on, clock.today()):
         return []
-    text = f"{meeting.body.name} är {found.text}"
     href = url_for("meetings.replies", day=meeting.day)
-    return [PanelLack(text, href, "warning")]
+    return [PanelLack(f"{meeting.body.name} är {found.text}", href, "warning")]
 
 
 _GONE, _REFUSED, _TOO_MANY = 410, 422, 429
@@ -170,15 +163,8 @@ def _answer_by_link(session: Session, form: ReplyForm, token: str) -> None:
 def _answer(
     session: Session, form: ReplyForm, meeting: Meeting, person_id: int, actor: Actor | None
 ) -> None:
-    replying.give_answer(
-        session,
-        actor=actor,
-        meeting=meeting,
-        person_id=person_id,
-        answer=form.answer.data,
-        comment=form.comment.data or "",
-        link_of=replying.reply_link,
-    )
+    who: dict[str, Any] = {"actor": actor, "meeting": meeting, "person_id": person_id}
+    replying.give_answer(session, **who, **form.given, link_of=replying.reply_link)
 
 
 def _behind(session: Session, token: str) -> Reply:

@@ -18,7 +18,7 @@ from app.kernel.words import counted
 from app.meetings import documents as papers
 from app.meetings import domain, queries, services
 from app.meetings.domain import PanelLack, PaperPanel
-from app.meetings.domain.changes import since_read
+from app.meetings.domain.changes import change_sentences, since_read
 from app.meetings.domain.journey import annex_files, before_sending, finds_in_summons
 from app.meetings.domain.replying import answer_words
 from app.meetings.forms import SendForm
@@ -38,11 +38,10 @@ _VERSION = f"{_SUMMONS}/<int:version>"
 
 def opened(sent_id: int) -> None:
     """Note that the one who reads has opened this sending."""
-    person_id = acting().person_id
-    services.remember_opening(db.session(), summons_id=sent_id, person_id=person_id)
+    services.remember_opening(db.session(), summons_id=sent_id, person_id=acting().person_id)
 
 
-Told = tuple[str, str, str]
+Marked = tuple[str, str, str]
 """A mark, a word beside it, and more about it."""
 
 
@@ -56,13 +55,15 @@ def _recipients(meeting: Meeting, sent: Summons) -> list[dict[str, Any]]:
             "letter": _letter(row),
             "refused": row.message_id if row.letter.state in REFUSED else None,
             "opened": _opened(row),
-            "answer": answer_words(answers[row.person_id]) if row.person_id in answers else None,
+            "answer": (*answer_words(answers[row.person_id]), "")
+            if row.person_id in answers
+            else None,
         }
         for row in sending.deliveries(session, sent.id)
     ]
 
 
-def _letter(row: RecipientRow) -> Told:
+def _letter(row: RecipientRow) -> Marked:
     """Return how the mail has gone."""
     if not row.email:
         return "info", "På papper", ""
@@ -71,7 +72,7 @@ def _letter(row: RecipientRow) -> Told:
     return letter.mark, letter.word, f"{row.email}{when}{letter.why and '. '}{letter.why}"
 
 
-def _opened(row: RecipientRow) -> Told:
+def _opened(row: RecipientRow) -> Marked:
     """Return when the sending was opened in the tool."""
     if row.opened_at:
         return "done", "Öppnad", ui.moment(row.opened_at)
@@ -110,9 +111,9 @@ def summons(day: date) -> Answer:
     if acting().may(PLAN_MEETINGS, meeting) and meeting.state in domain.AGENDA_OPEN:
         return _preview(meeting, SendForm())
     sent = queries.last_document(db.session(), meeting.id)
-    return (
-        _read(meeting, sent) if sent else render_template("meetings/unsent.html", meeting=meeting)
-    )
+    if sent is None:
+        return render_template("meetings/unsent.html", meeting=meeting)
+    return _read(meeting, sent)
 
 
 def _preview(meeting: Meeting, form: SendForm) -> Answer:
@@ -132,6 +133,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
     in_annexes = release.undecided(session, release.in_files(session, annex_files(whole.annexes)))
     able, linked = can_log_in(session), readers(session, meeting)
     no_login = [one for one in who.told if one.email and one.person_id not in able]
+    what = "den reviderade kallelsen" if before else "kallelsen"
     no_packet = by_link.obstacle(session, meeting, context)
     return form.rendered(
         "meetings/summons.html",
@@ -143,7 +145,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         late=domain.summons_is_late(meeting.day, clock.today(), days),
         last_day=domain.last_summons_day(meeting.day, days),
         days=days,
-        button_label=_button(who.letters, revised=before is not None),
+        button_label=f"Skicka {what} till {counted(who.letters, 'en person', 'personer')}",
         called=who.told,
         removed=who.removed,
         missing=[
@@ -188,28 +190,13 @@ def _panels(meeting: Meeting) -> list[PaperPanel]:
     return [panel for panel in found if panel is not None]
 
 
-def _button(number: int, *, revised: bool) -> str:
-    what = "den reviderade kallelsen" if revised else "kallelsen"
-    return f"Skicka {what} till {counted(number, 'en person', 'personer')}"
-
-
 @pages.post(_SUMMONS)
 @requires(PLAN_MEETINGS)
 def send(day: date) -> Answer:
     """Send the summons; a second click finds it sent and sends nothing."""
     meeting = meeting_for(day, PLAN_MEETINGS)
-    form = SendForm()
-    if form.validate_on_submit() and form.does(
-        services.send_summons,
-        actor=acting(),
-        meeting=meeting,
-        after_version=form.after_version.data or 0,
-        late_accepted=bool(form.late_accepted.data),
-        link=full_address(url_for("meetings.workspace", day=day)),
-        reply_link=reply_link,
-        release_reason=form.release_reason.data or "",
-        with_packet=bool(form.with_packet.data),
-    ):
+    form, link = SendForm(), full_address(url_for("meetings.workspace", day=day))
+    if form.submits(services.send_summons, meeting=meeting, link=link, reply_link=reply_link):
         words = "Kallelsen är skickad och registrerad i diariet."
         if not settings().smtp_host:
             words = "Kallelsen är registrerad. Breven ligger som filer: ingen e-post är inställd."
@@ -246,15 +233,14 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
     apart = acting().may(PLAN_MEETINGS, meeting) or meeting.state not in domain.AGENDA_OPEN
     person_id = acting().person_id
     earlier, read_at = sending.read_before(db.session(), sent=found, person_id=person_id)
-    news = since_read(earlier.data, found.data) if earlier else None
     opened(found.id)
     return render_template(
         "meetings/summons_read.html",
         meeting=meeting,
         panels=_panels(meeting),
         summons=found,
-        context=news.context if news else found.data,
-        news=news.sentences if news else (),
+        context=since_read(earlier.data, found.data) if earlier else found.data,
+        news=change_sentences(earlier.data, found.data) if earlier else (),
         read_at=read_at,
         newest=newest_version,
         annexes=sent.annexes if sent else (),
@@ -270,5 +256,4 @@ def summons_file(day: date, version: int) -> Answer:
     meeting = meeting_for(day, READ_AGENDA)
     found = queries.summons(db.session(), meeting_id=meeting.id, version=version)
     opened(found.id)
-    file = db.required(found.file_version)
-    return download_stored(file)
+    return download_stored(db.required(found.file_version))

@@ -44,14 +44,14 @@ from app.meetings.queries import (
 )
 from app.meetings.routes import may_open, meeting_for, pages
 from app.meetings.routes.parts import (
-    _AGENDA_ACTS,
+    AGENDA_ACTS,
     STATE_MARKS,
-    _since_sent,
     agenda_part,
     events_part,
     facts_of,
     people_part,
     put_right,
+    since_sent_of,
     steps_part,
 )
 from app.meetings.routes.replying import replies_part, way_to_answer
@@ -63,7 +63,6 @@ if TYPE_CHECKING:
     from app.registry.models import Case
 
 
-# What in the log means that the summons no longer says what the agenda does.
 _SENT = f"meeting.{MeetingEvent.SUMMON}"
 _PAPERS = "reading.papers"  # of a capability above
 
@@ -171,7 +170,7 @@ def events(day: date) -> Answer:
 
 
 def _marks(whole: MeetingWhole) -> tuple[str, ...]:
-    marks = _since_sent(whole).marks
+    marks = since_sent_of(whole).marks
     return tuple(marks.get(item.id, "") for item in whole.items) if marks else ()
 
 
@@ -181,7 +180,7 @@ def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
     if whole.sent is None:
         return events
     sent = next((n for n, one in enumerate(events) if one.action == _SENT), len(events))
-    since = tuple(one for one in events[:sent] if not one.action.startswith(_AGENDA_ACTS))
+    since = tuple(one for one in events[:sent] if not one.action.startswith(AGENDA_ACTS))
     return since + events[sent:]
 
 

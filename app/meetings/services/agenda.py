@@ -96,7 +96,6 @@ def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting
         item.position = position if position <= at else position + 1
     added = standing_row(meeting, at + 1, fixed[place])
     session.add(added)
-    session.flush()
     sentence = f"lade till ärendet ”{added.heading}”, eftersom ett sammanträde nu kommer före"
     _note_item(session, actor, added, "added", sentence)
 
@@ -109,9 +108,7 @@ def standing_row(meeting: models.Meeting, position: int, fixed: StandingItem) ->
         kind=fixed.kind,
         standing=fixed.standing,
         heading=fixed.heading,
-        clauses=[
-            models.ProposalClause(position=n, text=x) for n, x in enumerate(fixed.clauses, start=1)
-        ],
+        clauses=_clauses(fixed.clauses),
     )
 
 
@@ -167,6 +164,7 @@ def wait_again(session: Session, matters: Iterable[models.WaitingMatter]) -> Non
     session.flush()
 
 
+_step = history.Stepping(domain.MEETING_MACHINE)
 _note = history.Noting("agenda")
 _note_item = history.Noting("agenda_item")
 LONGEST = 24 * 60  # minutes
@@ -306,22 +304,13 @@ def step(
     sentence: str,
     facts: domain.MeetingFacts | None = None,
     **noted: Any,
-) -> domain.MeetingState:
+) -> None:
     """Take the meeting one step on; minutes and publication use it for their events.
 
     Raises:
         DomainError: when the event is not allowed in the present state.
     """
-    return history.advance(
-        session,
-        actor=actor,
-        subject=meeting,
-        machine=domain.MEETING_MACHINE,
-        event=event,
-        facts=facts or domain.MeetingFacts(),
-        sentence=sentence,
-        **noted,
-    )
+    _step(session, actor, meeting, event, sentence, facts or domain.MeetingFacts(), **noted)
 
 
 def edit_item(
@@ -359,16 +348,13 @@ def edit_item(
         item.marked_up = is_marked_up(item.background)
     if earlier != proposal:
         _write_clauses(session, item, proposal)
-    history.note(
-        session,
-        actor=actor,
-        action=queries.AUTOSAVED if autosaved else "agenda_item.edited",
-        subject=item,
-        sentence=f"ändrade ärendet ”{item.heading}”",
-        before={name: None if value is None else str(value) for name, value in before.items()},
-        clauses=list(earlier),
-        replaced=[(label, theirs) for _, label, mine, theirs in texts if mine != theirs],
-    )
+    was = {
+        "before": {name: None if value is None else str(value) for name, value in before.items()},
+        "clauses": list(earlier),
+        "replaced": [(label, theirs) for _, label, mine, theirs in texts if mine != theirs],
+    }
+    action = "autosaved" if autosaved else "edited"
+    _note_item(session, actor, item, action, f"ändrade ärendet ”{item.heading}”", **was)
     if before["case_id"] != item.case_id:
         case_left(session, actor=actor, case_id=before["case_id"])
     return item
@@ -461,6 +447,5 @@ def remove_item(
     session.execute(delete(models.ItemAuthor).where(models.ItemAuthor.agenda_item_id == item.id))
     earlier = item.case_id
     session.delete(item)
-    session.flush()
     renumber(session, meeting)
     case_left(session, actor=actor, case_id=earlier)

@@ -48,28 +48,18 @@ def add_annex(
         media_type=media_type,
         content=content,
     )
-    return _add(session, actor, meeting, item_id, (named, version.id, secrecy.strip()))
+    made = Annex(title=named, file_version_id=version.id, secrecy=secrecy.strip())
+    return _add(session, actor, meeting, item_id, made)
 
 
 def _add(
-    session: Session,
-    actor: Actor | None,
-    meeting: Meeting,
-    item_id: int | None,
-    paper: tuple[str, int, str],
+    session: Session, actor: Actor | None, meeting: Meeting, item_id: int | None, annex: Annex
 ) -> Annex:
-    title, file_version_id, secrecy = paper
-    annex = Annex(
-        meeting_id=meeting.id,
-        agenda_item_id=item_id,
-        number=next_number(session, meeting),
-        title=title,
-        file_version_id=file_version_id,
-        secrecy=secrecy,
-    )
+    annex.meeting_id, annex.agenda_item_id = meeting.id, item_id
+    annex.number = next_number(session, meeting)
     session.add(annex)
     renumber(session, meeting)
-    _note(session, actor, meeting, "annex_added", f"lade till bilagan ”{title}”")
+    _note(session, actor, meeting, "annex_added", f"lade till bilagan ”{annex.title}”")
     return annex
 
 
@@ -88,12 +78,12 @@ def add_stored(
     Raises:
         DomainError: ``meeting.agenda_closed``.
     """
-    for paper in papers:
+    for title, version_id, secrecy in papers:
         open_agenda(session, actor, meeting)
-        _, version_id, _ = paper
         found = queries.annex_of_document(session, item_id=item_id, file_version_id=version_id)
         if found is None:
-            _add(session, actor, meeting, item_id, paper)
+            made = Annex(title=title, file_version_id=version_id, secrecy=secrecy)
+            _add(session, actor, meeting, item_id, made)
         elif found.file_version_id != version_id:
             found.file_version_id = version_id
             _note(session, actor, meeting, "annex_renewed", f"bytte ut bilagan ”{found.title}”")
@@ -130,6 +120,5 @@ def remove_annex(session: Session, *, actor: Actor | None, meeting: Meeting, num
     open_agenda(session, actor, meeting)
     annex = queries.annex(session, meeting_id=meeting.id, number=number)
     session.delete(annex)
-    session.flush()
     renumber(session, meeting)
     _note(session, actor, meeting, "annex_removed", f"tog bort bilagan ”{annex.title}”")

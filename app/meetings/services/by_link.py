@@ -31,11 +31,14 @@ packet_wanted: Hook[[Session, Actor | None, Meeting], None] = Hook("meetings.pac
 _note = history.Noting("meeting")
 
 
-def _token(meeting: Meeting, person_id: int) -> str:
+def signed(text: str) -> str:
     """Return what nobody can make without the installation's secret; nothing of it is kept."""
-    text = f"papers:{meeting.calendar_uid}:{person_id}"
     made = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
     return urlsafe_b64encode(made).rstrip(b"=").decode()
+
+
+def _token(meeting: Meeting, person_id: int) -> str:
+    return signed(f"papers:{meeting.calendar_uid}:{person_id}")
 
 
 def links(session: Session, meeting: Meeting) -> dict[int, str]:

@@ -106,37 +106,25 @@ def check_free(session: Session, *, body_id: int, hours: Hours, own_id: int | No
 
 def _call_the_office(session: Session, meeting: Meeting) -> None:
     """Invite the director, and let the administrators have the summons for information."""
-    seats = association_queries.office_at(session, meeting.held_on)
-    called: set[int] = set()
-    for seat in seats:
-        if seat.person_id in called:
-            continue
-        called.add(seat.person_id)
-        director = seat.role is Role.DIRECTOR
-        part = InviteePart.OTHER if director else InviteePart.FOR_INFORMATION
-        session.add(Invitee(meeting_id=meeting.id, person_id=seat.person_id, part=part))
-    session.flush()
+    parts: dict[int, InviteePart] = {}
+    for seat in association_queries.office_at(session, meeting.held_on):
+        part = InviteePart.OTHER if seat.role is Role.DIRECTOR else InviteePart.FOR_INFORMATION
+        parts.setdefault(seat.person_id, part)
+    session.add_all(Invitee(meeting_id=meeting.id, person_id=n, part=parts[n]) for n in parts)
 
 
-_LABELS = {
-    "held_on": "Dag",
-    "starts_at": "Börjar",
-    "ends_at": "Slutar",
-    "ends_on": "Slutar en annan dag",
-    "place": "Plats",
-    "details": "Detaljer",
-    "digital_link": "Länk",
+# What each is called on the page with both texts, and in the log.
+_NAMES = {
+    "held_on": ("Dag", "dagen"),
+    "starts_at": ("Börjar", "starttiden"),
+    "ends_at": ("Slutar", "sluttiden"),
+    "ends_on": ("Slutar en annan dag", "slutdagen"),
+    "place": ("Plats", "platsen"),
+    "details": ("Detaljer", "detaljerna"),
+    "digital_link": ("Länk", "länken"),
+    "convener_id": ("", "sammankallande"),
 }
-_WORDS = {
-    "held_on": "dagen",
-    "starts_at": "starttiden",
-    "ends_at": "sluttiden",
-    "ends_on": "slutdagen",
-    "place": "platsen",
-    "details": "detaljerna",
-    "digital_link": "länken",
-    "convener_id": "sammankallande",
-}
+_LABELS = {name: label for name, (label, _) in _NAMES.items() if label}
 
 
 def edit_meeting(
@@ -175,7 +163,7 @@ def edit_meeting(
     if later:
         for case_id in queries.cases_on_agenda(session, meeting.id):
             registry.matter_moved(session, case_id, meeting.held_on)
-    what = listed([word for name, word in _WORDS.items() if name in changed])
+    what = listed([word for name, (_, word) in _NAMES.items() if name in changed])
     _note(session, actor, meeting, "edited", f"ändrade {what}", **noted)
     return meeting
 
@@ -218,7 +206,6 @@ def set_invitees(
     for person_id, part in wanted.items():
         if person_id not in rows:
             session.add(Invitee(meeting_id=meeting.id, person_id=person_id, part=part))
-    session.flush()
     _note(session, actor, meeting, "invitees", "ändrade vilka utanför styrelsen som kallas")
 
 

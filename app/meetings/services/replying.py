@@ -1,7 +1,6 @@
 """Answers to the summons, and substitutes asked in the order of call (rule SUB)."""
 
 import hmac
-from base64 import urlsafe_b64encode
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date
@@ -17,7 +16,7 @@ from app.kernel import clock, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.outbox import queue_mail
-from app.kernel.settings import full_address, settings
+from app.kernel.settings import full_address
 from app.kernel.ui import clock_time, long_date
 from app.meetings import queries
 from app.meetings.domain import ANSWER_WORDS, Answer
@@ -32,6 +31,7 @@ from app.meetings.queries.replies import (
     reply_of,
     reply_rows,
 )
+from app.meetings.services.by_link import signed
 
 _ASKED = """Hej {name}
 
@@ -80,9 +80,7 @@ def token_for(meeting_id: int, person_id: int, day: date) -> str:
     It is made from the installation's secret, so that it can be written in a later letter although
     only its hash is kept; a meeting that is moved gets other links.
     """
-    text = f"reply:{meeting_id}:{person_id}:{day.isoformat()}"
-    made = hmac.digest(settings().secret_key.encode(), text.encode(), "sha256")
-    return urlsafe_b64encode(made).rstrip(b"=").decode()
+    return signed(f"reply:{meeting_id}:{person_id}:{day.isoformat()}")
 
 
 def reply_link(token: str) -> str:
@@ -162,13 +160,8 @@ def give_answer(
     row.answered_at, row.answered_by = clock.now(), actor.name if actor else row.person.name
     session.flush()
     if changed:
-        _note(
-            session,
-            actor,
-            meeting,
-            "answered",
-            _log_sentence(actor, row, ANSWER_WORDS[answer].lower()),
-        )
+        sentence = _log_sentence(actor, row, ANSWER_WORDS[answer].lower())
+        _note(session, actor, meeting, "answered", sentence)
         _settle(session, meeting, link_of=link_of, by=row)
     return row
 

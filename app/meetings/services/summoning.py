@@ -43,7 +43,6 @@ from app.release import queries as release_queries
 from app.release import services as release
 
 if TYPE_CHECKING:
-    from app.association.models import Association
     from app.documents.models import FileVersion
 
 
@@ -144,8 +143,16 @@ def send_summons(
     called = queries.convened(session, meeting)
     who = whom_it_concerns(called.everybody, newest, context)
     version = (newest.version if newest else 0) + 1
-    _advance(session, actor, meeting, context, len(called.everybody), who.letters, late=late)
-    file = _freeze(session, actor, meeting, context, version, before)
+    _advance(session, actor, meeting, context, who, late=late)
+    file = documents.make(
+        session,
+        KALLELSE,
+        context,
+        actor=actor,
+        filename=papers.summons_filename(meeting, version),
+        title=f"Kallelse {meeting.day.text}",
+        after=before.file_version if before else None,
+    )
     _keep_numbers(session, context)
     kind = SummonsKind.REVISED if before else SummonsKind.FIRST
     sent = _record(session, actor, meeting, kind, version, who.letters, file=file, late=late)
@@ -199,42 +206,17 @@ def _advance(
     actor: Actor | None,
     meeting: Meeting,
     context: dict[str, Any],
-    called: int,
-    letters: int,
+    who: Concerned,
     *,
     late: bool,
 ) -> None:
     begin_agenda(session, actor=actor, meeting=meeting)
     what = "reviderad kallelse" if context["reviderad"] else "kallelsen"
-    who = counted(letters, "en person", "personer")
-    step(
-        session,
-        actor=actor,
-        meeting=meeting,
-        event=MeetingEvent.SUMMON,
-        facts=MeetingFacts(items=len(context["arenden"]), recipients=called),
-        sentence=f"skickade {what} till {who}" + (", senare än arbetsordningen säger" * late),
-    )
-
-
-def _freeze(
-    session: Session,
-    actor: Actor | None,
-    meeting: Meeting,
-    context: dict[str, Any],
-    version: int,
-    before: Summons | None,
-) -> FileVersion:
-    """Keep the Word document with the data that it was made from."""
-    return documents.make(
-        session,
-        KALLELSE,
-        context,
-        actor=actor,
-        filename=papers.summons_filename(meeting, version),
-        title=f"Kallelse {meeting.day.text}",
-        after=before.file_version if before else None,
-    )
+    sentence = f"skickade {what} till {counted(who.letters, 'en person', 'personer')}"
+    sentence += ", senare än arbetsordningen säger" * late
+    facts = MeetingFacts(items=len(context["arenden"]), recipients=len(who.told) + len(who.kept))
+    event = MeetingEvent.SUMMON
+    step(session, actor=actor, meeting=meeting, event=event, facts=facts, sentence=sentence)
 
 
 def _keep_numbers(session: Session, context: dict[str, Any]) -> None:
@@ -293,19 +275,11 @@ def _letter(
     session: Session, meeting: Meeting, kind: SummonsKind, link: str, before: Summons | None
 ) -> Letter:
     association = association_queries.get_association(session)
-    organiser = _organiser(session, meeting, association)
-    earlier = before.data if before else {}
-    return Letter(kind, association.name, organiser, link, earlier)
-
-
-def _organiser(session: Session, meeting: Meeting, association: Association) -> str:
-    """Return the address that calendars know the meeting by: the office's.
-
-    It stays through all versions, or calendars take a later one for another's.
-    """
+    # The organiser stays through all versions, or calendars take a later one for another's.
     known = notifications.organiser_of(queries.last_invitation(session, meeting.id))
     called_by = meeting.convener.email if meeting.convener else ""
-    return known or association.email or called_by or "kansliet@klubba.invalid"
+    organiser = known or association.email or called_by or "kansliet@klubba.invalid"
+    return Letter(kind, association.name, organiser, link, before.data if before else {})
 
 
 def _mail(
@@ -420,7 +394,7 @@ def remind_unopened(session: Session) -> None:
 
     Safe to run again: nobody is reminded twice about the same meeting.
     """
-    if clock.now().astimezone(clock.STOCKHOLM).hour < MORNING:
+    if clock.local().hour < MORNING:
         return
     today = clock.today()
     days = association_queries.charter(session).summons_reminder_days

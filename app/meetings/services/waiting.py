@@ -4,6 +4,7 @@ import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from datetime import date
+from typing import Any
 
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
@@ -25,12 +26,12 @@ from app.registry.domain import AgendaMatter, MeetingAhead
 
 
 def ahead(session: Session, day: date) -> tuple[MeetingAhead, ...]:
-    """Return the meetings from a day on whose agenda can still be written, nearest first."""
+    """Return the meetings from a day on given agenda can still be written, nearest first."""
     return _as_ahead(queries.meetings_with_open_agenda(session, day))
 
 
 def meetings_of(session: Session, case_id: int) -> tuple[MeetingAhead, ...]:
-    """Return the meetings on whose agenda a case stands, the latest first."""
+    """Return the meetings on given agenda a case stands, the latest first."""
     return _as_ahead(queries.meetings_about(session, case_id))
 
 
@@ -60,20 +61,11 @@ def place(session: Session, actor: Actor, meeting_id: int, matter: AgendaMatter)
         "presenter": matter.presenter or (item.presenter if item else ""),
         "case_id": matter.case_id,
     }
+    given: dict[str, Any] = {"actor": actor, "meeting": meeting, "clauses": matter.clauses}
     if item is None:
-        item = agenda.add_item(
-            session, actor=actor, meeting=meeting, clauses=matter.clauses, **words
-        )
+        item = agenda.add_item(session, **given, **words)
     else:
-        agenda.edit_item(
-            session,
-            actor=actor,
-            meeting=meeting,
-            item_id=item.id,
-            version=item.version_id,
-            clauses=matter.clauses,
-            **words,
-        )
+        agenda.edit_item(session, **given, item_id=item.id, version=item.version_id, **words)
     papers = [(paper.title, paper.file_version_id, "") for paper in matter.papers]
     annexes.add_stored(session, actor=actor, meeting=meeting, item_id=item.id, papers=papers)
 
@@ -228,7 +220,6 @@ def wait(
         added_by=actor.name if actor else history.SYSTEM,
     )
     session.add(matter)
-    session.flush()
     _note(session, actor, matter, "added", f"lade ”{matter.heading}” bland det som väntar")
     return matter
 
@@ -392,15 +383,13 @@ def missing(session: Session, meeting: Meeting, source: Meeting) -> list[ItemRow
 def missing_from_earlier(session: Session, meeting: Meeting) -> tuple[date | None, dict[int, str]]:
     """Return the day of the last moved-in minutes, and by § the headings that the agenda lacks."""
     there = {one.heading.casefold() for one in queries.items(session, meeting.id)}
-    for held_on, headings in filter(
-        None, earlier_headings(session, meeting.body_id, meeting.held_on)
-    ):
-        return held_on, {
-            number: heading
-            for number, heading in headings.items()
-            if heading.casefold() not in there and not _FIXED.search(heading)
-        }
-    return None, {}
+    found = filter(None, earlier_headings(session, meeting.body_id, meeting.held_on))
+    held_on, headings = next(found, (None, {}))
+    return held_on, {
+        number: heading
+        for number, heading in headings.items()
+        if heading.casefold() not in there and not _FIXED.search(heading)
+    }
 
 
 def copy_earlier(
@@ -419,7 +408,7 @@ def copy_agenda(
     actor: Actor | None,
     meeting: Meeting,
     source: Meeting,
-    item_ids: Collection[int],
+    items: Collection[int],
     with_texts: bool,
 ) -> None:
     """Copy items, each after the one that it followed; cases and annexes belong to what was.
@@ -433,7 +422,7 @@ def copy_agenda(
     for row in queries.agenda(session, source.id):
         if same := _same(row, present):
             at = order.index(same) + 1
-        elif row.id in item_ids:
+        elif row.id in items:
             order.insert(at, _copy(session, actor, meeting, row, with_texts=with_texts).id)
             at += 1
     agenda.order_items(session, actor=actor, meeting=meeting, order=order)
@@ -442,17 +431,16 @@ def copy_agenda(
 def _copy(
     session: Session, actor: Actor | None, meeting: Meeting, row: ItemRow, *, with_texts: bool
 ) -> AgendaItem:
-    item = queries.item_of_body(session, body_id=meeting.body_id, item_id=row.id)
     return agenda.add_item(
         session,
         actor=actor,
         meeting=meeting,
-        heading=item.heading,
-        kind=item.kind,
-        presenter=item.presenter,
-        subordinate=item.subordinate,
-        background=item.background if with_texts else "",
-        marked_up=item.marked_up and with_texts,
+        heading=row.heading,
+        kind=row.kind,
+        presenter=row.presenter,
+        subordinate=row.subordinate,
+        background=row.background if with_texts else "",
+        marked_up=row.marked_up and with_texts,
         clauses=row.clauses if with_texts else (),
-        details=replace(agenda.details_of(item), secrecy=row.secrecy),  # its case's mark too
+        details=replace(row.details, secrecy=row.secrecy),  # its case's mark too
     )

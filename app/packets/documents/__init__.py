@@ -3,7 +3,7 @@
 import warnings
 from io import BytesIO
 
-from PIL import Image, ImageOps, UnidentifiedImageError
+from PIL import Image, ImageOps
 from pypdf import PageObject
 from reportlab.lib.pagesizes import A4, landscape
 from reportlab.lib.utils import ImageReader, simpleSplit
@@ -18,9 +18,15 @@ _MOST_PIXELS = 60_000_000  # a picture of more takes the memory of the whole ser
 _TEXT_SIZE, _TEXT_STEP, _TAB = 9, 12, 4
 
 
-def canvas_on(stream: BytesIO, size: tuple[float, float] = A4) -> Canvas:
+def new_canvas(size: tuple[float, float] = A4) -> Canvas:
     """Return a canvas whose file is the same every time it is made of the same things."""
-    return Canvas(stream, pagesize=size, invariant=1, pageCompression=1)
+    return Canvas(None, pagesize=size, invariant=1, pageCompression=1)
+
+
+def finished(canvas: Canvas) -> bytes:
+    """Return what has been drawn as a PDF."""
+    canvas.showPage()
+    return bytes(canvas.getpdfdata())
 
 
 def shown(text: str) -> str:
@@ -51,13 +57,10 @@ def image_sheet(content: bytes) -> bytes:
     room = (size[0] - 2 * MARGIN, size[1] - 2 * MARGIN)
     scale = min(room[0] / picture.width, room[1] / picture.height, 72 / 96)
     width, height = picture.width * scale, picture.height * scale
-    stream = BytesIO()
-    canvas = canvas_on(stream, size)
+    canvas = new_canvas(size)
     x, y = (size[0] - width) / 2, (size[1] - height) / 2
     canvas.drawImage(ImageReader(picture), x, y, width, height, mask="auto")
-    canvas.showPage()
-    canvas.save()
-    return stream.getvalue()
+    return finished(canvas)
 
 
 def _opened(content: bytes) -> Image.Image:
@@ -72,7 +75,6 @@ def _opened(content: bytes) -> Image.Image:
     except (
         OSError,
         SyntaxError,
-        UnidentifiedImageError,
         Image.DecompressionBombWarning,
         Image.DecompressionBombError,
     ) as error:
@@ -89,33 +91,25 @@ def _plain(picture: Image.Image) -> Image.Image:
 
 def text_sheets(content: bytes) -> bytes:
     """Return a text file as pages, its lines broken where they do not fit."""
-    stream = BytesIO()
-    canvas = canvas_on(stream)
+    canvas = new_canvas()
     room = A4[0] - 2 * MARGIN
-    y = 0.0
+    y = top = A4[1] - MARGIN - _TEXT_SIZE
     for line in (decoded(content) or "").splitlines() or [""]:
         plain = shown(line.expandtabs(_TAB))
         for part in simpleSplit(plain, MONO, _TEXT_SIZE, room) or [""]:
             if y < MARGIN:
-                _new_page(canvas, first=not y)
-                y = A4[1] - MARGIN - _TEXT_SIZE
+                canvas.showPage()
+                y = top
+            if y == top:
+                canvas.setFont(MONO, _TEXT_SIZE)
             canvas.drawString(MARGIN, y, part)
             y -= _TEXT_STEP
-    canvas.showPage()
-    canvas.save()
-    return stream.getvalue()
-
-
-def _new_page(canvas: Canvas, *, first: bool) -> None:
-    if not first:
-        canvas.showPage()
-    canvas.setFont(MONO, _TEXT_SIZE)
+    return finished(canvas)
 
 
 def notice_sheet(heading: str, reason: str, *, where: str, address: str) -> bytes:
     """Return a page in the place of a paper: what it is, why it is not here, where it is."""
-    stream = BytesIO()
-    canvas = canvas_on(stream)
+    canvas = new_canvas()
     room = A4[0] - 2 * MARGIN
     y = block(canvas, heading, BOLD, 18, A4[1] - MARGIN - 60, step=1.4) - 14
     for text in (reason, where):
@@ -126,9 +120,7 @@ def notice_sheet(heading: str, reason: str, *, where: str, address: str) -> byte
         canvas.drawString(MARGIN, y, line)
         canvas.linkURL(address, (MARGIN, y - 3, MARGIN + room, y + 12))
         y -= 17
-    canvas.showPage()
-    canvas.save()
-    return stream.getvalue()
+    return finished(canvas)
 
 
 FONT_NAME = "/KlubbaStamp"

@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
-from io import BytesIO
 from pathlib import Path
 from typing import BinaryIO
 
@@ -14,7 +13,7 @@ from reportlab.pdfgen.canvas import Canvas
 
 from app.kernel import clock
 from app.kernel.words import day_words
-from app.packets.documents import BODY, BOLD, MARGIN, block, canvas_on, shown
+from app.packets.documents import BODY, BOLD, MARGIN, block, finished, new_canvas, shown
 from app.packets.documents.joining import About, Joiner, Link, Source, opened
 from app.packets.domain import Chapter, Contents, Mark, first_pages, marks
 
@@ -36,18 +35,15 @@ class Front:
 
 def front(contents: Contents, places: Iterable[Mark], *, made_at: datetime) -> Front:
     """Return the first pages with every part and its page; ``made_at`` stands at the foot."""
-    stream = BytesIO()
-    canvas = canvas_on(stream)
+    canvas = new_canvas()
     made = Front()
     y = _head(canvas, contents, made_at)
     for mark in places:
         y = _row(canvas, made, mark, y, BOLD, MARGIN)
         for below in mark.children:
             y = _row(canvas, made, below, y, BODY, MARGIN + _INDENT)
-    canvas.showPage()
-    canvas.save()
     made.pages += 1
-    made.content = stream.getvalue()
+    made.content = finished(canvas)
     return made
 
 

@@ -160,7 +160,7 @@ class Joiner:
         self._places: dict[int, int] = {}
         self._next = _FIRST_PAGE + total
         self._page = 0
-        self._raw(b"%PDF-1.7\n%\xe2\xe3\xcf\xd3\n")
+        self._stream.write(b"%PDF-1.7\n%\xe2\xe3\xcf\xd3\n")
         self._object(_FONT, FONT)
         self._data(_SAVE, b"q\n")
 
@@ -278,22 +278,19 @@ class Joiner:
         start = self._stream.tell()
         size = self._next
         lines = [b"%010d 00000 n \n" % self._places[n] for n in range(1, size)]
-        self._raw(b"xref\n0 %d\n0000000000 65535 f \n%s" % (size, b"".join(lines)))
+        self._stream.write(b"xref\n0 %d\n0000000000 65535 f \n%s" % (size, b"".join(lines)))
         key = self._about.key.encode()
-        self._raw(
+        self._stream.write(
             b"trailer\n<< /Size %d /Root %d 0 R /Info %d 0 R /ID [<%s> <%s>] >>\n"
             b"startxref\n%d\n%%%%EOF\n" % (size, _CATALOG, _INFO, key, key, start)
         )
 
     def _object(self, number: int, written: bytes) -> None:
         self._places[number] = self._stream.tell()
-        self._raw(b"%d 0 obj\n%s\nendobj\n" % (number, written))
+        self._stream.write(b"%d 0 obj\n%s\nendobj\n" % (number, written))
 
     def _data(self, number: int, data: bytes) -> None:
         self._object(number, b"<< /Length %d >>\nstream\n%s\nendstream" % (len(data), data))
-
-    def _raw(self, written: bytes) -> None:
-        self._stream.write(written)
 
 
 def _contents(value: Any) -> list[Any]:

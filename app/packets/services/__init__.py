@@ -93,13 +93,8 @@ def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:
         claimed_until=now,
     )
     session.add(packet)
-    history.note(
-        session,
-        actor=actor,
-        action="packet.asked",
-        subject=meeting,
-        sentence="beställde hela handlingspaketet som PDF",
-    )
+    sentence = "beställde hela handlingspaketet som PDF"
+    history.note(session, actor=actor, action="packet.asked", subject=meeting, sentence=sentence)
     return packet
 
 

@@ -175,20 +175,14 @@ def _do(day: date, form: Form, name: str, act: Callable[..., object], done: str)
 @requires(READ_POSTINGS)
 def proof(day: date, posting_id: int) -> Answer:
     """Show the proof of posting for one board."""
-    meeting, found, file = _proof(day, posting_id, "proof")
-    return render_template(
-        "publication/proof.html", meeting=meeting, posting=found, d=file.data, closing=False
-    )
+    return _proof_page(day, posting_id, "proof")
 
 
 @pages.get(f"{_ONE}/anslagstid")
 @requires(READ_POSTINGS)
 def closing(day: date, posting_id: int) -> Answer:
     """Show the proof of how long the notice was up on one board."""
-    meeting, found, file = _proof(day, posting_id, "closing_proof")
-    return render_template(
-        "publication/proof.html", meeting=meeting, posting=found, d=file.data, closing=True
-    )
+    return _proof_page(day, posting_id, "closing_proof")
 
 
 @pages.get(f"{_ONE}/bevis.docx")
@@ -205,13 +199,16 @@ def closing_file(day: date, posting_id: int) -> Answer:
     return download_stored(_proof(day, posting_id, "closing_proof")[2])
 
 
+def _proof_page(day: date, posting_id: int, which: str) -> Answer:
+    meeting, found, file = _proof(day, posting_id, which)
+    shown = {"meeting": meeting, "posting": found, "d": file.data, "closing": which != "proof"}
+    return render_template("publication/proof.html", **shown)
+
+
 def _proof(day: date, posting_id: int, which: str) -> tuple[Meeting, Posting, FileVersion]:
     meeting, _ = _meeting(day, READ_POSTINGS)
     found = queries.posting(db.session(), meeting_id=meeting.id, posting_id=posting_id)
-    file: FileVersion | None = getattr(found, which)
-    if file is None:
-        raise NotFound
-    return meeting, found, file
+    return meeting, found, db.required(getattr(found, which))
 
 
 def _page(meeting: Meeting, attested: list[AttestedMinutes], forms: dict[str, Form]) -> Answer:
@@ -252,6 +249,8 @@ def _row(posting: Posting, forms: dict[str, Form], *, office: bool) -> dict[str,
     over = clock.today() >= posting.take_down_on
     seen = proving.shown(db.session(), posting)
     asked = services.unanswered(db.session(), [posting]).get(posting.id, ())
+    anew = office and cut and not down and not asked
+    by_hand = office and physical and not down and not cut
     return {
         "posting": posting,
         "take_down_on": domain.by_hand_on(posting.take_down_on)
@@ -260,37 +259,21 @@ def _row(posting: Posting, forms: dict[str, Form], *, office: bool) -> dict[str,
         "kind": "late" if (cut or asked) and not down else "done" if down else "current",
         "word": "Visades anslaget hela tiden?" if asked else _state_word(posting),
         "unseen": domain.between(asked),
-        "was_shown": _asking(forms, posting) if asked and office else None,
+        "was_shown": _form(forms, ShownForm, f"visades-{posting.id}") if asked and office else None,
         "new_last_day": domain.last_day_to_appeal(clock.today()),
         "seen": seen.sentence if seen else "",
         "pauses": _pauses(seen) if seen else [],
-        "anew": _form(
-            forms,
-            PostingForm,
-            f"anslag-{posting.id}",
-            shown=office and cut and not down and not asked,
-        ),
-        "down": _form(
-            forms,
-            TakenDownForm,
-            f"ned-{posting.id}",
-            shown=office and physical and over and not down and not cut,
-        ),
-        "may_break": office and physical and not down and not cut,
+        "anew": _form(forms, PostingForm, f"anslag-{posting.id}") if anew else None,
+        "down": _form(forms, TakenDownForm, f"ned-{posting.id}") if by_hand and over else None,
+        "may_break": by_hand,
     }
-
-
-def _asking(forms: dict[str, Form], posting: Posting) -> Form:
-    name = f"visades-{posting.id}"
-    return forms.get(name) or ShownForm(formdata=None, prefix=f"{name}-")
 
 
 def _pauses(seen: domain.Shown) -> list[list[str]]:
     """Return the longer times when the notice was not seen, as rows (rule K20)."""
     return [
         [ui.moment(one.begins), ui.moment(one.ends), domain.duration(one.length)]
-        for one in seen.pauses
-        if one.length >= domain.NOTABLE
+        for one in seen.notable
     ]
 
 
@@ -311,28 +294,16 @@ def _missing(
     return {
         "board": board,
         "id": name,
-        "form": _form(forms, PostingForm, name, shown=office and not board.digital),
+        "form": _form(forms, PostingForm, name) if office and not board.digital else None,
     }
 
 
-def _form(
-    forms: dict[str, Form],
-    kind: type[PostingForm | TakenDownForm],
-    name: str,
-    *,
-    shown: bool,
-) -> Form | None:
-    """Return the form that was sent, or an empty one with today's date; None when not shown."""
-    if not shown:
-        return None
-    if name in forms:
-        return forms[name]
-    made = kind(formdata=None, prefix=f"{name}-")
-    next(field for field in made if field.short_name.endswith("_on")).data = clock.today()
-    return made
+def _form(forms: dict[str, Form], kind: type[Form], name: str) -> Form:
+    """Return the form that was sent, or an empty one with today's date."""
+    today = dict.fromkeys(("posted_on", "taken_down_on"), clock.today())
+    return forms.get(name) or kind(formdata=None, prefix=f"{name}-", data=today)
 
 
-_RULE = "andra dagen efter justeringen"
 _A_WHILE = timedelta(minutes=15)
 
 
@@ -366,7 +337,7 @@ def notice_panel(session: Session, meeting: Meeting, actor: Actor) -> Panel:
 def _next_text(waiting: Sequence[queries.WaitingBoard]) -> str:
     if not any(row.paragraph_id is None for row in waiting):
         return ""
-    names = listed(list(dict.fromkeys(row.board_name for row in waiting)))
+    names = listed(dict.fromkeys(row.board_name for row in waiting))
     return f"Protokollet är justerat. Sätt upp anslaget på {names}."
 
 
@@ -455,5 +426,5 @@ def _put_up(session: Session, row: queries.WaitingBoard) -> Task:
         f"Sätt upp anslaget på {row.board_name} för {what} från den {ui.long_date(row.held_on)}",
         url_for("publication.board", day=row.held_on),
         due,
-        _RULE,
+        "andra dagen efter justeringen",
     )

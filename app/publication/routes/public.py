@@ -7,11 +7,11 @@ import os
 import socket
 import threading
 import time
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from uuid import NAMESPACE_URL, uuid5
 
 from flask import (
@@ -29,7 +29,6 @@ from sqlalchemy.exc import SQLAlchemyError
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.config import Settings
 from app.kernel import causes, clock, db, settings, ui
 from app.kernel.authz import PUBLIC, requires
 from app.kernel.errors import NotFound
@@ -39,9 +38,6 @@ from app.publication import domain, queries, services
 from app.publication.queries import MeetingNotice, NoticeRow
 from app.publication.services import proving
 from app.publication.services.proving import Window
-
-if TYPE_CHECKING:
-    from app.association.models import Association
 
 # Two, so that the menu marks the notice board only on the notice board.
 site = Blueprint("site", __name__)
@@ -76,21 +72,15 @@ def facts_of(posting: NoticeRow) -> list[tuple[str, str]]:
     ]
 
 
-def broken_sentence() -> str:
-    """Return what the public is told of a notice that was not shown all the time (rule K20)."""
-    return (
-        "Anslaget har inte visats hela tiden. Det sätts upp på nytt, och då börjar en ny "
-        "överklagandetid."
-    )
-
-
-def meeting_title(meeting: MeetingNotice) -> str:
-    """Return "Styrelsen sammanträder fredag 9 december 2016"."""
-    return f"{meeting.body_name} sammanträder {ui.swedish_date(meeting.held_on)}"
+# What the public reads of a notice that was not shown all the time (rule K20).
+_BROKEN = (
+    "Anslaget har inte visats hela tiden. Det sätts upp på nytt, och då börjar en ny "
+    "överklagandetid."
+)
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class FeedEntry:
     """One notice; moments are RFC 3339, in UTC."""
 
     id: str
@@ -101,49 +91,10 @@ class Entry:
     lines: tuple[str, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Feed:
-    """The whole board."""
-
-    id: str
-    title: str
-    author: str
-    href: str  # its own
-    page: str  # the board's
-    updated: str
-    entries: tuple[Entry, ...]
-
-
-def board_feed(
-    association: Association,
-    notices: Sequence[NoticeRow],
-    meetings: Sequence[MeetingNotice],
-    *,
-    changed: datetime | None,
-) -> Feed:
-    """Return the board as it is now; ``changed`` is when anything last went up or came down."""
-    number = association.organisation_number
-    page = _absolute("notices.index")
-    moments = [one.summoned_at for one in meetings if one.summoned_at] + [changed]
-    known = [moment for moment in moments if moment is not None]
-    return Feed(
-        id=_id(number),
-        title=f"Anslagstavla, {association.name}",
-        author=association.name,
-        href=_absolute("notices.feed"),
-        page=page,
-        updated=_moment(max(known, default=domain.midnight(clock.today()))),
-        entries=(
-            *(_notice(one, number) for one in notices),
-            *(_meeting(one, number, page) for one in meetings),
-        ),
-    )
-
-
-def _notice(one: NoticeRow, number: str) -> Entry:
-    broken = (broken_sentence(),) if one.broken_at else ()
+def _notice(one: NoticeRow, number: str) -> FeedEntry:
+    broken = (_BROKEN,) if one.broken_at else ()
     facts = tuple(f"{term}: {value}" for term, value in facts_of(one))
-    return Entry(
+    return FeedEntry(
         id=_id(number, "anslag", one.id),
         title=one.title,
         href=_absolute("notices.show", posting_id=one.id),
@@ -153,12 +104,12 @@ def _notice(one: NoticeRow, number: str) -> Entry:
     )
 
 
-def _meeting(one: MeetingNotice, number: str, page: str) -> Entry:
+def _meeting(one: MeetingNotice, number: str, page: str) -> FeedEntry:
     at = _moment(one.summoned_at or domain.midnight(clock.today()))
     told = f"Kl. {ui.clock_time(one.starts_at)}, {one.place}"
-    return Entry(
+    return FeedEntry(
         id=_id(number, "sammantrade", one.id),
-        title=meeting_title(one),
+        title=f"{one.body_name} sammanträder {ui.swedish_date(one.held_on)}",
         href=f"{page}#sammantraden",
         published=at,
         updated=at,
@@ -220,7 +171,7 @@ def _go_on(app: Flask, listening: socket.socket | None) -> None:
             with app.app_context():
                 proving.keep_watch(window(), listening)
         except SQLAlchemyError as error:
-            reason = causes.explained(error, cast("Settings", app.extensions["settings"]))
+            reason = causes.explained(error, app.extensions["settings"])
             log.warning("Anslagstavlan kunde inte bevakas. %s", reason or error)
         time.sleep(EVERY.total_seconds())
 
@@ -267,13 +218,23 @@ def _readable(session: Session, postings: Collection[int]) -> tuple[tuple[int, P
 def feed() -> Answer:
     """Give the same notices as an Atom feed (RFC 4287)."""
     session, today = db.session(), clock.today()
-    found = board_feed(
-        association.get_association(session),
-        queries.notices(session, today),
-        queries.coming_meetings(session, today),
-        changed=queries.last_change(session),
-    )
-    answer = make_response(render_template("publication/feed.xml", feed=found))
+    head = association.get_association(session)
+    number, page = head.organisation_number, _absolute("notices.index")
+    meetings = queries.coming_meetings(session, today)
+    moments = filter(None, [*(one.summoned_at for one in meetings), queries.last_change(session)])
+    whole = {
+        "id": _id(number),
+        "title": f"Anslagstavla, {head.name}",
+        "author": head.name,
+        "href": _absolute("notices.feed"),
+        "page": page,
+        "updated": _moment(max(moments, default=domain.midnight(today))),
+        "entries": [
+            *(_notice(one, number) for one in queries.notices(session, today)),
+            *(_meeting(one, number, page) for one in meetings),
+        ],
+    }
+    answer = make_response(render_template("publication/feed.xml", feed=whole))
     answer.mimetype = "application/atom+xml"
     return answer
 

@@ -7,6 +7,7 @@ K20 each say what it was.
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import asdict
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -21,8 +22,8 @@ from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook, PanelLink
 from app.kernel.words import day_words
 from app.meetings import queries as meetings
-from app.meetings import services as meeting_services
 from app.meetings.domain import MeetingEvent, MeetingState
+from app.meetings.services import step
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import AttestedMinutes
@@ -33,6 +34,21 @@ from app.publication.services.proving import attested_behind, prove_closing, pro
 
 if TYPE_CHECKING:
     from app.association.models import NoticeBoard
+
+
+def _note(
+    session: Session, actor: Actor | None, meeting_id: int, action: str, sentence: str, **more: Any
+) -> None:
+    meeting = meetings.meeting(session, meeting_id)
+    history.Noting("publication")(session, actor, meeting, action, sentence, **more)
+
+
+def _locked(session: Session, meeting_id: int, posting_id: int) -> Posting:
+    """Return a notice as it is now, with its meeting locked; raises NotFound for another's."""
+    meetings.lock_meeting(session, meeting_id)
+    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
+    session.refresh(found)
+    return found
 
 
 def announce(session: Session, actor: Actor | None, minutes: AttestedMinutes) -> None:
@@ -81,7 +97,10 @@ def register_posting(
     """
     meetings.lock_meeting(session, meeting_id)
     minutes = attested_of(session, meeting_id, paragraph_id)
-    board = _board(session, board_id)
+    boards = association.notice_boards(session, clock.today())
+    board = next((one for one in boards if one.id == board_id), None)
+    if board is None:
+        raise DomainError("posting.no_such_board")
     posted = queries.postings_about(session, meeting_id, paragraph_id)
     if any(one.notice_board_id == board.id for one in posted):
         raise DomainError("posting.already_up", board=board.name)
@@ -100,16 +119,14 @@ def post_anew(
         DomainError: ``posting.not_broken``; on ``posted_on`` as :func:`register_posting`.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    meetings.lock_meeting(session, meeting_id)
-    broken = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
-    session.refresh(broken)
+    broken = _locked(session, meeting_id, posting_id)
     if broken.broken_at is None or broken.taken_down_at is not None:
         raise DomainError("posting.not_broken")
     minutes = attested_behind(session, broken)
     _check_day(minutes, broken.notice_board, posted_on)
     broken.taken_down_at = clock.now()
     prove_closing(session, actor, broken, minutes, down_on=clock.today())
-    return _put_up(session, actor, minutes, broken.notice_board, posted_on, replaces=broken)
+    return _put_up(session, actor, minutes, broken.notice_board, posted_on, anew=True)
 
 
 def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posting_id: int) -> None:
@@ -119,19 +136,12 @@ def mark_broken(session: Session, *, actor: Actor | None, meeting_id: int, posti
         DomainError: ``posting.already_down``.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    meetings.lock_meeting(session, meeting_id)
-    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
-    session.refresh(found)
+    found = _locked(session, meeting_id, posting_id)
     if found.taken_down_at is not None:
         raise DomainError("posting.already_down")
     found.broken_at = found.broken_at or clock.now()
-    history.note(
-        session,
-        actor=actor,
-        action="publication.broken",
-        subject=meetings.meeting(session, meeting_id),
-        sentence=f"noterade att anslaget på {found.notice_board.name} inte visades hela tiden",
-    )
+    sentence = f"noterade att anslaget på {found.notice_board.name} inte visades hela tiden"
+    _note(session, actor, meeting_id, "broken", sentence)
 
 
 def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) -> Posting:
@@ -143,22 +153,14 @@ def count_after_all(session: Session, *, actor: Actor | None, posting: Posting) 
     session.flush()
     columns = (column.key for column in inspect(Posting).columns)
     own = {"id", "broken_at", "taken_down_at"}
-    made = Posting(
-        **{name: getattr(posting, name) for name in columns if name not in own},
-        broken_at=None,
-        taken_down_at=None,
-    )
+    made = Posting(**{name: getattr(posting, name) for name in columns if name not in own})
     session.add(made)
     session.flush()
-    history.note(
-        session,
-        actor=actor,
-        action="publication.posted",
-        subject=meetings.meeting(session, posting.minutes_version.meeting_id),
-        sentence=f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
-        f"för överklagande är {made.last_day.isoformat()}",
-        posting=made.id,
+    sentence = (
+        f"lät anslaget på {posting.notice_board.name} gälla som det sattes upp, sista dag "
+        f"för överklagande är {made.last_day.isoformat()}"
     )
+    _note(session, actor, posting.minutes_version.meeting_id, "posted", sentence, posting=made.id)
     return made
 
 
@@ -187,14 +189,6 @@ def appeal_ends(session: Session, record_id: int) -> date | None:
     return queries.last_day(session, version_id) if version_id else None
 
 
-def _board(session: Session, board_id: int) -> NoticeBoard:
-    boards = association.notice_boards(session, clock.today())
-    found = next((board for board in boards if board.id == board_id), None)
-    if found is None:
-        raise DomainError("posting.no_such_board")
-    return found
-
-
 def _check_day(minutes: AttestedMinutes, board: NoticeBoard, posted_on: date) -> None:
     if posted_on < minutes.attested_on:
         day = minutes.attested_on.isoformat()
@@ -212,46 +206,32 @@ def _put_up(
     board: NoticeBoard,
     posted_on: date,
     *,
-    replaces: Posting | None = None,
+    anew: bool = False,
 ) -> Posting:
     days = domain.period(posted_on)
     made = Posting(
-        notice_board_id=board.id,
+        notice_board=board,
         minutes_version_id=minutes.version_id,
         body_name=minutes.body_name,
         meeting_on=minutes.meeting_on,
         paragraphs=minutes.paragraphs,
         attested_on=minutes.attested_on,
-        posted_on=days.posted_on,
+        **asdict(days),
         posted_at=clock.now(),
         posted_by=actor.name if actor else history.SYSTEM,
-        last_day=days.last_day,
-        take_down_on=days.take_down_on,
         kept_at=minutes.kept_at,
-        taken_down_at=None,
-        broken_at=None,
-        proof_id=None,
-        closing_proof_id=None,
     )
-    made.notice_board = board
     session.add(made)
     session.flush()
-    again = "på nytt " if replaces else ""
-    history.note(
-        session,
-        actor=actor,
-        action="publication.posted",
-        subject=meetings.meeting(session, minutes.meeting_id),
-        sentence=f"anslog justeringen {_of_what(minutes)}{again}på {board.name}, sista dag för "
-        f"överklagande är {days.last_day.isoformat()}",
-        posting=made.id,
+    what = "" if minutes.paragraph_id is None else f"av {minutes.paragraphs} "
+    again = "på nytt " if anew else ""
+    sentence = (
+        f"anslog justeringen {what}{again}på {board.name}, sista dag för "
+        f"överklagande är {days.last_day.isoformat()}"
     )
-    prove_posting(session, actor, made, minutes, again=replaces is not None)
+    _note(session, actor, minutes.meeting_id, "posted", sentence, posting=made.id)
+    prove_posting(session, actor, made, minutes, again=anew)
     return made
-
-
-def _of_what(minutes: AttestedMinutes) -> str:
-    return f"av {minutes.paragraphs} " if minutes.paragraph_id is not None else ""
 
 
 def _step_when_on_every_board(
@@ -263,13 +243,8 @@ def _step_when_on_every_board(
     if meeting.state is not MeetingState.ATTESTED or not postings:
         return
     if not missing_boards(session, minutes.meeting_id):
-        meeting_services.step(
-            session,
-            actor=actor,
-            meeting=meeting,
-            event=MeetingEvent.POST,
-            sentence="noterade att justeringen är anslagen på alla anslagstavlor",
-        )
+        sentence = "noterade att justeringen är anslagen på alla anslagstavlor"
+        step(session, actor=actor, meeting=meeting, event=MeetingEvent.POST, sentence=sentence)
 
 
 Pauses = tuple[Pause, ...]
@@ -319,9 +294,7 @@ def answer(
         DomainError: ``posting.not_asked`` when nobody needs to know.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    meetings.lock_meeting(session, meeting_id)
-    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
-    session.refresh(found)
+    found = _locked(session, meeting_id, posting_id)
     pauses = unanswered(session, [found]).get(found.id)
     if pauses is None:
         raise DomainError("posting.not_asked")
@@ -332,24 +305,22 @@ def answer(
         return
     if found.broken_at is None:
         mark_broken(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id)
-    post_anew(
-        session,
-        actor=actor,
-        meeting_id=meeting_id,
-        posting_id=posting_id,
-        posted_on=clock.today(),
-    )
+    today = clock.today()
+    post_anew(session, actor=actor, meeting_id=meeting_id, posting_id=posting_id, posted_on=today)
 
 
 def _vouch(session: Session, actor: Actor | None, posting: Posting, pauses: Pauses) -> None:
     """Keep the answer in the log; it counts for every notice that was up at the time."""
-    history.note(
+    sentence = (
+        f"intygade att anslaget på {posting.notice_board.name} visades "
+        f"{domain.between(pauses)}, då Klubba inte hade sett det"
+    )
+    _note(
         session,
-        actor=actor,
-        action=queries.VOUCHED,
-        subject=meetings.meeting(session, posting.minutes_version.meeting_id),
-        sentence=f"intygade att anslaget på {posting.notice_board.name} visades "
-        f"{domain.between(pauses)}, då Klubba inte hade sett det",
+        actor,
+        posting.minutes_version.meeting_id,
+        "vouched",
+        sentence,
         posting=posting.id,
         pauses=[[one.begins.isoformat(), one.ends.isoformat()] for one in pauses],
     )
@@ -375,14 +346,8 @@ def take_down_due(session: Session) -> None:
             continue
         one.taken_down_at = clock.now()
         meeting_id = one.minutes_version.meeting_id
-        history.note(
-            session,
-            actor=None,
-            action="publication.taken_down",
-            subject=meetings.meeting(session, meeting_id),
-            sentence=f"tog ned anslaget på {one.notice_board.name}",
-            posting=one.id,
-        )
+        sentence = f"tog ned anslaget på {one.notice_board.name}"
+        _note(session, None, meeting_id, "taken_down", sentence, posting=one.id)
         # The page itself shows it no more from midnight, whenever the worker comes to it.
         behind = attested_behind(session, one)
         prove_closing(session, None, one, behind, down_on=one.take_down_on)
@@ -403,9 +368,7 @@ def register_taken_down(
         DomainError: on ``taken_down_on``; ``posting.is_digital``, ``posting.already_down``.
         NotFound: when the posting is not about this meeting's minutes.
     """
-    meetings.lock_meeting(session, meeting_id)
-    found = queries.posting(session, meeting_id=meeting_id, posting_id=posting_id)
-    session.refresh(found)
+    found = _locked(session, meeting_id, posting_id)
     if found.notice_board.digital:
         raise DomainError("posting.is_digital")
     if found.taken_down_at is not None:
@@ -416,14 +379,11 @@ def register_taken_down(
     if taken_down_on > clock.today():
         raise DomainError("posting.in_future", field="taken_down_on")
     found.taken_down_at = clock.now()
-    history.note(
-        session,
-        actor=actor,
-        action="publication.taken_down",
-        subject=meetings.meeting(session, meeting_id),
-        sentence=f"registrerade att anslaget på {found.notice_board.name} togs ned "
-        f"{taken_down_on.isoformat()}",
+    sentence = (
+        f"registrerade att anslaget på {found.notice_board.name} togs ned "
+        f"{taken_down_on.isoformat()}"
     )
+    _note(session, actor, meeting_id, "taken_down", sentence)
     prove_closing(session, actor, found, attested_behind(session, found), down_on=taken_down_on)
     finish_when_all_are_down(session, actor, meeting_id)
 
@@ -440,13 +400,8 @@ def finish_when_all_are_down(session: Session, actor: Actor | None, meeting_id: 
     if meeting.state is not MeetingState.POSTED or not newest:
         return
     if all(one.taken_down_at is not None and one.broken_at is None for one in newest):
-        meeting_services.step(
-            session,
-            actor=actor,
-            meeting=meeting,
-            event=MeetingEvent.FINISH,
-            sentence="avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget",
-        )
+        sentence = "avslutade ärendegången: överklagandetiden är slut och anslaget är nedtaget"
+        step(session, actor=actor, meeting=meeting, event=MeetingEvent.FINISH, sentence=sentence)
 
 
 read_at: Hook[[Session, Collection[int]], Mapping[int, PanelLink]] = Hook("publication.read_at")
@@ -465,7 +420,7 @@ _PROVED = {
 
 def verify_postings(session: Session) -> list[Verified]:
     """Look whether the days of every notice are those it was put up with (rules K19, K20)."""
-    told = queries.told_of_postings(session)
+    told = queries.logged_postings(session)
     postings = queries.every_posting(session)
     findings = [
         Finding(f"posting {one.id}", f"{_words(one)} {what}")

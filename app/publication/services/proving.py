@@ -83,15 +83,13 @@ def prove_posting(
         signed_by=_official(session, actor),
         replaces_broken=again,
     )
-    properties = kinds.ANSLAGSBEVIS.properties(context, posting.posted_at)
-    name = f"anslagsbevis-{_name(posting)}.docx"
     posting.proof_id = registry.register_document(
         session,
         kinds.ANSLAGSBEVIS,
         context,
-        properties,
+        kinds.ANSLAGSBEVIS.properties(context, posting.posted_at),
         actor=actor,
-        filename=name,
+        filename=f"anslagsbevis-{_name(posting)}.docx",
         case_id=minutes.case_id,
         dated=posting.posted_on,
         content=f"Bevis om anslag {minutes.paragraphs}, {posting.notice_board.name}",
@@ -121,13 +119,12 @@ def prove_closing(
         tolerance=timedelta(hours=association.charter(session).board_shown_tolerance_hours),
         vouched=_vouched(session, posting) if posting.notice_board.digital else (),
     )
-    name = f"anslagstid-{_name(posting)}.docx"
     posting.closing_proof_id = registry.register_document(
         session,
         kinds.ANSLAGSTID,
         context,
         actor=actor,
-        filename=name,
+        filename=f"anslagstid-{_name(posting)}.docx",
         case_id=minutes.case_id,
         dated=down_on,
         content=f"Bevis om anslagstid {minutes.paragraphs}, {posting.notice_board.name}",

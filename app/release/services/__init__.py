@@ -53,11 +53,4 @@ def _let_out(session: Session, actor: Actor | None, find: Find, reason: str, sen
         decided_by=actor.name if actor else history.SYSTEM,
     )
     session.add(made)
-    session.flush()
-    history.note(
-        session,
-        actor=actor,
-        action="release.let_out",
-        subject=made,
-        sentence=f"{sentence}: {reason}",
-    )
+    history.Noting("release")(session, actor, made, "let_out", f"{sentence}: {reason}")

@@ -3,6 +3,7 @@
 import re
 import zipfile
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from datetime import timedelta
 from io import BytesIO
 from typing import Any
@@ -134,7 +135,6 @@ _READERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
     **dict.fromkeys((DOCX, XLSX, PPTX, ODT, ODS, ODP), _office),
     **dict.fromkeys((TXT, CSV), _plain),
 }
-MEDIA_TYPES = tuple(_READERS)
 
 
 _NEW = timedelta(days=60)  # older ones have gone out already
@@ -143,7 +143,7 @@ _NEW = timedelta(days=60)  # older ones have gone out already
 def look_at_next() -> bool:
     """Look through the newest file that nobody has looked through; False when there was none."""
     with db.new_session(read_only=True) as session:
-        file = queries.not_looked_at(session, MEDIA_TYPES, since=clock.now() - _NEW)
+        file = queries.not_looked_at(session, _READERS, since=clock.now() - _NEW)
         if file is None:
             return False
         sha256, media_type = file.sha256, file.media_type
@@ -152,10 +152,7 @@ def look_at_next() -> bool:
         except (OSError, ValueError):  # gone from the disk, which the backup tells of
             content = b""
     found = finds_in(content, media_type) if content else [(What.UNREAD, "", "")]
-    try:
-        with db.own_transaction() as session:
-            finds = [list(one) for one in found]
-            session.add(FileLook(sha256=sha256, looked_at=clock.now(), finds=finds))
-    except IntegrityError:  # another worker was first
-        return True
+    with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
+        finds = [list(one) for one in found]
+        session.add(FileLook(sha256=sha256, looked_at=clock.now(), finds=finds))
     return True

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from io import BytesIO
+from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.error import HTTPError
 from urllib.parse import urlsplit
@@ -53,15 +54,7 @@ def ask(session: Session, *, source: FileVersion, sealed: bool) -> PdfExport:
     if found is not None:
         return found
     now = clock.now()
-    made = PdfExport(
-        source_id=source.id,
-        sealed=sealed,
-        state=JobState.QUEUED,
-        asked_at=now,
-        claimed_until=now,
-        finished_at=None,
-        file_version_id=None,
-    )
+    made = PdfExport(source_id=source.id, sealed=sealed, asked_at=now, claimed_until=now)
     session.add(made)
     session.flush()
     return made
@@ -81,13 +74,8 @@ def ask_again(session: Session, *, actor: Actor | None, export: PdfExport) -> No
     export.tries = from_the_start(export.tries)
     export.finished_at = None
     export.claimed_until = clock.now()
-    history.note(
-        session,
-        actor=actor,
-        action="sealing.asked_again",
-        subject=export,
-        sentence=f"bad om PDF av {export.source.filename} på nytt",
-    )
+    sentence = f"bad om PDF av {export.source.filename} på nytt"
+    history.Noting("sealing")(session, actor, export, "asked_again", sentence)
 
 
 def may_read(session: Session, actor: Actor | None, export: PdfExport) -> bool:
@@ -136,7 +124,7 @@ def seal() -> Iterator[Condition]:
     """Say whether the key can be read, how long it is valid, and whether the timestamps answer."""
     configured = settings().seal
     if configured.key_file:
-        yield _key()
+        yield _key(configured.key_file)
     elif settings().production and not configured.self_made:
         said = "Ingen nyckel är inställd: det som ska förseglas blir ingen PDF."
         yield Condition(PART, State.STOPPED, said, "Ange KLUBBA_SEAL_KEY.")
@@ -146,15 +134,13 @@ def seal() -> Iterator[Condition]:
         yield from _timestamps(configured.timestamp_url)
 
 
-def _key() -> Condition:
+def _key(file: Path) -> Condition:
     from app.sealing.services import keys  # noqa: PLC0415 -- pages do without the libraries
 
     try:
-        ends = keys.expires_on()
+        ends = keys.read(file).expires_at
     except DomainError as error:
         return Condition(PART, State.STOPPED, sentence(error))
-    if ends is None:
-        return Condition(PART, State.RIGHT, "Förbundets egen nyckel används.")
     day = clock.day_of(ends)
     if ends <= clock.now():
         said = f"Certifikatet slutade gälla {day}: inget kan förseglas."
@@ -218,18 +204,12 @@ def _faults(pdf: FinishedPdf) -> Iterator[str]:
     except ValueError:
         yield f"Filen {name} har ändrats sedan den sparades."
         return
-    if pdf.sealed:
-        yield from _seal_faults(content, name)
+    if pdf.sealed and not (check := check_seal(content)).valid:
+        yield f"Sigillet på {name} håller inte. {check.fault}"
     if (pdf.stored.data or {}).get("source_sha256") != pdf.source.sha256:
         yield f"Filen {name} är inte gjord av det dokument som den hör till."
     elif not made_of(content, pdf.source.sha256):
         yield f"Filen {name} säger själv att den är gjord av ett annat dokument."
-
-
-def _seal_faults(content: bytes, name: str) -> Iterator[str]:
-    check = check_seal(content)
-    if not check.valid:
-        yield f"Sigillet på {name} håller inte. {check.fault}"
 
 
 def made_of(content: bytes, source_sha256: str) -> bool:

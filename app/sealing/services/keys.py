@@ -28,15 +28,26 @@ _SINCE, _UNTIL = datetime(2000, 1, 1, tzinfo=UTC), datetime(2080, 1, 1, tzinfo=U
 _MOST_NAME = 64  # letters of an organisation's or a common name (X.520)
 _AUTHORITY = "authority.pem"
 _SEAL = "seal.pem"
+_Pair = tuple[ec.EllipticCurvePrivateKey, x509.Certificate]
 
 
 @dataclass(frozen=True, slots=True)
-class OwnSeal:
-    """A key with its certificate, and the authority that has issued it."""
+class SealKey:
+    """What seals: the private key, its certificate and those that vouch for it."""
 
-    key: ec.EllipticCurvePrivateKey
+    key: PrivateKeyTypes
     certificate: x509.Certificate
-    authority: x509.Certificate
+    others: tuple[x509.Certificate, ...]
+
+    @property
+    def holder(self) -> str:
+        """Return whose seal it is: the organisation, or the name when there is none."""
+        return holder_of(self.certificate)
+
+    @property
+    def expires_at(self) -> datetime:
+        """Return when the certificate stops being valid (UTC)."""
+        return self.certificate.not_valid_after_utc
 
 
 def existing(folder: Path) -> x509.Certificate | None:
@@ -45,7 +56,7 @@ def existing(folder: Path) -> x509.Certificate | None:
     return _load(file)[1] if file.exists() else None
 
 
-def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> OwnSeal:
+def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> SealKey:
     """Return the seal; makes the authority, and a new seal when the last one is not valid.
 
     A new one is made ``ahead`` of the last day of the old one. Two processes may do it at once.
@@ -54,7 +65,7 @@ def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> OwnSeal
     authority_key, authority = _kept(folder / _AUTHORITY, lambda: _new_authority(name))
     file = folder / _SEAL
 
-    def issue() -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
+    def issue() -> _Pair:
         return _new_seal(name, authority_key, authority, now)
 
     key, certificate = _kept(file, issue)
@@ -62,12 +73,10 @@ def seal_of(folder: Path, name: str, now: datetime, ahead: timedelta) -> OwnSeal
         key, certificate = issue()
         _write(file, key, certificate).replace(file)
         storage.flush_names(folder)
-    return OwnSeal(key, certificate, authority)
+    return SealKey(key, certificate, (authority,))
 
 
-def _kept(
-    file: Path, make: Callable[[], tuple[ec.EllipticCurvePrivateKey, x509.Certificate]]
-) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
+def _kept(file: Path, make: Callable[[], _Pair]) -> _Pair:
     """Return what the file holds; the first process that makes it decides for all."""
     if not file.exists():
         made = _write(file, *make())
@@ -98,7 +107,7 @@ def _write(file: Path, key: ec.EllipticCurvePrivateKey, certificate: x509.Certif
     return Path(name)
 
 
-def _load(file: Path) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
+def _load(file: Path) -> _Pair:
     content = file.read_bytes()
     key = serialization.load_pem_private_key(content, None)
     if not isinstance(key, ec.EllipticCurvePrivateKey):
@@ -116,7 +125,7 @@ def _named(organisation: str, common: str) -> x509.Name:
     )
 
 
-def _new_authority(name: str) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
+def _new_authority(name: str) -> _Pair:
     key = ec.generate_private_key(_CURVE)
     subject = _named(name, f"Egen utfärdare för {name}")
     certificate = (
@@ -130,7 +139,7 @@ def _new_authority(name: str) -> tuple[ec.EllipticCurvePrivateKey, x509.Certific
 
 def _new_seal(
     name: str, authority_key: ec.EllipticCurvePrivateKey, authority: x509.Certificate, now: datetime
-) -> tuple[ec.EllipticCurvePrivateKey, x509.Certificate]:
+) -> _Pair:
     key = ec.generate_private_key(_CURVE)
     issuer = x509.AuthorityKeyIdentifier.from_issuer_public_key(authority_key.public_key())
     begins = now - timedelta(days=1)  # clocks of those who check may be a little slow
@@ -180,25 +189,6 @@ def _usage(*, authority: bool) -> x509.KeyUsage:
 RENEWED_BEFORE = timedelta(days=60)
 
 
-@dataclass(frozen=True, slots=True)
-class SealKey:
-    """What seals: the private key, its certificate and those that vouch for it."""
-
-    key: PrivateKeyTypes
-    certificate: x509.Certificate
-    others: tuple[x509.Certificate, ...]
-
-    @property
-    def holder(self) -> str:
-        """Return whose seal it is: the organisation, or the name when there is none."""
-        return holder_of(self.certificate)
-
-    @property
-    def expires_at(self) -> datetime:
-        """Return when the certificate stops being valid (UTC)."""
-        return self.certificate.not_valid_after_utc
-
-
 def holder_of(certificate: x509.Certificate) -> str:
     """Return the organisation that a certificate names, else its common name."""
     for kind in (NameOID.ORGANIZATION_NAME, NameOID.COMMON_NAME):
@@ -216,7 +206,7 @@ def seal_key(name: str) -> SealKey:
             when the file or its password is wrong, ``sealing.key_expired`` outside its validity.
     """
     file = settings().seal.key_file
-    found = _read(file) if file else _made_here(name)
+    found = read(file) if file else _made_here(name)
     if not found.certificate.not_valid_before_utc <= clock.now() < found.expires_at:
         raise DomainError("sealing.key_expired")
     return found
@@ -225,7 +215,7 @@ def seal_key(name: str) -> SealKey:
 def expires_on() -> datetime | None:
     """Return when the configured certificate stops being valid; None for one made here."""
     file = settings().seal.key_file
-    return _read(file).expires_at if file else None
+    return read(file).expires_at if file else None
 
 
 def trusted() -> tuple[x509.Certificate, ...]:
@@ -238,8 +228,7 @@ def trusted() -> tuple[x509.Certificate, ...]:
     if found.trust_file:
         return tuple(x509.load_pem_x509_certificates(found.trust_file.read_bytes()))
     if found.key_file:
-        key = _read(found.key_file)
-        return (_root_of(key),)
+        return (_root_of(read(found.key_file)),)
     authority = existing(_folder())
     return (authority,) if authority else ()
 
@@ -247,22 +236,21 @@ def trusted() -> tuple[x509.Certificate, ...]:
 def known_holder() -> str:
     """Return whose seals are the association's own; empty when all that is trusted is."""
     file = settings().seal.key_file
-    return _read(file).holder if file else ""
+    return read(file).holder if file else ""
 
 
 def _made_here(name: str) -> SealKey:
     found = settings()
     if found.production and not found.seal.self_made:
         raise DomainError("sealing.no_key")
-    made = seal_of(_folder(), name, clock.now(), RENEWED_BEFORE)
-    return SealKey(made.key, made.certificate, (made.authority,))
+    return seal_of(_folder(), name, clock.now(), RENEWED_BEFORE)
 
 
 def _folder() -> Path:
     return settings().storage_dir.parent / "seal"
 
 
-def _read(file: Path) -> SealKey:
+def read(file: Path) -> SealKey:
     """Return the key of a file; read again only when the file has changed."""
     try:
         return _parsed(file, file.stat().st_mtime_ns, settings().seal.password)
@@ -273,8 +261,8 @@ def _read(file: Path) -> SealKey:
 @lru_cache(maxsize=1)
 def _parsed(file: Path, _changed: int, password: str) -> SealKey:
     content = file.read_bytes()
-    read = _from_pem if b"-----BEGIN" in content else _from_p12
-    return read(content, password.encode() or None)
+    parse = _from_pem if b"-----BEGIN" in content else _from_p12
+    return parse(content, password.encode() or None)
 
 
 def _from_pem(content: bytes, password: bytes | None) -> SealKey:

@@ -6,12 +6,9 @@ What is stored is stored in the commit that makes it done.
 from __future__ import annotations
 
 import logging
-from dataclasses import dataclass
 from pathlib import PurePath
-from typing import TYPE_CHECKING
 
 from sqlalchemy import ColumnElement
-from sqlalchemy.orm import Session
 
 from app.documents import services as documents
 from app.documents.domain import PDF
@@ -26,9 +23,6 @@ from app.sealing.models import PdfExport
 from app.sealing.services import check_seal, name_of_association, pades, sealed_now
 from app.sealing.services.keys import SealKey, seal_key
 
-if TYPE_CHECKING:
-    from app.documents.models import FileVersion
-
 log = logging.getLogger(__name__)
 
 
@@ -40,14 +34,6 @@ class _Exports(Jobs[PdfExport]):
 
 
 exports = _Exports(PdfExport)
-
-
-@dataclass(frozen=True, slots=True)
-class _Made:
-    """The bytes of a PDF and whose seal it has, if any."""
-
-    content: bytes
-    sealed_by: str = ""
 
 
 def make_next() -> bool:
@@ -62,8 +48,8 @@ def _make(turn: Turn) -> None:
         sealed, suffix = export.sealed, PurePath(export.source.filename).suffix
         content, title = documents.content(export.source), export.source.document.title
     key = _key(name) if sealed else None
-    made = _Made(to_archival_pdf(content, suffix=suffix or ".docx", title=title))
-    _finish(turn, _sealed(made.content, key) if key else made)
+    made = to_archival_pdf(content, suffix=suffix or ".docx", title=title)
+    _finish(turn, _sealed(made, key) if key else made, key.holder if key else "")
 
 
 def _key(name: str) -> SealKey:
@@ -74,7 +60,7 @@ def _key(name: str) -> SealKey:
         raise Passing(error.code) from error
 
 
-def _sealed(content: bytes, key: SealKey) -> _Made:
+def _sealed(content: bytes, key: SealKey) -> bytes:
     """Seal the PDF and look at it as anybody else would, before it is kept."""
     found = pades.seal(
         content, key=key, moment=clock.now(), timestamp_url=settings().seal.timestamp_url
@@ -83,10 +69,10 @@ def _sealed(content: bytes, key: SealKey) -> _Made:
     if not check.valid:
         log.error("Ett nytt sigill höll inte: %s", check.fault)
         raise DomainError("sealing.not_sealed")
-    return _Made(found, key.holder)
+    return found
 
 
-def _finish(turn: Turn, made: _Made) -> None:
+def _finish(turn: Turn, content: bytes, sealed_by: str) -> None:
     """Store the PDF and tell those who wait, in the same commit as DONE."""
     with exports.locked(turn) as (session, export):
         source = export.source
@@ -97,27 +83,16 @@ def _finish(turn: Turn, made: _Made) -> None:
             title=source.document.title,
             filename=f"{PurePath(source.filename).stem}.pdf",
             media_type=PDF,
-            content=made.content,
-            data={"source_sha256": source.sha256, "sealed_by": made.sealed_by},
+            content=content,
+            data={"source_sha256": source.sha256, "sealed_by": sealed_by},
         )
         session.flush()
         export.state = JobState.DONE
-        export.file_version_id = stored.id
         export.file_version = stored
         export.finished_at = clock.now()
-        if made.sealed_by:
-            _note_seal(session, export, stored, made.sealed_by)
+        if sealed_by:
+            sentence = f"förseglade {stored.filename} med sigill av {sealed_by}"
+            sums = {"sha256": stored.sha256, "source_sha256": source.sha256}
+            history.Noting("sealing")(session, None, export, "sealed", sentence, **sums)
         session.flush()
         sealed_now(session, export)
-
-
-def _note_seal(session: Session, export: PdfExport, stored: FileVersion, holder: str) -> None:
-    history.note(
-        session,
-        actor=None,
-        action="sealing.sealed",
-        subject=export,
-        sentence=f"förseglade {stored.filename} med sigill av {holder}",
-        sha256=stored.sha256,
-        source_sha256=export.source.sha256,
-    )

@@ -19,7 +19,6 @@ from asn1crypto import x509 as asn1_x509
 from asn1crypto.parser import peek  # type: ignore[import-untyped]
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
-from pikepdf import PdfError as PikepdfError
 from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 from pyhanko.pdf_utils.misc import PdfError
 from pyhanko.pdf_utils.reader import PdfFileReader
@@ -104,7 +103,7 @@ def _next_key(pdf: pikepdf.Pdf) -> int:
 def _tag(pdf: pikepdf.Pdf, field: pikepdf.Object, page: pikepdf.Object, key: int) -> None:
     """Put the field last in the structure of the document, as a form element."""
     root = pdf.Root.StructTreeRoot
-    document = _first(root.K)
+    document = _listed(root.K)[0]
     reference = pikepdf.Dictionary(Type=pikepdf.Name.OBJR, Obj=field, Pg=page)
     element = pdf.make_indirect(
         pikepdf.Dictionary(
@@ -114,10 +113,6 @@ def _tag(pdf: pikepdf.Pdf, field: pikepdf.Object, page: pikepdf.Object, key: int
     kids = document.get("/K", pikepdf.Array())
     document.K = pikepdf.Array([*_listed(kids), element])
     pikepdf.NumberTree(root.ParentTree)[key] = element
-
-
-def _first(kids: pikepdf.Object) -> pikepdf.Object:
-    return kids[0] if isinstance(kids, pikepdf.Array) else kids
 
 
 def _listed(kids: pikepdf.Object) -> list[pikepdf.Object]:
@@ -182,7 +177,7 @@ def seal(content: bytes, *, key: SealKey, moment: datetime, timestamp_url: str =
         sealed = _apart(lambda: sealer.sign_pdf(writer, existing_fields_only=True))
     except (TimestampRequestError, OSError) as error:
         raise Passing("sealing.no_timestamp") from error
-    except (SigningError, PdfError, ValueError, PikepdfError) as error:
+    except (SigningError, PdfError, ValueError, pikepdf.PdfError) as error:
         raise DomainError("sealing.not_sealed") from error
     return bytes(sealed.getvalue())
 

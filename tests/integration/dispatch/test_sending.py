@@ -280,16 +280,14 @@ def test_a_mail_is_not_posted_and_a_letter_not_mailed_again(db_session, world, d
         services.send_again(db_session, actor=None, meeting_id=decided.id + 1, dispatch_id=mail.id)
 
 
-def test_what_did_not_leave_is_sent_again_and_what_left_only_when_somebody_is_sure(
+def test_what_did_not_leave_is_tried_again_and_what_left_is_sent_once_more(
     db_session, world, decided, outbox, clock
 ):
     send(db_session, world, decided, TO_ASA)
     made = db_session.scalars(select(Dispatch)).one()
 
-    def again(*, sure=False):
-        services.send_again(
-            db_session, actor=None, meeting_id=decided.id, dispatch_id=made.id, sure=sure
-        )
+    def again():
+        services.send_again(db_session, actor=None, meeting_id=decided.id, dispatch_id=made.id)
         db_session.flush()
 
     (first,) = outbox()
@@ -307,11 +305,8 @@ def test_what_did_not_leave_is_sent_again_and_what_left_only_when_somebody_is_su
     assert states(db_session, decided)[TO_ASA[1]] is State.QUEUED
     first.sent_at = cycle.AFTERNOON
     db_session.flush()
-    with pytest.raises(DomainError) as refused:
-        again()
-    again(sure=True)
+    again()
 
-    assert refused.value.code == "dispatch.already_sent"
     mails = outbox()
     assert len(mails) == 2
     assert len({(one.heading, one.body, str(one.attachments)) for one in mails}) == 1

@@ -131,7 +131,7 @@ def test_an_annex_of_an_unknown_item_or_number_is_not_there(db_session, director
         with pytest.raises(NotFound):
             act(db_session, actor=director, meeting=meeting, number=7)
     with pytest.raises(NotFound):
-        queries.annex_by_number(db_session, meeting_id=meeting.id, number=7)
+        queries.annex(db_session, meeting_id=meeting.id, number=7)
 
 
 def test_when_the_meeting_has_begun_annexes_stand(

@@ -34,7 +34,7 @@ def word(kind: DocumentKind = ANSLAGSBEVIS, title: str = "Bevis om anslag") -> b
     return render(template, data, properties=properties, vocabulary=kind.vocabulary).content
 
 
-def own_seal(folder: Path, name: str = NAME) -> keys.OwnSeal:
+def own_seal(folder: Path, name: str = NAME) -> SealKey:
     """Return a seal whose authority lies in a folder."""
     return keys.seal_of(folder, name, NOW, timedelta(days=60))
 
@@ -106,8 +106,7 @@ def tagged() -> bytes:
 
 @pytest.fixture
 def own(tmp_path) -> SealKey:
-    made = own_seal(tmp_path / "own")
-    return SealKey(made.key, made.certificate, (made.authority,))
+    return own_seal(tmp_path / "own")
 
 
 @pytest.fixture

@@ -22,7 +22,7 @@ def test_the_own_authority_is_made_once_and_only_the_owner_reads_it(tmp_path):
     first, second = own_seal(tmp_path / "own"), own_seal(tmp_path / "own")
 
     assert first.certificate == second.certificate
-    assert keys.existing(tmp_path / "own") == first.authority
+    assert keys.existing(tmp_path / "own") == first.others[0]
     assert keys.existing(tmp_path / "annan") is None
     for file in (tmp_path / "own").iterdir():
         assert stat.S_IMODE(file.stat().st_mode) == 0o600
@@ -36,7 +36,7 @@ def test_an_old_seal_of_ones_own_is_renewed_by_the_same_authority(tmp_path):
 
     after = keys.seal_of(tmp_path / "own", NAME, later, timedelta(days=60))
 
-    assert after.authority == before.authority
+    assert after.others[0] == before.others[0]
     assert after.certificate.not_valid_before_utc > before.certificate.not_valid_before_utc
     again = keys.seal_of(tmp_path / "own", NAME, later, timedelta(days=60))
     assert again.certificate == after.certificate
@@ -53,7 +53,7 @@ def test_the_first_process_that_makes_the_authority_decides(tmp_path, monkeypatc
 
     monkeypatch.setattr(keys, "_new_authority", slow)
 
-    assert "Den andra processen" in own_seal(folder).authority.subject.rfc4514_string()
+    assert "Den andra processen" in own_seal(folder).others[0].subject.rfc4514_string()
 
 
 def test_a_key_of_another_kind_in_its_place_is_refused(tmp_path):

@@ -17,7 +17,6 @@ from app.kernel.machine import JobState
 from app.sealing import services
 from app.sealing.routes import sealing_tasks
 from app.sealing.services import making, pades
-from app.sealing.services.keys import SealKey
 from tests.integration.sealing.conftest import NOW, SOFFICE, own_seal, pem
 
 needs_libreoffice = [
@@ -151,7 +150,7 @@ def test_a_certificate_that_ends_is_a_task_sixty_days_before(
     director = sign_in(client, Role.DIRECTOR)
     own = own_seal(tmp_path / "own")
     file = tmp_path / "nyckel.pem"
-    file.write_bytes(pem(SealKey(own.key, own.certificate, (own.authority,))))
+    file.write_bytes(pem(own))
     settings = dataclasses.replace(app.extensions["settings"], seal=SealSettings(key_file=file))
     monkeypatch.setitem(app.extensions, "settings", settings)
     ends = own.certificate.not_valid_after_utc.date()
@@ -172,7 +171,7 @@ def test_anybody_may_ask_and_nothing_is_kept(client, world, tagged, app, tmp_pat
     answer = client.post("/kontrollera", data=page.form())
     assert (answer.status_code, "Välj den PDF" in answer.words) == (422, True)
     own = own_seal(tmp_path / "own")
-    stranger = SealKey(own.key, own.certificate, (own.authority,))
+    stranger = own
 
     for content, words in (
         (b"Hej", "Filen är inte en PDF."),
@@ -191,7 +190,7 @@ def test_a_key_that_cannot_be_read_does_not_stop_the_page(
     client, world, tagged, app, tmp_path, monkeypatch
 ):
     own = own_seal(tmp_path / "own")
-    sealed = pades.seal(tagged, key=SealKey(own.key, own.certificate, (own.authority,)), moment=NOW)
+    sealed = pades.seal(tagged, key=own, moment=NOW)
     file = tmp_path / "nyckel.pem"
     file.write_bytes(b"trasig")
     settings = dataclasses.replace(app.extensions["settings"], seal=SealSettings(key_file=file))

@@ -7,7 +7,7 @@ from datetime import date, time
 import pytest
 
 from app.meetings.domain import MeetingState
-from app.meetings.domain.changes import since_read
+from app.meetings.domain.changes import change_sentences, since_read
 from app.meetings.domain.journey import AgendaFacts, ItemFacts, before_sending
 
 
@@ -89,11 +89,14 @@ def test_items_are_marked_for_the_one_who_has_read_an_earlier_summons():
 
     news = since_read(old, now)
 
-    assert [item["andrad"] for item in news.context["arenden"]] == [
+    assert [item["andrad"] for item in news["arenden"]] == [
         "",
         "Ändrat sedan du läste",
         "Nytt sedan du läste",
     ]
-    assert news.sentences == ("Ärende 2, B2: rubriken är ändrad.", "Ärende 3, C, är nytt.")
-    assert news.context["rubrik"] == "Kallelse"
+    assert change_sentences(old, now) == [
+        "Ärende 2, B2: rubriken är ändrad.",
+        "Ärende 3, C, är nytt.",
+    ]
+    assert news["rubrik"] == "Kallelse"
     assert now["arenden"][0]["andrad"] == "Ändrat"
