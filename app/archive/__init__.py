@@ -3,8 +3,7 @@
 from flask import Flask
 
 from app.archive import cli, domain, routes
-from app.kernel import errors, menu
-from app.kernel.hooks import tasks
+from app.kernel import errors, hooks, menu
 
 
 def init_app(app: Flask) -> None:
@@ -12,7 +11,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
-    tasks.subscribe(routes.trust_tasks)
+    hooks.tasks.subscribe(routes.trust_tasks)
     menu.add_place(
         app,
         "Diarium",

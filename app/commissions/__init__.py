@@ -3,8 +3,7 @@
 from flask import Flask
 
 from app.commissions import domain, routes, services
-from app.kernel import errors, menu, worker
-from app.kernel.hooks import tasks
+from app.kernel import errors, hooks, menu, worker
 from app.minutes.services import attested, attested_immediately, paragraph_leaving, paragraph_panels
 
 
@@ -18,7 +17,7 @@ def init_app(app: Flask) -> None:
     attested_immediately.subscribe(services.forget_not_given)
     attested.subscribe(services.report_treated)
     attested_immediately.subscribe(services.report_treated)
-    tasks.subscribe(routes.commission_tasks)
+    hooks.tasks.subscribe(routes.commission_tasks)
     worker.now_and_then.subscribe(services.bring_up_due)
     menu.add_place(
         app,

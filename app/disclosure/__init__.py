@@ -3,15 +3,8 @@
 from flask import Flask
 
 from app.disclosure import domain, routes, services
-from app.disclosure.routes import (
-    marked_panel,
-    published_decisions,
-    published_panel,
-    publishing_tasks,
-)
-from app.kernel import audit, errors, menu, worker
+from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
-from app.kernel.hooks import tasks
 from app.meetings.services import workspace_panels
 from app.registry.services import case_panels, decisions_published
 
@@ -24,10 +17,10 @@ def init_app(app: Flask) -> None:
     worker.now_and_then.subscribe(services.unpublish_ended)
     worker.now_and_then.subscribe(services.seal_published)
     audit.verifications.subscribe(services.verify_published)
-    workspace_panels.subscribe(published_panel)
-    case_panels.subscribe(marked_panel)
-    decisions_published.subscribe(published_decisions)
-    tasks.subscribe(publishing_tasks)
+    workspace_panels.subscribe(routes.published_panel)
+    case_panels.subscribe(routes.marked_panel)
+    decisions_published.subscribe(routes.published_decisions)
+    hooks.tasks.subscribe(routes.publishing_tasks)
     menu.add_place(
         app,
         menu.PUBLIC_PAGES,

@@ -3,9 +3,7 @@
 from flask import Flask
 
 from app.dispatch import domain, routes, services
-from app.dispatch.routes import addressed_at, case_panel, dispatch_panel, dispatch_tasks
-from app.kernel import errors
-from app.kernel.hooks import tasks
+from app.kernel import errors, hooks
 from app.letters import services as letters
 from app.meetings.services import workspace_panels
 from app.minutes.services import attested, attested_immediately
@@ -18,7 +16,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     attested.subscribe(services.list_recipients)
     attested_immediately.subscribe(services.list_recipients)
-    workspace_panels.subscribe(dispatch_panel)
-    case_panels.subscribe(case_panel)
-    tasks.subscribe(dispatch_tasks)
-    letters.addressed_at.subscribe(addressed_at)
+    workspace_panels.subscribe(routes.dispatch_panel)
+    case_panels.subscribe(routes.case_panel)
+    hooks.tasks.subscribe(routes.dispatch_tasks)
+    letters.addressed_at.subscribe(routes.addressed_at)

@@ -4,8 +4,7 @@ from flask import Flask
 
 from app.earlier import domain, queries, routes
 from app.kernel import errors
-from app.meetings.services import held_earlier
-from app.meetings.services.waiting import earlier_headings
+from app.meetings.services import held_earlier, waiting
 from app.registry.services import case_panels, decisions_read, meeting_cases
 
 
@@ -14,7 +13,7 @@ def init_app(app: Flask) -> None:
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
     held_earlier.subscribe(routes.listed)
-    earlier_headings.subscribe(queries.last_headings)
+    waiting.earlier_headings.subscribe(queries.last_headings)
     case_panels.subscribe(routes.case_panel)
     decisions_read.subscribe(routes.decision_places)
     meeting_cases.subscribe(queries.own_cases)

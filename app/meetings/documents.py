@@ -14,8 +14,7 @@ from app.association import queries as association_queries
 from app.association.domain import BodyKind, in_text, letterhead, whose
 from app.kernel import clock
 from app.meetings import queries
-from app.meetings.domain import ItemKind, MeetingState, changes
-from app.meetings.domain.agenda import starting_times
+from app.meetings.domain import ItemKind, MeetingState, agenda, changes
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries import AnnexRow, Convened, Convenee, ItemRow
 from app.meetings.queries.sent import time_and_place
@@ -139,7 +138,7 @@ def _since(data: str, items: tuple[ItemRow, ...], starts_at: time) -> SinceSent:
 
 
 def _items(items: Sequence[ItemRow], lead: str, starts_at: time) -> list[Context]:
-    times = starting_times(starts_at, [item.details.planned_minutes for item in items])
+    times = agenda.starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [_item(item, lead, at) for item, at in zip(items, times, strict=True)]
 
 

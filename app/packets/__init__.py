@@ -3,8 +3,7 @@
 from flask import Flask
 
 from app.kernel import errors, worker
-from app.meetings.services import paper_panels
-from app.meetings.services.by_link import packet_wanted
+from app.meetings.services import by_link, paper_panels
 from app.packets import domain, routes, services
 
 
@@ -14,7 +13,7 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     worker.long_work.subscribe(make_packets)
     worker.long_work.subscribe(copy_annexes)
-    packet_wanted.subscribe(services.for_letters)
+    by_link.packet_wanted.subscribe(services.for_letters)
     paper_panels.subscribe(routes.paper_panel)
 
 

@@ -19,8 +19,7 @@ from app.kernel.web import Answer, download_large, see_done
 from app.meetings import queries as meetings
 from app.meetings.domain import PaperPanel
 from app.meetings.policies import READ_AGENDA, READ_MEETINGS
-from app.packets import queries, services
-from app.packets.domain import progress_words
+from app.packets import domain, queries, services
 from app.packets.models import Packet
 
 if TYPE_CHECKING:
@@ -114,7 +113,7 @@ def _link(last: Packet, href: str, *, old: bool) -> PanelLink:
     """Return where the packet is and how far it has come."""
     text = "Hela handlingspaketet som PDF"
     if last.state in UNDER_WAY:
-        note = progress_words(last.done_papers, last.total_papers)
+        note = domain.progress_words(last.done_papers, last.total_papers)
         return PanelLink(text, href, note, "Görs nu", "current")
     if last.state is JobState.FAILED:
         return PanelLink(text, href, "", "Gick inte att göra", "late")

@@ -2,17 +2,15 @@
 
 from flask import Flask
 
-from app.kernel import errors, menu
-from app.kernel.hooks import tasks
+from app.kernel import errors, hooks, menu
 from app.planning import domain, routes
-from app.planning.routes import duty_tasks
 
 
 def init_app(app: Flask) -> None:
     """Register the capability with the application."""
     errors.add_sentences(domain.SENTENCES)
     app.register_blueprint(routes.pages)
-    tasks.subscribe(duty_tasks)
+    hooks.tasks.subscribe(routes.duty_tasks)
     menu.add_place(
         app,
         "Året",

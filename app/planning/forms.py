@@ -1,7 +1,5 @@
 """Forms of a plan's days and of what the year asked for."""
 
-from __future__ import annotations
-
 from datetime import date
 
 from flask import request

@@ -3,9 +3,8 @@
 from flask import Flask
 
 from app.documents.services import register_renderer
-from app.kernel import audit, errors, menu, worker
+from app.kernel import audit, errors, hooks, menu, worker
 from app.kernel.authz import PUBLIC
-from app.kernel.hooks import tasks
 from app.meetings.services import workspace_panels
 from app.minutes.services import attested, attested_immediately, notice_sentence
 from app.publication import domain, routes, services
@@ -29,7 +28,7 @@ def init_app(app: Flask) -> None:
     public.init_app(app)
     register_renderer("anslagsbevis", proving.render_proof)
     workspace_panels.subscribe(routes.notice_panel)
-    tasks.subscribe(routes.notice_tasks)
+    hooks.tasks.subscribe(routes.notice_tasks)
     audit.verifications.subscribe(services.verify_postings)
     menu.add_place(
         app,

@@ -2,10 +2,8 @@
 
 from flask import Flask
 
-from app.kernel import audit, errors, health, worker
-from app.kernel.hooks import tasks
-from app.sealing import cli, domain, routes
-from app.sealing.services import seal, verify_pdfs
+from app.kernel import audit, errors, health, hooks, worker
+from app.sealing import cli, domain, routes, services
 
 
 def init_app(app: Flask) -> None:
@@ -14,9 +12,9 @@ def init_app(app: Flask) -> None:
     app.register_blueprint(routes.pages)
     app.cli.add_command(cli.commands)
     worker.long_work.subscribe(make_pdfs)
-    tasks.subscribe(routes.sealing_tasks)
-    audit.verifications.subscribe(verify_pdfs)
-    health.conditions.subscribe(seal)
+    hooks.tasks.subscribe(routes.sealing_tasks)
+    audit.verifications.subscribe(services.verify_pdfs)
+    health.conditions.subscribe(services.seal)
 
 
 def make_pdfs() -> None:

@@ -19,14 +19,7 @@ from app.meetings.domain.agenda import standing_of
 from app.meetings.domain.changes import COLUMNS
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries.agenda import agenda, annexes, numbered
-from app.meetings.queries.meetings import (
-    AnnexRow,
-    Convened,
-    Convenee,
-    ItemRow,
-    Papers,
-    SentPapers,
-)
+from app.meetings.queries.meetings import AnnexRow, Convened, Convenee, ItemRow, Papers, SentPapers
 from app.registry.models import Record, RecordFile
 
 _LAST = 2**31 - 1  # a version that no sending reaches

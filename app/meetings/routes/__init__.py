@@ -1,7 +1,5 @@
 """Pages of meetings. They share a day in an address, its meeting, and its row of tabs."""
 
-from __future__ import annotations
-
 from datetime import date
 from http import HTTPStatus
 from typing import NamedTuple, cast

@@ -15,15 +15,13 @@ from app.kernel.errors import NotFound
 from app.kernel.hooks import Task
 from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
-from app.meetings import domain, forms, queries, services
+from app.meetings import domain, forms, queries, routes, services
 from app.meetings.domain import MeetingState, Standing
 from app.meetings.domain.agenda import ItemAccess, planned_beyond, starting_times
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
-from app.meetings.routes import meeting_for, pages
-from app.meetings.routes.parts import times_of
-from app.meetings.routes.planning import waiting_part
+from app.meetings.routes import parts, planning
 from app.meetings.services import waiting
 from app.registry import services as registry
 
@@ -54,11 +52,11 @@ def _note(item: ItemRow, at: str) -> Iterator[str]:
         yield f"{item.details.planned_minutes}\N{NO-BREAK SPACE}min"
 
 
-@pages.get(_AGENDA)
+@routes.pages.get(_AGENDA)
 @requires(READ_AGENDA)
 def agenda(day: date) -> Answer:
     """Show the agenda in order, to be read and, by the office, to be changed."""
-    meeting = meeting_for(day, READ_AGENDA)
+    meeting = routes.meeting_for(day, READ_AGENDA)
     session = db.session()
     office = acting().may(PLAN_MEETINGS, meeting)
     items = queries.papers(session, meeting, written=office).items
@@ -69,11 +67,11 @@ def agenda(day: date) -> Answer:
         "meetings/agenda.html",
         meeting=meeting,
         items=items,
-        times=times_of(items, meeting.starts_at),
+        times=parts.times_of(items, meeting.starts_at),
         beyond=planned_beyond(meeting.hours.minutes, minutes),
         marks=since.marks if since else {},
         gone=since.gone if since else (),
-        waiting=waiting_part(session, meeting) if may_write else [],
+        waiting=planning.waiting_part(session, meeting) if may_write else [],
         may_wish=meeting.state in domain.AGENDA_OPEN and acting().may(WISH_MATTER, meeting),
         kinds=domain.KIND_WORDS,
         item_notes=_notes(meeting, items),
@@ -83,11 +81,11 @@ def agenda(day: date) -> Answer:
     )
 
 
-@pages.post(_AGENDA)
+@routes.pages.post(_AGENDA)
 @requires(PLAN_MEETINGS)
 def order(day: date) -> Answer:
     """Move one item ("up:5", "down:5"), or put all in the order that was dragged."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     dragged = request.form.get("order", "")
     act, _, number = request.form.get("do", "").partition(":")
     with db.transaction() as session:
@@ -106,11 +104,11 @@ def order(day: date) -> Answer:
     return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{number}" if number else None)
 
 
-@pages.route(f"{_AGENDA}/nytt", methods=BOTH)
+@routes.pages.route(f"{_AGENDA}/nytt", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def new_item(day: date) -> Answer:
     """Add an item; "Lägg till under Övriga frågor" comes with ?under=ovriga."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     once = request.form.get("once", "")
     # Sent before when it is there already, but the answer never came.
     return _edit(meeting, queries.item_of_form(db.session(), meeting, once))
@@ -140,11 +138,11 @@ def _authors(session: Session, item: AgendaItem | None) -> list[str]:
     return [name for person_id, name in known.items() if person_id in ids]
 
 
-@pages.route(_ITEM, methods=BOTH)
+@routes.pages.route(_ITEM, methods=BOTH)
 @requires(PLAN_MEETINGS)
 def item(day: date, item_id: int) -> Answer:
     """Change one item; answers autosave with the version that the next save builds on."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = queries.item(db.session(), meeting_id=meeting.id, item_id=item_id)
     if meeting.state not in domain.AGENDA_OPEN and request.method == "GET":
         raise NotFound
@@ -190,11 +188,11 @@ def _stored(day: date, form: forms.ItemForm, item: AgendaItem, *, new: bool) -> 
     return web.see_other("meetings.agenda", day=day, _anchor=f"arende-{item.id}")
 
 
-@pages.route(f"{_ITEM}/ta-bort", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/ta-bort", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def remove_item(day: date, item_id: int) -> Answer:
     """Ask, then take an item off the agenda."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _row(meeting, item_id)
     if request.method == "POST":
         with db.transaction() as session:
@@ -211,11 +209,11 @@ def _row(meeting: Meeting, item_id: int) -> ItemRow:
     return db.required(next((row for row in rows if row.id == item_id), None))
 
 
-@pages.route(f"{_ITEM}/bilagor", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/bilagor", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def item_annexes(day: date, item_id: int) -> Answer:
     """Show an item's annexes and take new ones; several files at once are all kept or none."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     item = _row(meeting, item_id)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
@@ -246,7 +244,7 @@ def _takes_files(form: forms.AnnexForm, meeting: Meeting, item_id: int) -> bool:
     return not form.summary_errors
 
 
-@pages.get(_ANNEX)
+@routes.pages.get(_ANNEX)
 @requires(READ_ANNEX)
 def annex(day: date, number: int) -> Answer:
     """Give the file of one annex: the one that was sent, to others than the office.
@@ -266,17 +264,17 @@ def _readable(day: date, number: int, version: int | None) -> AnnexRow:
     meeting = queries.meeting_on(session, day)
     found = queries.numbered(queries.annexes(session, meeting.id), number)
     if version or found is None or not any(services.may_read_annex(session, acting(), found)):
-        written = acting().may(PLAN_MEETINGS, meeting_for(day, READ_AGENDA))
+        written = acting().may(PLAN_MEETINGS, routes.meeting_for(day, READ_AGENDA))
         found = queries.annex_read(session, meeting, number, written=written, version=version)
     authorize(READ_ANNEX, found)
     return found
 
 
-@pages.route(f"{_ANNEX}/andra", methods=BOTH)
+@routes.pages.route(f"{_ANNEX}/andra", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def edit_annex(day: date, number: int) -> Answer:
     """Give an annex another title, or mark it as one that may be secret."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
     form = forms.RenameForm(obj=found)
     back: dict[str, Any] = {"day": day, "item_id": found.item_id}
@@ -286,11 +284,11 @@ def edit_annex(day: date, number: int) -> Answer:
     return form.rendered("meetings/rename_annex.html", meeting=meeting, annex=found, back=href)
 
 
-@pages.route(f"{_ANNEX}/ta-bort", methods=BOTH)
+@routes.pages.route(f"{_ANNEX}/ta-bort", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def remove_annex(day: date, number: int) -> Answer:
     """Ask, then take an annex away."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = _numbered(meeting, number)
     if request.method == "POST":
         with db.transaction() as session:
@@ -301,11 +299,11 @@ def remove_annex(day: date, number: int) -> Answer:
     return render_template("meetings/remove_annex.html", meeting=meeting, annex=found, back=back)
 
 
-@pages.route(f"{_ITEM}/medforfattare", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/medforfattare", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def authors(day: date, item_id: int) -> Answer:
     """Name those who may write the item with the office."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     item = queries.item(session, meeting_id=meeting.id, item_id=item_id)
     form = forms.AuthorsForm(data={"people": queries.author_ids(session, item.id)})
@@ -333,7 +331,7 @@ def _item_to_write(day: date, item_id: int) -> tuple[Meeting, AgendaItem]:
     return meeting, item
 
 
-@pages.route(f"{_ITEM}/skriv", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/skriv", methods=BOTH)
 @requires(WRITE_ITEM)
 def write_item(day: date, item_id: int) -> Answer:
     """Write the background and the proposal of an item, and nothing else of it."""
@@ -364,7 +362,7 @@ def write_item(day: date, item_id: int) -> Answer:
     )
 
 
-@pages.route(f"{_ITEM}/skriv/bilagor", methods=BOTH)
+@routes.pages.route(f"{_ITEM}/skriv/bilagor", methods=BOTH)
 @requires(WRITE_ITEM)
 def written_annexes(day: date, item_id: int) -> Answer:
     """Show the item's annexes to one who writes it, and take new ones."""
@@ -376,7 +374,7 @@ def written_annexes(day: date, item_id: int) -> Answer:
     return form.rendered("meetings/written_annexes.html", meeting=meeting, item=item)
 
 
-@pages.get(f"{_ITEM}/skriv/bilagor/<int:number>")
+@routes.pages.get(f"{_ITEM}/skriv/bilagor/<int:number>")
 @requires(WRITE_ITEM)
 def written_annex(day: date, item_id: int, number: int) -> Answer:
     """Give one annex of the item to one who writes it."""
@@ -387,11 +385,11 @@ def written_annex(day: date, item_id: int, number: int) -> Answer:
     return web.download_stored(found)
 
 
-@pages.route(f"{_AGENDA}/kopiera", methods=BOTH)
+@routes.pages.route(f"{_AGENDA}/kopiera", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def copy_item(day: date) -> Answer:
     """Choose another meeting, and one of its items to copy to this agenda."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     others = queries.meetings_to_copy_from(session, meeting)
     wanted = request.args.get("fran", "")
@@ -409,11 +407,11 @@ def copy_item(day: date) -> Answer:
     return form.rendered("meetings/copy_item.html", meeting=meeting, others=others, source=source)
 
 
-@pages.route("/<day:day>/dagordning/som-forra", methods=BOTH)
+@routes.pages.route("/<day:day>/dagordning/som-forra", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def copy_agenda(day: date) -> Answer:
     """Begin the agenda with that of the last meeting; every item is ticked."""
-    meeting, session = meeting_for(day, PLAN_MEETINGS), db.session()
+    meeting, session = routes.meeting_for(day, PLAN_MEETINGS), db.session()
     others = queries.meetings_to_copy_from(session, meeting)
     held = (one for one in others if one.state is not MeetingState.CANCELLED)
     source = next((one for one in held if one.hours.begins < meeting.hours.begins), None)

@@ -15,33 +15,12 @@ from markupsafe import Markup
 from app.association import queries as association_queries
 from app.kernel import clock, db, mail_states, ui
 from app.kernel.words import counted
+from app.meetings import domain, queries
 from app.meetings.documents import SinceSent, since_sent
-from app.meetings.domain import (
-    KIND_WORDS,
-    NOT_OVER,
-    STATE_WORDS,
-    SUMMONS_WORDS,
-    Answer,
-    MeetingEvent,
-    MeetingState,
-    PanelLack,
-    Standing,
-    journey,
-)
-from app.meetings.domain.agenda import standing_items, starting_times
+from app.meetings.domain import Answer, MeetingState, PanelLack, agenda, journey, replying
 from app.meetings.domain.journey import AgendaFacts, ItemFacts, Lack
-from app.meetings.domain.replying import answer_words
 from app.meetings.models import Meeting
-from app.meetings.queries import (
-    Convened,
-    Convenee,
-    ItemRow,
-    MeetingRow,
-    MeetingWhole,
-    RecipientRow,
-    StoryRow,
-    SummonsRow,
-)
+from app.meetings.queries import ItemRow, MeetingRow, MeetingWhole, RecipientRow
 
 # What in the log means that the summons no longer says what the agenda does.
 AGENDA_ACTS = (
@@ -76,7 +55,7 @@ def facts_of(whole: MeetingWhole, days: int | None) -> AgendaFacts:
     """Return what the domain looks at to tell what is missing in a meeting."""
     meeting, called = whole.meeting, whole.convened
     charter = association_queries.charter(db.session())
-    fixed = {one.heading for one in standing_items(charter.fixed_items, "")}
+    fixed = {one.heading for one in agenda.standing_items(charter.fixed_items, "")}
     changed, unsummoned = _since_summons(whole)
     return AgendaFacts(
         state=meeting.state,
@@ -100,7 +79,7 @@ def _item_facts(item: ItemRow, fixed: Container[str]) -> ItemFacts:
         label=item.label,
         kind=item.kind,
         has_proposal=bool(item.clauses),
-        fixed=item.standing is not Standing.NONE or (item.heading in fixed and empty),
+        fixed=item.standing is not domain.Standing.NONE or (item.heading in fixed and empty),
         elects=bool(item.details.election_of),
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
@@ -152,7 +131,7 @@ class Listed(NamedTuple):
 
 def listed(row: MeetingRow) -> Listed:
     """Return a meeting as lists show it."""
-    return Listed(row, STATE_WORDS[row.state], STATE_MARKS[row.state])
+    return Listed(row, domain.STATE_WORDS[row.state], STATE_MARKS[row.state])
 
 
 def listed_meetings(
@@ -161,7 +140,7 @@ def listed_meetings(
     """Group a year's meetings: to come, under way, done; what is done begins with the latest."""
     found = list(rows)
     done = [row for row in found if row.state in _OVER]
-    coming = [row for row in found if row.state in NOT_OVER and row.hours.last_day >= today]
+    coming = [row for row in found if row.state in domain.NOT_OVER and row.hours.last_day >= today]
     left = [row for row in found if row not in done and row not in coming]
     groups = [("Kommande", coming), ("Inte klara", left), ("Klara", done[::-1])]
     return tuple((heading, tuple(map(listed, own))) for heading, own in groups if own)
@@ -204,17 +183,19 @@ def agenda_part(
     marks = marks or tuple(
         "Tillagt efter kallelsen" if sent and not item.sent_as else "" for item in items
     )
-    return _part("agenda")(items, texts, day, KIND_WORDS, editable, times, marks, register)
+    return _part("agenda")(items, texts, day, domain.KIND_WORDS, editable, times, marks, register)
 
 
 def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
     """Return when each item is thought to come up; a summons has said it already."""
-    planned = starting_times(starts_at, [item.details.planned_minutes for item in items])
+    planned = agenda.starting_times(starts_at, [item.details.planned_minutes for item in items])
     return [item.at or at for item, at in zip(items, planned, strict=True)]
 
 
 @lru_cache(maxsize=REMEMBERED)
-def people_part(called: Convened, answers: tuple[tuple[int, Answer | None], ...] = ()) -> Markup:
+def people_part(
+    called: queries.Convened, answers: tuple[tuple[int, Answer | None], ...] = ()
+) -> Markup:
     """Return who is called, with what each has answered."""
     said = dict(answers)
     columns = zip(("Ledamöter", "Ersättare", "Övriga", "För kännedom"), called, strict=True)
@@ -224,16 +205,16 @@ def people_part(called: Convened, answers: tuple[tuple[int, Answer | None], ...]
     return _part("people")(groups)
 
 
-def _person(called: Convenee, said: Mapping[int, Answer | None]) -> dict[str, str]:
+def _person(called: queries.Convenee, said: Mapping[int, Answer | None]) -> dict[str, str]:
     note = ", ".join(filter(None, (called.role, called.organisation)))
     person = {"name": called.name, "note": note}
     if called.person_id in said:
-        person["kind"], person["state"] = answer_words(said[called.person_id])
+        person["kind"], person["state"] = replying.answer_words(said[called.person_id])
     return person
 
 
 @lru_cache(maxsize=REMEMBERED)
-def sendings_part(summonses: tuple[SummonsRow, ...], day: date) -> Markup:
+def sendings_part(summonses: tuple[queries.SummonsRow, ...], day: date) -> Markup:
     """Return what has been sent, and how far each mail has come."""
     return _part("sendings")([_sending(sent) for sent in summonses], day)
 
@@ -243,9 +224,9 @@ def _recipient(one: RecipientRow) -> dict[str, str]:
     return {"name": one.name, "note": one.email, "kind": mark, "state": word}
 
 
-def _sending(sent: SummonsRow) -> dict[str, Any]:
+def _sending(sent: queries.SummonsRow) -> dict[str, Any]:
     return {
-        "word": SUMMONS_WORDS[sent.kind],
+        "word": domain.SUMMONS_WORDS[sent.kind],
         "version": sent.version,
         "document": sent.file_version_id is not None,
         "sent_at": sent.sent_at,
@@ -258,7 +239,7 @@ def _sending(sent: SummonsRow) -> dict[str, Any]:
 
 
 @lru_cache(maxsize=REMEMBERED)
-def events_part(events: tuple[StoryRow, ...], *, everything: bool) -> Markup:
+def events_part(events: tuple[queries.StoryRow, ...], *, everything: bool) -> Markup:
     """Return what has happened; what was done to a draft only to those who may read it."""
     shown = [e for e in events if everything or e.action.startswith("meeting.")]
     rows = [
@@ -279,7 +260,7 @@ def steps_part(
     planned_on: date,
     held_on: date,
     days: int | None,
-    taken: tuple[tuple[MeetingEvent, datetime], ...],
+    taken: tuple[tuple[domain.MeetingEvent, datetime], ...],
 ) -> Markup:
     """Return the stepper with the days of what has been done and of what comes."""
     made = journey.steps(

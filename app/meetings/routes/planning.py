@@ -15,20 +15,18 @@ from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, NotFound, sentences
 from app.kernel.forms import Form
 from app.kernel.web import BOTH, Answer, see_done, see_other
-from app.meetings import domain, queries, services
-from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason
-from app.meetings.domain.agenda import WAITING_WORDS
+from app.meetings import domain, queries, routes, services
+from app.meetings.domain import InviteePart, ItemKind, MeetingState, WaitingReason, agenda
 from app.meetings.forms import PART_WORDS, CancelForm, DropForm, MeetingForm, WishForm
 from app.meetings.models import Meeting, WaitingMatter
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS, WISH_MATTER
-from app.meetings.routes import meeting_for, pages
 from app.meetings.routes.parts import listed, listed_meetings
 from app.registry import services as registry
 
 _ONE = "/<day:day>"
 
 
-@pages.get("")
+@routes.pages.get("")
 @requires(READ_MEETINGS)
 def index() -> Answer:
     """List one year's meetings, the next one on top."""
@@ -54,7 +52,7 @@ def index() -> Answer:
     )
 
 
-@pages.route("/nytt", methods=BOTH)
+@routes.pages.route("/nytt", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def new() -> Answer:
     """Plan a meeting of the board, or of another body that meets."""
@@ -85,11 +83,11 @@ def _form_page(form: Form, heading: str, back: str, meeting: Meeting | None = No
     )
 
 
-@pages.route(f"{_ONE}/andra", methods=BOTH)
+@routes.pages.route(f"{_ONE}/andra", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def edit(day: date) -> Answer:
     """Change when and where the meeting is held."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     form = MeetingForm.for_meeting(meeting, accounts_queries.people(db.session()))
     if form.submits(services.edit_meeting, meeting=meeting):
         flash("Ändringen är sparad.", "success")
@@ -100,11 +98,11 @@ def edit(day: date) -> Answer:
     return _form_page(form, "Ändra tid och plats", back, meeting)
 
 
-@pages.route(f"{_ONE}/stall-in", methods=BOTH)
+@routes.pages.route(f"{_ONE}/stall-in", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def cancel(day: date) -> Answer:
     """Ask why, then cancel the meeting."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     form = CancelForm()
     link = settings.full_address(url_for("meetings.workspace", day=day))
     if form.submits(services.cancel_meeting, meeting=meeting, link=link):
@@ -114,11 +112,11 @@ def cancel(day: date) -> Answer:
     return form.rendered("meetings/cancel.html", meeting=meeting, told=told)
 
 
-@pages.post(f"{_ONE}/hall-anda")
+@routes.pages.post(f"{_ONE}/hall-anda")
 @requires(PLAN_MEETINGS)
 def reinstate(day: date) -> Answer:
     """Let a cancelled meeting be held after all."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     with db.transaction() as session:
         gone = services.reinstate_meeting(session, actor=acting(), meeting=meeting)
     words = "Sammanträdet hålls."
@@ -127,11 +125,11 @@ def reinstate(day: date) -> Answer:
     return see_done(words, "meetings.workspace", day=day)
 
 
-@pages.route(f"{_ONE}/kallade", methods=BOTH)
+@routes.pages.route(f"{_ONE}/kallade", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def invitees(day: date) -> Answer:
     """Choose who outside the body gets the summons, and in which column."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     if request.method == "POST":
         with db.transaction() as session:
@@ -183,7 +181,7 @@ def _row(matter: WaitingMatter, day: date) -> dict[str, Any]:
         "act": f"take:{matter.id}",
         "id": matter.id,
         "heading": matter.heading,
-        "word": WAITING_WORDS[matter.reason],
+        "word": agenda.WAITING_WORDS[matter.reason],
         "mark": "draft" if matter.reason is WaitingReason.WISHED else "warning",
         "notes": filter(None, (put_off, matter.told, number)),
         "due": until is not None and until <= day,
@@ -209,11 +207,11 @@ def _cases(session: Session, meeting: Meeting) -> list[dict[str, Any]]:
     ]
 
 
-@pages.post(_WAITING)
+@routes.pages.post(_WAITING)
 @requires(PLAN_MEETINGS)
 def take_up(day: date) -> Answer:
     """Put a waiting matter ("take:5") or a case that is ready ("case:7") on the agenda."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     act, _, number = request.form.get("do", "").partition(":")
     if act not in {"take", "case"} or not number.isdigit():
         raise NotFound
@@ -225,11 +223,11 @@ def take_up(day: date) -> Answer:
     return see_done("Ärendet står nu på dagordningen.", "meetings.agenda", day=day)
 
 
-@pages.route(f"{_WAITING}/<int:waiting_id>/stryk", methods=BOTH)
+@routes.pages.route(f"{_WAITING}/<int:waiting_id>/stryk", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def drop_matter(day: date, waiting_id: int) -> Answer:
     """Strike a waiting matter, with the reason."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     found = queries.waiting_matter(db.session(), waiting_id)
     if found.body_id != meeting.body_id:
         raise NotFound
@@ -239,11 +237,11 @@ def drop_matter(day: date, waiting_id: int) -> Answer:
     return form.rendered("meetings/drop_matter.html", meeting=meeting, matter=found)
 
 
-@pages.route("/<day:day>/dagordning/onska", methods=BOTH)
+@routes.pages.route("/<day:day>/dagordning/onska", methods=BOTH)
 @requires(WISH_MATTER)
 def wish(day: date) -> Answer:
     """Wish for a matter; it waits until the office takes it up."""
-    meeting = meeting_for(day, WISH_MATTER)
+    meeting = routes.meeting_for(day, WISH_MATTER)
     if meeting.state not in domain.AGENDA_OPEN:
         raise NotFound
     form, actor = WishForm(), acting()
@@ -260,11 +258,11 @@ def wish(day: date) -> Answer:
     return form.rendered("meetings/wish.html", meeting=meeting)
 
 
-@pages.get("/<day:day>/borttaget")
+@routes.pages.get("/<day:day>/borttaget")
 @requires(PLAN_MEETINGS)
 def removed(day: date) -> Answer:
     """Show every item and § that has been removed, with its text."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     rows = [
         {
             "id": entry.id,
@@ -281,11 +279,11 @@ def removed(day: date) -> Answer:
     return render_template("meetings/removed.html", meeting=meeting, rows=rows)
 
 
-@pages.post("/<day:day>/borttaget/<int:entry_id>")
+@routes.pages.post("/<day:day>/borttaget/<int:entry_id>")
 @requires(PLAN_MEETINGS)
 def put_back(day: date, entry_id: int) -> Answer:
     """Make one of them anew."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     try:
         with db.transaction() as session:
             name = services.put_back(session, actor=acting(), meeting=meeting, entry_id=entry_id)

@@ -15,7 +15,7 @@ from app.kernel.authz import PUBLIC, acting, requires
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
 from app.kernel.web import BOTH, Answer, see_done, see_other
-from app.meetings import queries
+from app.meetings import queries, routes
 from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack
 from app.meetings.domain import Answer as Said
 from app.meetings.domain.replying import Forecast, answer_words, forecast, may_answer, worries
@@ -24,7 +24,6 @@ from app.meetings.models import Meeting, Reply
 from app.meetings.policies import PLAN_MEETINGS, READ_MEETINGS, chairs_its_body
 from app.meetings.queries import Convened, Convenee, MeetingWhole, ReplyRow
 from app.meetings.queries.replies import called_by_column, is_called, reply_of
-from app.meetings.routes import meeting_for, pages
 from app.meetings.services import replying
 
 _COLUMNS = ("Ledamöter", "Ersättare", "Övriga kallade")  # the fourth is not asked
@@ -138,14 +137,14 @@ def way_to_answer(meeting: Meeting, person_id: int) -> list[PanelLink]:
     return [PanelLink("Ändra ditt svar", href, f"Ditt svar: {ANSWER_WORDS[own.answer]}.")]
 
 
-@pages.get(_TOKEN)
+@routes.pages.get(_TOKEN)
 @requires(PUBLIC)
 def reply(token: str) -> Answer:
     """Show the question with its buttons; opening the link never answers, since scanners do."""
     return _by_link(token, ReplyForm())
 
 
-@pages.post(_TOKEN)
+@routes.pages.post(_TOKEN)
 @requires(PUBLIC)
 def reply_post(token: str) -> Answer:
     """Keep the answer of the one who has the link, and show it."""
@@ -211,11 +210,11 @@ def _facts(meeting: Meeting, row: Reply) -> dict[str, Any]:
     }
 
 
-@pages.post("/<day:day>/svar")
+@routes.pages.post("/<day:day>/svar")
 @requires(READ_MEETINGS)
 def reply_own(day: date) -> Answer:
     """Keep the answer of the one who is signed in."""
-    meeting = meeting_for(day, READ_MEETINGS)
+    meeting = routes.meeting_for(day, READ_MEETINGS)
     form = ReplyForm()
     if not form.validate_on_submit():
         return see_other("meetings.workspace", day=day)
@@ -224,11 +223,11 @@ def reply_own(day: date) -> Answer:
     return see_done(_THANKS[form.answer.data], "meetings.workspace", day=day)
 
 
-@pages.get("/<day:day>/svar")
+@routes.pages.get("/<day:day>/svar")
 @requires(PLAN_MEETINGS)
 def replies(day: date) -> Answer:
     """Show the office who comes, who does not, who has been asked to serve, who is silent."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     session = db.session()
     rows = queries.replies(session, meeting.id)
     convened = queries.convened(session, meeting)
@@ -243,11 +242,11 @@ def replies(day: date) -> Answer:
     )
 
 
-@pages.route("/<day:day>/svar/<int:person_id>", methods=BOTH)
+@routes.pages.route("/<day:day>/svar/<int:person_id>", methods=BOTH)
 @requires(PLAN_MEETINGS)
 def reply_for(day: date, person_id: int) -> Answer:
     """Let the office note what somebody has answered by telephone."""
-    meeting = meeting_for(day, PLAN_MEETINGS)
+    meeting = routes.meeting_for(day, PLAN_MEETINGS)
     row = reply_of(db.session(), meeting_id=meeting.id, person_id=person_id)
     facts = _facts(meeting, row)
     if not facts["open"]:

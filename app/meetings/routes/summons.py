@@ -8,26 +8,21 @@ from flask import render_template, request, url_for
 
 from app.association import queries as association_queries
 from app.documents.domain import DOCX
-from app.kernel import clock, db, ui
+from app.kernel import clock, db, mail_states, ui
 from app.kernel.authz import acting, requires, way
 from app.kernel.errors import sentence
-from app.kernel.mail_states import REFUSED
 from app.kernel.settings import full_address, settings
 from app.kernel.web import Answer, download, download_stored, see_done
 from app.kernel.words import counted
 from app.meetings import documents as papers
 from app.meetings import domain, queries, services
-from app.meetings.domain import PanelLack, PaperPanel
-from app.meetings.domain.changes import change_sentences, since_read
-from app.meetings.domain.journey import annex_files, before_sending, finds_in_summons
-from app.meetings.domain.replying import answer_words
+from app.meetings.domain import PanelLack, PaperPanel, changes, journey, replying
 from app.meetings.forms import SendForm
 from app.meetings.models import Meeting, Summons
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA
 from app.meetings.queries import Convenee, RecipientRow, sending
 from app.meetings.queries.by_link import can_log_in, readers
-from app.meetings.routes import meeting_for, pages
-from app.meetings.routes.parts import facts_of, put_right, sendings_part
+from app.meetings.routes import meeting_for, pages, parts
 from app.meetings.services import by_link, summoning
 from app.meetings.services.replying import reply_link
 from app.release import queries as release
@@ -53,9 +48,9 @@ def _recipients(meeting: Meeting, sent: Summons) -> list[dict[str, Any]]:
         {
             "name": row.name,
             "letter": _letter(row),
-            "refused": row.message_id if row.letter.state in REFUSED else None,
+            "refused": row.message_id if row.letter.state in mail_states.REFUSED else None,
             "opened": _opened(row),
-            "answer": (*answer_words(answers[row.person_id]), "")
+            "answer": (*replying.answer_words(answers[row.person_id]), "")
             if row.person_id in answers
             else None,
         }
@@ -129,8 +124,10 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
     who = services.whom_it_concerns(whole.convened.everybody, newest, context)
     rows = _recipients(meeting, newest) if newest else []
     opened = sum(row["opened"][0] == "done" for row in rows)
-    inside = release.undecided(session, finds_in_summons(context))
-    in_annexes = release.undecided(session, release.in_files(session, annex_files(whole.annexes)))
+    inside = release.undecided(session, journey.finds_in_summons(context))
+    in_annexes = release.undecided(
+        session, release.in_files(session, journey.annex_files(whole.annexes))
+    )
     able, linked = can_log_in(session), readers(session, meeting)
     no_login = [one for one in who.told if one.email and one.person_id not in able]
     what = "den reviderade kallelsen" if before else "kallelsen"
@@ -149,7 +146,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         called=who.told,
         removed=who.removed,
         missing=[
-            *put_right(meeting, before_sending(facts_of(whole, days))),
+            *parts.put_right(meeting, journey.before_sending(parts.facts_of(whole, days))),
             *_outside_reach(meeting, no_login, linked),
             *(
                 lack
@@ -165,7 +162,7 @@ def _preview(meeting: Meeting, form: SendForm) -> Answer:
         rows=rows,
         read_by=f"{opened} av {len(rows)} har öppnat kallelsen i Klubba.",
         reminder=reminder(meeting),
-        sendings=sendings_part(whole.summonses, meeting.day),
+        sendings=parts.sendings_part(whole.summonses, meeting.day),
     )
 
 
@@ -239,13 +236,13 @@ def _read(meeting: Meeting, found: Summons) -> Answer:
         meeting=meeting,
         panels=_panels(meeting),
         summons=found,
-        context=since_read(earlier.data, found.data) if earlier else found.data,
-        news=change_sentences(earlier.data, found.data) if earlier else (),
+        context=changes.since_read(earlier.data, found.data) if earlier else found.data,
+        news=changes.change_sentences(earlier.data, found.data) if earlier else (),
         read_at=read_at,
         newest=newest_version,
         annexes=sent.annexes if sent else (),
         sending=found.version if apart or found.version != newest_version else None,
-        sendings=sendings_part(queries.summonses(db.session(), meeting.id), meeting.day),
+        sendings=parts.sendings_part(queries.summonses(db.session(), meeting.id), meeting.day),
     )
 
 

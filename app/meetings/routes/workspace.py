@@ -17,43 +17,12 @@ from app.kernel.hooks import PanelLink
 from app.kernel.mail_states import REFUSED
 from app.kernel.ui import short_date
 from app.kernel.web import Answer, see_other
-from app.meetings import queries, services
-from app.meetings.domain import (
-    AGENDA_OPEN,
-    NOT_OVER,
-    STATE_WORDS,
-    UNSENT,
-    MeetingEvent,
-    MeetingState,
-    Panel,
-    PanelLack,
-    journey,
-)
+from app.meetings import domain, policies, queries, services
+from app.meetings.domain import MeetingState, Panel, PanelLack, journey
 from app.meetings.models import Meeting
-from app.meetings.policies import (
-    FOLLOW_SUMMONS,
-    PLAN_MEETINGS,
-    READ_AGENDA,
-    READ_MEETINGS,
-    WISH_MATTER,
-    chairs_its_body,
-)
-from app.meetings.queries import (
-    MeetingWhole,
-    StoryRow,
-)
-from app.meetings.routes import may_open, meeting_for, pages
-from app.meetings.routes.parts import (
-    AGENDA_ACTS,
-    STATE_MARKS,
-    agenda_part,
-    events_part,
-    facts_of,
-    people_part,
-    put_right,
-    since_sent_of,
-    steps_part,
-)
+from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
+from app.meetings.queries import MeetingWhole, StoryRow
+from app.meetings.routes import may_open, meeting_for, pages, parts
 from app.meetings.routes.replying import replies_part, way_to_answer
 from app.meetings.routes.summons import opened
 from app.meetings.services import by_link
@@ -63,7 +32,7 @@ if TYPE_CHECKING:
     from app.registry.models import Case
 
 
-_SENT = f"meeting.{MeetingEvent.SUMMON}"
+_SENT = f"meeting.{domain.MeetingEvent.SUMMON}"
 _PAPERS = "reading.papers"  # of a capability above
 
 
@@ -81,7 +50,7 @@ def _called(session: Session, meeting: Meeting, actor: Actor) -> Answer:
 
 
 @pages.get("/<day:day>")
-@requires(FOLLOW_SUMMONS)
+@requires(policies.FOLLOW_SUMMONS)
 def workspace(day: date) -> Answer:
     """Show everything about one meeting; letters lead here, also when a seat has ended since."""
     session, actor = db.session(), acting()
@@ -94,7 +63,11 @@ def workspace(day: date) -> Answer:
     office = actor.may(PLAN_MEETINGS, meeting)
     reads = actor.may(READ_AGENDA, meeting)
     whole = queries.meeting_whole(session, meeting, written=office)
-    days = association_queries.charter(session).summons_days if meeting.state in UNSENT else None
+    days = (
+        association_queries.charter(session).summons_days
+        if meeting.state in domain.UNSENT
+        else None
+    )
     if reads and not office and whole.summonses:
         opened(whole.summonses[0].id)  # the letter leads here, and the whole agenda is shown
     panels = services.workspace_panels(session, meeting, actor)
@@ -109,10 +82,10 @@ def workspace(day: date) -> Answer:
         whole=whole,
         office=office,
         reads=reads,
-        open=meeting.state in AGENDA_OPEN,
-        state_word=STATE_WORDS[meeting.state],
-        state_mark=STATE_MARKS[meeting.state],
-        steps=steps_part(
+        open=meeting.state in domain.AGENDA_OPEN,
+        state_word=domain.STATE_WORDS[meeting.state],
+        state_mark=parts.STATE_MARKS[meeting.state],
+        steps=parts.steps_part(
             meeting.state,
             meeting.case.opened_on,
             meeting.day,
@@ -123,20 +96,22 @@ def workspace(day: date) -> Answer:
         missing=_missing(whole, panels, days, office=office)
         + (answers["lacks"] if answers else []),
         answers=answers,
-        panels=[panel for panel in panels if panel.links] if meeting.state in NOT_OVER else (),
+        panels=[panel for panel in panels if panel.links]
+        if meeting.state in domain.NOT_OVER
+        else (),
         papers=reads
         and not (next_ and next_["endpoint"] == _PAPERS)
         and may_open(_PAPERS, meeting),
-        may_wish=meeting.state in AGENDA_OPEN and actor.may(WISH_MATTER, meeting),
-        agenda=agenda_part(
+        may_wish=meeting.state in domain.AGENDA_OPEN and actor.may(policies.WISH_MATTER, meeting),
+        agenda=parts.agenda_part(
             whole.items,
             meeting.day,
             meeting.starts_at,
-            editable=office and meeting.state in AGENDA_OPEN,
+            editable=office and meeting.state in domain.AGENDA_OPEN,
             register=actor.may(READ_REGISTER),
             marks=_marks(whole) if office else (),
         ),
-        people=people_part(called, said),
+        people=parts.people_part(called, said),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
         called=len(called.everybody),
     )
@@ -147,7 +122,7 @@ def workspace(day: date) -> Answer:
 def after(day: date) -> Answer:
     """Show what is done once the meeting is over: signatures, notices, extracts, corrections."""
     meeting = meeting_for(day, READ_MEETINGS)
-    if meeting.state in NOT_OVER:
+    if meeting.state in domain.NOT_OVER:
         return see_other("meetings.workspace", day=day)
     panels = services.workspace_panels(db.session(), meeting, acting())
     return render_template(
@@ -165,12 +140,12 @@ def events(day: date) -> Answer:
     """Show everything that has happened, the newest first."""
     meeting, actor = meeting_for(day, READ_MEETINGS), acting()
     whole = queries.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
-    part = events_part(_story(whole), everything=actor.may(READ_AGENDA, meeting))
+    part = parts.events_part(_story(whole), everything=actor.may(READ_AGENDA, meeting))
     return render_template("meetings/events.html", meeting=meeting, events=part)
 
 
 def _marks(whole: MeetingWhole) -> tuple[str, ...]:
-    marks = since_sent_of(whole).marks
+    marks = parts.since_sent_of(whole).marks
     return tuple(marks.get(item.id, "") for item in whole.items) if marks else ()
 
 
@@ -180,7 +155,7 @@ def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:
     if whole.sent is None:
         return events
     sent = next((n for n, one in enumerate(events) if one.action == _SENT), len(events))
-    since = tuple(one for one in events[:sent] if not one.action.startswith(AGENDA_ACTS))
+    since = tuple(one for one in events[:sent] if not one.action.startswith(parts.AGENDA_ACTS))
     return since + events[sent:]
 
 
@@ -188,7 +163,7 @@ def _next(meeting: Meeting, panels: Sequence[Panel], *, office: bool) -> dict[st
     called_off = meeting.calendar_sequence > 0
     found = journey.next_step(meeting.state, office=office, called_off=called_off)
     begins = journey.can_be_led(meeting.state, meeting.held_on, clock.today())
-    if begins and chairs_its_body(acting(), meeting):
+    if begins and policies.chairs_its_body(acting(), meeting):
         found = journey.LEAD
     if found is None or not may_open(found.endpoint, meeting):
         return None
@@ -214,13 +189,13 @@ def _missing(
     others = [lack for panel in panels for lack in panel.lacks]
     if not office:
         return others
-    own = put_right(whole.meeting, journey.lacks(facts_of(whole, days)))
+    own = parts.put_right(whole.meeting, journey.lacks(parts.facts_of(whole, days)))
     return [*_unreached(whole), *own, *others]
 
 
 def _unreached(whole: MeetingWhole) -> list[PanelLack]:
     """Return whom the newest sending did not reach, while the letter still matters."""
-    if whole.meeting.state not in AGENDA_OPEN or not whole.summonses:
+    if whole.meeting.state not in domain.AGENDA_OPEN or not whole.summonses:
         return []
     names = [one.name for one in whole.summonses[0].recipients if one.letter.state in REFUSED]
     if not names:
@@ -238,7 +213,7 @@ def meeting_panel(session: Session, case: Case, actor: Actor) -> CasePanel:
     link = PanelLink(
         f"{meeting.body.name} {short_date(meeting.day)}",
         url_for("meetings.workspace", day=meeting.day),
-        state=STATE_WORDS[meeting.state],
-        kind=STATE_MARKS[meeting.state],
+        state=domain.STATE_WORDS[meeting.state],
+        kind=parts.STATE_MARKS[meeting.state],
     )
     return CasePanel("Sammanträde", (link,))

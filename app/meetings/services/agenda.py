@@ -20,15 +20,8 @@ from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
 from app.kernel.texts import att_clauses
 from app.meetings import domain, models, queries
-from app.meetings.domain.agenda import (
-    StandingItem,
-    clean_heading,
-    follow_previous,
-    moved,
-    named,
-    place_of_new,
-    standing_items,
-)
+from app.meetings.domain import agenda
+from app.meetings.domain.agenda import StandingItem
 from app.registry import services as registry
 
 previous_changed: Hook[[Session, int, Callable[[str], str]], None] = Hook(
@@ -49,7 +42,7 @@ def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterato
     held = frozenset(filter(None, after.values()))
     for meeting, now in after.items():
         before = names.get(meeting.id, now)
-        anew = partial(follow_previous, before=before, now=now, held=held)
+        anew = partial(agenda.follow_previous, before=before, now=now, held=held)
         if meeting.state in _WRITTEN:
             previous_changed(session, meeting.id, anew)
         if meeting.state in domain.AGENDA_OPEN:
@@ -61,7 +54,7 @@ def following(session: Session, *, actor: Actor | None, body_id: int) -> Iterato
 def previous(session: Session, body_id: int) -> dict[models.Meeting, str]:
     """Return the body's meetings in order, each with the name of the one before ("" for none)."""
     meetings = queries.meetings_of_body(session, body_id)
-    names = named([(one.held_on, one.starts_at) for one in meetings])
+    names = agenda.named([(one.held_on, one.starts_at) for one in meetings])
     return dict(zip(meetings, ("", *names), strict=False))
 
 
@@ -84,7 +77,7 @@ def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting
     """Lay the previous minutes to the files at what was planned as a committee's first meeting."""
     items = queries.items(session, meeting.id)
     charter = association_queries.charter(session)
-    fixed = standing_items(charter.fixed_items, now)
+    fixed = agenda.standing_items(charter.fixed_items, now)
     place = next(
         (n for n, x in enumerate(fixed) if x.standing is domain.Standing.PREVIOUS_MINUTES), None
     )
@@ -190,7 +183,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     """
     charter = association_queries.charter(session)
     before = previous(session, meeting.body_id)[meeting]
-    fixed_items = standing_items(charter.fixed_items, before)
+    fixed_items = agenda.standing_items(charter.fixed_items, before)
     if not before and meeting.body.kind is not BodyKind.BOARD:
         fixed_items = tuple(
             x for x in fixed_items if x.standing is not domain.Standing.PREVIOUS_MINUTES
@@ -251,7 +244,7 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
     for name, value in found.items():
         if type(value) is str:  # and not a kind
             found[name] = value.strip()
-    return found | {"heading": clean_heading(found["heading"])}
+    return found | {"heading": agenda.clean_heading(found["heading"])}
 
 
 def details_of(item: models.AgendaItem) -> domain.ItemDetails:
@@ -274,7 +267,7 @@ def _place(
     present = list(queries.items(session, meeting.id))
     charter = association_queries.charter(session)
     closing = [line.strip() for line in charter.closing_items.splitlines()]
-    at = len(present) if last else place_of_new([i.heading for i in present], closing)
+    at = len(present) if last else agenda.place_of_new([i.heading for i in present], closing)
     session.add(item)
     session.flush()
     order = [other.id for other in present]
@@ -388,7 +381,7 @@ def move_item(
     order = [item.id for item in queries.items(session, meeting.id)]
     if item_id not in order:
         raise DomainError("agenda.item_unknown")
-    order_items(session, actor=actor, meeting=meeting, order=moved(order, item_id, step))
+    order_items(session, actor=actor, meeting=meeting, order=agenda.moved(order, item_id, step))
 
 
 def order_items(

@@ -1,7 +1,5 @@
 """What everybody may see without a login, as pages and as a feed (rules K17, K18, K20, DOS)."""
 
-from __future__ import annotations
-
 import logging
 import os
 import socket

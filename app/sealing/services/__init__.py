@@ -14,10 +14,9 @@ from urllib.request import urlopen
 from sqlalchemy.orm import Session
 
 from app.documents import services as documents
-from app.kernel import clock, health, history
+from app.kernel import clock, conditions, health, history
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
-from app.kernel.conditions import trouble
 from app.kernel.errors import DomainError, sentence
 from app.kernel.health import Condition, State
 from app.kernel.hooks import Hook
@@ -158,7 +157,7 @@ def _timestamps(address: str) -> Iterator[Condition]:
     except HTTPError as error:
         error.close()
     except OSError as error:
-        found = trouble(error, host=urlsplit(address).hostname or address)
+        found = conditions.trouble(error, host=urlsplit(address).hostname or address)
         said = f"Tjänsten för tidsstämplar kan inte nås. {found.sentence}"
         yield Condition(PART, State.STOPPED, said, found.advice)
 

@@ -3,8 +3,6 @@
 What is stored is stored in the commit that makes it done.
 """
 
-from __future__ import annotations
-
 import logging
 from pathlib import PurePath
 
