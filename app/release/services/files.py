@@ -14,7 +14,7 @@ from lxml import etree
 from sqlalchemy.exc import IntegrityError
 
 from app.documents import services as documents
-from app.documents.domain import CSV, DOCX, ODP, ODS, ODT, PDF, PPTX, TXT, XLSX
+from app.documents.domain import CSV, DOCX, ODP, ODS, ODT, PDF, PPTX, TXT, XLSX, decoded
 from app.documents.pdf.shown import as_shown, names_of_unseen
 from app.kernel import clock, db
 from app.kernel.finding import What, in_text
@@ -123,11 +123,7 @@ def _hides_text(vanish: etree._Element) -> bool:
 
 
 def _plain(content: bytes) -> Iterator[Seen]:
-    try:
-        text = content.decode("utf-8-sig")
-    except UnicodeDecodeError:
-        text = content.decode("cp1252", "replace")
-    yield from _numbers(text)
+    yield from _numbers(decoded(content) or content.decode("cp1252", "replace"))
 
 
 _READERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {

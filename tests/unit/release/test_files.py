@@ -101,7 +101,11 @@ def test_pdf():
     ]
 
 
-def test_text_and_what_cannot_be_read():
-    assert finds_in("Åsa;811228-9874\n".encode("cp1252"), CSV) == [NUMBER]
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
+def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
+    assert finds_in("Åsa;811228-9874\n".encode(encoding), CSV) == [NUMBER]
+
+
+def test_what_cannot_be_read():
     assert finds_in(b"%PDF-1.7 trasig", PDF) == [(What.UNREAD, "", "")]
     assert finds_in(b"", "image/png") == []
