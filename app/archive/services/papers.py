@@ -322,7 +322,7 @@ def _evidence(session: Session, signed: Sequence[Attestation]) -> Iterator[Other
 def _corrections(session: Session, meeting_id: int) -> Iterator[Paper]:
     for one in correction.of_meeting(session, meeting_id):
         file = documents.file_version(session, one.file_version_id)
-        day = one.made_at.date()
+        day = clock.day_of(one.made_at)
         yield Paper(
             key=f"correction {one.id}",
             kind=domain.RecordKind.CORRECTION,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import UTC, date, datetime
 
 import pytest
 from lxml import etree
@@ -191,3 +191,14 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
 
     db_session.expire_all()
     assert attested_document(db_session, version.id) is not None
+
+
+def test_a_correction_is_dated_by_the_swedish_day(db_session, world, clock):
+    meeting, _ = at_once.attested(db_session, world)
+    clock.stop(datetime(2016, 11, 21, 23, 30, tzinfo=UTC))
+    correct(db_session, world, meeting)
+
+    [bundle] = bundles(db_session, 2016)
+
+    days = [one.decided_on for one in bundle.papers if one.title == "Rättelse 1"]
+    assert days == [date(2016, 11, 22)]
