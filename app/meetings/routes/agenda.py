@@ -393,7 +393,7 @@ def copy_item(day: date) -> Answer:
     session = db.session()
     others = queries.meetings_to_copy_from(session, meeting)
     wanted = request.args.get("fran", "")
-    source = next((one for one in others if one.held_on.isoformat() == wanted), None)
+    source = next((one for one in others if one.day.address == wanted), None)
     source = source or next((one for one in others if one.held_on < day), None)
     source = source or next(iter(others), None)
     form = forms.CopyForm()

@@ -116,3 +116,17 @@ def test_a_case_leads_to_the_meeting_that_takes_it_up(db_session, meeting, secon
     found = ahead(db_session, date(2017, 2, 1))
 
     assert [one.held_on.address for one in found] == ["2017-02-24", "2017-02-24-2"]
+
+
+def test_an_item_is_copied_from_either_of_them(
+    office, db_session, world, director, meeting, second
+):
+    for one, heading in ((meeting, "Förmiddagens ärende"), (second, "Kvällens ärende")):
+        services.add_item(db_session, actor=director, meeting=one, heading=heading)
+    make.create_meeting(db_session, world, held_on=date(2017, 3, 24))
+    path = "/sammantraden/2017-03-24/dagordning/kopiera"
+
+    offered = {one.text: one.get("value") for one in office.get(path).tree.iter("option")}
+
+    assert "Förmiddagens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017']}").words
+    assert "Kvällens ärende" in office.get(f"{path}?fran={offered['fre 24 feb 2017 (2)']}").words
