@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
 
 from app.disclosure import services
@@ -9,6 +11,7 @@ from app.disclosure.domain import Kind, Verdict
 from tests.factories import cycle
 from tests.factories.people import create_world
 from tests.integration.disclosure.minutes import attested_with
+from tests.support.kept import kept
 
 
 @pytest.fixture
@@ -41,37 +44,36 @@ def minutes(db_session, world):
     return make
 
 
+@kept
+def _decide_all(session, office, meeting):
+    for one in services.gather(session, meeting.id).left:
+        services.decide(
+            session,
+            actor=office,
+            meeting_id=meeting.id,
+            key=one.key,
+            verdict=Verdict.MASK,
+            provision="26 kap. 1 § OSL" if one.kind is Kind.CONFIDENTIALITY else "",
+        )
+
+
+@kept
+def _publish(session, office, meeting, unpublish_on=None):
+    sha256 = services.gather(session, meeting.id).sha256
+    made = services.publish(
+        session, actor=office, meeting_id=meeting.id, sha256=sha256, unpublish_on=unpublish_on
+    )
+    session.flush()
+    return made
+
+
 @pytest.fixture
 def decide_all(db_session, office):
     """Mask everything that is found in a meeting's minutes."""
-
-    def decide(meeting):
-        for one in services.gather(db_session, meeting.id).left:
-            services.decide(
-                db_session,
-                actor=office,
-                meeting_id=meeting.id,
-                key=one.key,
-                verdict=Verdict.MASK,
-                provision="26 kap. 1 § OSL" if one.kind is Kind.CONFIDENTIALITY else "",
-            )
-
-    return decide
+    return partial(_decide_all, db_session, office)
 
 
 @pytest.fixture
 def publish(db_session, office):
     """Publish a meeting's minutes as they would be previewed."""
-
-    def do(meeting, unpublish_on=None):
-        made = services.publish(
-            db_session,
-            actor=office,
-            meeting_id=meeting.id,
-            sha256=services.gather(db_session, meeting.id).sha256,
-            unpublish_on=unpublish_on,
-        )
-        db_session.flush()
-        return made
-
-    return do
+    return partial(_publish, db_session, office)

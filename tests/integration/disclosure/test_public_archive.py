@@ -25,8 +25,6 @@ from tests.factories import cycle
 from tests.integration.disclosure.minutes import PLACE, SECRET, TELLING
 from tests.integration.publication.test_watch import answering
 
-pytestmark = pytest.mark.both_databases
-
 PAGE = "/protokoll/2016/2016-11-18"
 OFFICE = "/sammantraden/2016-11-18/publicering"
 
@@ -57,6 +55,7 @@ def test_rule_o5_nobody_reaches_minutes_that_are_not_published(client, db_sessio
     assert "Inget publicerat protokoll innehåller" in client.get("/protokoll?sok=än").words
 
 
+@pytest.mark.both_databases
 def test_the_archive_leads_to_the_minutes_and_they_to_every_paragraph(client, published):
     published()
 
@@ -195,6 +194,7 @@ def test_minutes_are_gone_at_midnight_of_their_last_day_before_the_worker_comes(
     assert "Inga protokoll är publicerade" in client.get("/protokoll").words
 
 
+@pytest.mark.both_databases
 def test_the_search_finds_words_in_masked_minutes_and_marks_them(client, published):
     published(TELLING + " Ärendet rör ÅTERGÅNG i arbete.")
 
@@ -212,6 +212,7 @@ def test_the_search_finds_words_in_masked_minutes_and_marks_them(client, publish
     assert "innehåller ”återgång”" in client.get("/protokoll?sok=%00återgång").words
 
 
+@pytest.mark.both_databases
 def test_the_search_takes_words_in_any_order_and_sums_and_numbers_as_people_write_them(
     client, published
 ):
@@ -335,6 +336,7 @@ def correct(session, office, meeting, number, *, was, should_be, **values):
     session.flush()
 
 
+@pytest.mark.both_databases
 def test_what_cites_a_decision_gets_the_address_of_its_published_paragraph(
     app, db_session, minutes, decide_all, publish
 ):

@@ -27,16 +27,14 @@ def tabs(page):
 
 
 @pytest.mark.parametrize("stage", ["summoned", "drafted", "frozen", "attested"])
-@pytest.mark.parametrize("who", ["director", "chair", "auditor"])
-def test_every_tab_answers_all_through_the_meetings_life(
-    browser_for, world, db_session, stage, who
-):
+def test_every_tab_answers_all_through_the_meetings_life(browser_for, world, db_session, stage):
     getattr(cycle, stage)(db_session, world)
-    reader, day = browser_for(getattr(world, who)), f"/sammantraden/{cycle.HELD}"
 
-    for words, address, _ in tabs(reader.get(day)):
-        answer = reader.get(address, follow_redirects=True)
-        assert answer.status_code == 200, (words, address)
+    for who in ("director", "chair", "auditor"):
+        reader = browser_for(getattr(world, who))
+        for words, address, _ in tabs(reader.get(f"/sammantraden/{cycle.HELD}")):
+            answer = reader.get(address, follow_redirects=True)
+            assert answer.status_code == 200, (who, words, address)
 
 
 def test_a_tab_says_where_one_is(office, db_session, world, seed):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import threading
 from contextlib import contextmanager
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -45,18 +46,19 @@ def nobody():
 
 
 @pytest.fixture
-def served(make_app, clock):
-    """``served(base_url)``: an application with a notice up, answering; also gives its socket."""
-    clock.stop(cycle.AFTERNOON)
-    with answering(lambda *_: []) as server:
+def served(app, db_session, world, monkeypatch):
+    """``served(base_url)``: the application with a notice up, answering; also gives its socket."""
+    cycle.attested(db_session, world)
+    db_session.commit()
+    monkeypatch.setitem(app.extensions, "notice_board", proving.Window())
+    with answering(app) as server:
 
-        def make(base_url=f"http://127.0.0.1:{server.server_port}"):
-            server.app = make_app(base_url=base_url)
-            with server.app.app_context(), db.new_session() as session, db.committing(session):
-                cycle.attested(session, create_world(session))
-            return server.app, server.socket
+        def at(base_url=f"http://127.0.0.1:{server.server_port}"):
+            own = replace(app.extensions["settings"], base_url=base_url)
+            monkeypatch.setitem(app.extensions, "settings", own)
+            return app, server.socket
 
-        yield make
+        yield at
 
 
 def spans(session=None):

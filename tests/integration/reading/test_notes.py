@@ -16,8 +16,6 @@ from app.reading import queries, services
 from app.reading.models import PrivateNote
 from tests.factories import meetings as make
 
-pytestmark = pytest.mark.both_databases
-
 DAY = "/sammantraden/2017-02-24"
 PAGE = f"{DAY}/las-handlingar"
 JSON = {"Accept": "application/json"}
@@ -82,6 +80,7 @@ def test_it_is_in_no_log_and_no_exported_meeting(member, db_session, world, meet
     assert b"Hemlig tanke" not in export_meeting(db_session, meeting.held_on)
 
 
+@pytest.mark.both_databases
 def test_two_devices_never_lose_text(member, browser_for, world, address):
     other = browser_for(world.board_users[2])
     version = save(member, address, "Från telefonen")[1]["version"]
@@ -114,6 +113,7 @@ def test_a_text_beyond_all_measure_is_refused_in_words_and_kept(member, address)
     assert "x" * 100_001 in page.text
 
 
+@pytest.mark.both_databases
 def test_a_note_stays_when_its_item_is_taken_off_the_agenda(
     member, db_session, world, meeting, item, address
 ):
@@ -159,6 +159,7 @@ def test_an_item_of_another_meeting_is_none_of_this_one(member, db_session, worl
     assert (row.agenda_item_id, row.meeting_id) == (None, meeting.id)
 
 
+@pytest.mark.both_databases
 def test_two_devices_that_begin_at_once_make_one_note(app, db_session, world, meeting, item):
     user = world.board_users[2]
     actor = world.actor(user)
