@@ -21,12 +21,12 @@ from app.meetings import services as meeting_services
 from app.meetings.domain import ItemKind, WaitingReason
 from app.minutes import queries as minutes_queries
 from app.minutes import services as minutes
+from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.outcomes import treated
 from app.registry import services as registry
 
 if TYPE_CHECKING:
     from app.meetings.models import Meeting
-    from app.minutes.domain.freezing import AttestedMinutes
 
 _note = history.Noting("commission")
 

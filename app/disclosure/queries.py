@@ -230,14 +230,7 @@ def decisions(session: Session, minutes_version_id: int) -> list[Decision]:
         select(Masking).where(Masking.minutes_version_id == minutes_version_id).order_by(Masking.id)
     )
     return [
-        Decision(
-            row.key,
-            row.kind,
-            row.verdict,
-            Passage(row.path, row.starts_at, row.ends_at),
-            row.provision,
-            row.reason,
-        )
+        db.part(Decision, row, passage=Passage(row.path, row.starts_at, row.ends_at))
         for row in rows
     ]
 

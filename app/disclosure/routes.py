@@ -42,7 +42,6 @@ from app.publication.domain import DecisionLine
 from app.registry.domain import CasePanel, DecisionCited
 
 if TYPE_CHECKING:
-    from app.disclosure.services import Treatment
     from app.meetings.models import Meeting
     from app.registry.models import Case
 
@@ -186,14 +185,7 @@ def _page(day: date, found: Sequence[PublishedVersion], one: PublishedVersion) -
 
 def _decided_in(day: date, one: PublishedVersion) -> list[DecisionLine]:
     """Return the decisions in published minutes, a line each."""
-    row = queries.NewestRow(
-        one.minutes_version.meeting_id,
-        day,
-        one.body_name,
-        one.minutes_version_id,
-        one.published_at,
-        one.data,
-    )
+    row = db.part(queries.NewestRow, one, meeting_id=one.minutes_version.meeting_id, meeting_on=day)
     return [line for lines in services.decided_in(db.session(), row) for line in lines]
 
 
@@ -325,7 +317,7 @@ def _office_page(
     return page, 422 if wrong else 200
 
 
-def _is_same(published: list[Any], treatment: Treatment) -> bool:
+def _is_same(published: list[Any], treatment: services.Treatment) -> bool:
     """Say whether what would be published now is what the public reads already."""
     shown = published and published[0].unpublished_at is None
     return bool(shown) and published[0].sha256 == treatment.sha256
@@ -342,7 +334,7 @@ def _row(one: Finding, forms: dict[str, Form]) -> dict[str, Any]:
     }
 
 
-def _decided(treatment: Treatment) -> list[dict[str, Any]]:
+def _decided(treatment: services.Treatment) -> list[dict[str, Any]]:
     """Return what is decided, findings first in the order of the minutes, then what is by hand."""
     known = [
         (one.where, treatment.held[one.key]) for one in treatment.found if one.key in treatment.held

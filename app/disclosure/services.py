@@ -34,7 +34,6 @@ from app.publication.domain import DecisionLine
 from app.sealing import services as sealing
 
 if TYPE_CHECKING:
-    from app.correction.queries import CorrectionRow
     from app.documents.models import FileVersion
     from app.minutes.models import MinutesVersion
 
@@ -114,7 +113,7 @@ def _corrections(session: Session, meeting_id: int) -> dict[int, list[str]]:
     return told
 
 
-def _correction(row: CorrectionRow) -> str:
+def _correction(row: correction.CorrectionRow) -> str:
     day = day_words(clock.day_of(row.made_at))
     return (
         f"Rättelse den {day} av {row.made_by}: ”{row.was}” ska vara ”{row.should_be}”. "

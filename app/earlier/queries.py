@@ -190,9 +190,6 @@ def _decisions(session: Session, *among: ColumnElement[bool]) -> list[DecisionRo
         .where(*among)
         .order_by(EarlierMinutes.held_on, EarlierMinutes.body_id, one.number, one.id)
     )
-    found = []
-    for row in rows.mappings():
-        facts = dict(row)
-        facts["clauses"] = decided(row["clauses"], plain=facts.pop("plain"))
-        found.append(DecisionRow(**facts))
-    return found
+    return [
+        db.part(DecisionRow, row, clauses=decided(row.clauses, plain=row.plain)) for row in rows
+    ]

@@ -159,11 +159,15 @@ def calendar_event(meeting: Meeting, summary: str, *, cancelled: bool) -> Event:
 
 def _event(meeting: Meeting, letter: Letter, reply_link: str, *, cancelled: bool) -> Event:
     event = calendar_event(meeting, f"{meeting.body.name} sammanträder", cancelled=cancelled)
-    if description := _description(meeting, letter, reply_link):
+    reply = f"Svara om du kommer: {reply_link}\n{_NOT_BY_CALENDAR}" if reply_link else ""
+    link = "" if letter.own_link else letter.link  # calendars are shared
+    if description := "\n\n".join(
+        filter(None, [reply, meeting.details, meeting.digital_link, link])
+    ):
         event.add("description", description)
     event.add("transp", "OPAQUE")
-    if letter.link and not letter.own_link:  # calendars are shared
-        event.add("url", letter.link)
+    if link:
+        event.add("url", link)
     organiser = vCalAddress(f"mailto:{letter.organiser}")
     organiser.params["CN"] = vText(letter.association)
     event["organizer"] = organiser
@@ -177,12 +181,6 @@ def _attendee(person: Convenee) -> vCalAddress:
     attendee.params["PARTSTAT"] = vText("NEEDS-ACTION")
     attendee.params["RSVP"] = vText("FALSE")  # Klubba has no mailbox that would read the reply
     return attendee
-
-
-def _description(meeting: Meeting, letter: Letter, reply_link: str) -> str:
-    reply = f"Svara om du kommer: {reply_link}\n{_NOT_BY_CALENDAR}" if reply_link else ""
-    parts = [reply, meeting.details, meeting.digital_link, "" if letter.own_link else letter.link]
-    return "\n\n".join(part for part in parts if part)
 
 
 def send(

@@ -1,19 +1,14 @@
 """The data that the Word document of a year's plan is filled with."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import date, datetime
-from typing import TYPE_CHECKING
 
 from app.association.domain import Charter, Letterhead, letterhead, whose
 from app.documents.engine import Properties, Value
 from app.kernel import clock
 from app.kernel.words import day_words
 from app.planning.domain import DeadlineKind, Duty, deadlines
-
-if TYPE_CHECKING:
-    from app.planning.models import MeetingPlan, PlannedMeeting
+from app.planning.models import MeetingPlan, PlannedMeeting
 
 Context = dict[str, Value]
 

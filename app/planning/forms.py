@@ -7,7 +7,6 @@ from flask import request
 from app.kernel import reading
 from app.kernel.forms import Clock, Day, Form, Text
 from app.planning.models import PlannedMeeting
-from app.planning.services import DayFacts
 
 
 class DayOfYear(Day):
@@ -34,10 +33,6 @@ class DayForm(Form):
         if latest is not None:
             self.starts_at.data, self.ends_at.data = latest.starts_at, latest.ends_at
             self.place.data = latest.place
-
-    def to_facts(self) -> DayFacts:
-        """Return what was typed, as the services want it."""
-        return DayFacts(**self.given)
 
 
 class DutyForm(Form):

@@ -167,10 +167,11 @@ def add_day(year: int) -> Answer:
     if not form.is_submitted():
         form.suggest(plan.days[-1] if plan.days else None)
     if form.validate_on_submit() and form.does(
-        services.add_day, actor=acting(), plan=plan, facts=form.to_facts()
+        services.add_day, actor=acting(), plan=plan, facts=form.to(services.DayFacts)
     ):
         return see_done("Sammanträdet är med i planen.", "planning.year", year=year)
-    return _form_page(form, year, "Lägg till ett sammanträde", None)
+    heading = "Lägg till ett sammanträde"
+    return form.rendered("planning/day.html", year=year, page_heading=heading, row=None)
 
 
 @pages.route(_DAY, methods=BOTH)
@@ -183,13 +184,14 @@ def edit_day(year: int, day_id: int) -> Answer:
     if not form.is_submitted():
         form.ends_on.data = row.hours.other_day
     if form.validate_on_submit() and form.does(
-        services.edit_day, actor=acting(), plan=plan, day_id=day_id, facts=form.to_facts()
+        services.edit_day,
+        actor=acting(),
+        plan=plan,
+        day_id=day_id,
+        facts=form.to(services.DayFacts),
     ):
         return see_done("Sammanträdet är ändrat i planen.", "planning.year", year=year)
-    return _form_page(form, year, f"Ändra sammanträdet {row.held_on.isoformat()}", row)
-
-
-def _form_page(form: DayForm, year: int, heading: str, row: PlannedMeeting | None) -> Answer:
+    heading = f"Ändra sammanträdet {row.held_on.isoformat()}"
     return form.rendered("planning/day.html", year=year, page_heading=heading, row=row)
 
 

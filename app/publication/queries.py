@@ -152,8 +152,7 @@ def notices(session: Session, today: date) -> list[NoticeRow]:
 
 def notice(session: Session, posting_id: int, today: date) -> NoticeRow:
     """Return one notice that is up on the public board; raises NotFound."""
-    found = next((row for row in notices(session, today) if row.id == posting_id), None)
-    return db.required(found)
+    return db.required(next((row for row in notices(session, today) if row.id == posting_id), None))
 
 
 def coming_meetings(session: Session, today: date) -> list[MeetingNotice]:

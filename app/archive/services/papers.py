@@ -403,6 +403,11 @@ def archival_pdf(session: Session, paper: Paper) -> FileVersion | None:
 
 def _aggregation(session: Session, owner: str, bundle: Bundle) -> domain.AggregationFacts:
     folder = domain.folder_of(bundle.held_on, bundle.folder_name)
+    records = []
+    for number, paper in enumerate(bundle.papers, start=1):
+        files = tuple(_files(session, paper, f"{folder}/{number:02d}-{domain.slug(paper.kind)}"))
+        identifier = domain.identifier_of(owner, paper.key)
+        records.append(replace(paper, identifier=identifier, files=files))
     return domain.AggregationFacts(
         identifier=domain.identifier_of(owner, bundle.key),
         title=bundle.title,
@@ -410,21 +415,13 @@ def _aggregation(session: Session, owner: str, bundle: Bundle) -> domain.Aggrega
         held_on=bundle.held_on,
         case_number=bundle.case_number,
         folder=folder,
-        records=tuple(
-            _record(session, owner, paper, f"{folder}/{number:02d}-{domain.slug(paper.kind)}")
-            for number, paper in enumerate(bundle.papers, start=1)
-        ),
+        records=tuple(records),
         marks=bundle.marks,
     )
 
 
-def _record(session: Session, owner: str, paper: Paper, folder: str) -> domain.RecordFacts:
-    files = tuple(_files(paper, archival_pdf(session, paper), folder))
-    return replace(paper, identifier=domain.identifier_of(owner, paper.key), files=files)
-
-
-def _files(paper: Paper, pdf: FileVersion | None, folder: str) -> Iterator[domain.FileFacts]:
-    if pdf is not None:
+def _files(session: Session, paper: Paper, folder: str) -> Iterator[domain.FileFacts]:
+    if pdf := archival_pdf(session, paper):
         seal = " med förbundets sigill" if (pdf.data or {}).get("sealed_by") else ""
         yield _file(pdf, f"{folder}/{ARCHIVAL}", f"Arkivexemplar{seal} (PDF/A)")
     for other in paper.others:
@@ -432,11 +429,5 @@ def _files(paper: Paper, pdf: FileVersion | None, folder: str) -> Iterator[domai
 
 
 def _file(file: FileVersion, path: str, words: str) -> domain.FileFacts:
-    return domain.FileFacts(
-        path=path + PurePath(file.filename).suffix.lower(),
-        words=words,
-        sha256=file.sha256,
-        size=file.size,
-        media_type=file.media_type,
-        created=file.created_at,
-    )
+    path += PurePath(file.filename).suffix.lower()
+    return db.part(domain.FileFacts, file, path=path, words=words, created=file.created_at)

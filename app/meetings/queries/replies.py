@@ -88,31 +88,25 @@ def reply_rows(session: Session, meeting_id: int) -> Sequence[Reply]:
     ).all()
 
 
-def reply_by_token(session: Session, token_hash: str) -> Reply | None:
-    """Return the reply behind a link, or None."""
-    return _reply(session, Reply.token_hash == token_hash)
-
-
-def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
-    """Return one person's reply; raises NotFound for somebody not asked."""
-    own = Reply.person_id == person_id
-    return db.required(_reply(session, Reply.meeting_id == meeting_id, own))
-
-
-def _reply(session: Session, *wanted: ColumnElement[bool]) -> Reply | None:
-    """Return a reply as it is now, with its person and the one served for."""
+def reply_with(session: Session, **wanted: object) -> Reply | None:
+    """Return the reply with these values as it is now, with its person and the one served for."""
     return session.scalar(
         select(Reply)
-        .where(*wanted)
+        .filter_by(**wanted)
         .options(joinedload(Reply.person), joinedload(Reply.serves_for))
         .execution_options(populate_existing=True)
     )
 
 
-def is_called(session: Session, reply: Reply) -> bool:
+def reply_of(session: Session, *, meeting_id: int, person_id: int) -> Reply:
+    """Return one person's reply; raises NotFound for somebody not asked."""
+    return db.required(reply_with(session, meeting_id=meeting_id, person_id=person_id))
+
+
+def is_called(session: Session, row: Reply) -> bool:
     """Say whether the meeting still calls the person who was asked."""
     query = select(Reply.id).join(Meeting, Meeting.id == Reply.meeting_id)
-    return session.scalar(query.where(Reply.id == reply.id, _still_called())) is not None
+    return session.scalar(query.where(Reply.id == row.id, _still_called())) is not None
 
 
 def left_by_substitutes(session: Session, today: date) -> Sequence[Meeting]:

@@ -27,6 +27,7 @@ from app.registry import services as registry
 
 _AGENDA = "/<day:day>/dagordning"
 _ITEM = f"{_AGENDA}/<int:item_id>"
+_COPIED = "Ärendena är inlagda. Läs igenom dem."
 _ANNEX = "/<day:day>/bilaga/<int:number>"
 
 
@@ -118,6 +119,8 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
     session = db.session()
     items = queries.agenda(session, meeting.id)
     at = next((n for n, row in enumerate(items) if item and row.id == item.id), None)
+    ids = queries.author_ids(session, item.id) if item else ()
+    known = queries.possible_authors(session) if ids else {}
     return form.rendered(
         "meetings/item.html",
         meeting=meeting,
@@ -125,17 +128,11 @@ def _item_page(meeting: Meeting, form: forms.ItemForm, item: AgendaItem | None) 
         previous=items[at - 1] if at else None,
         following=items[at + 1] if at is not None and at + 1 < len(items) else None,
         lead=association_queries.charter(session).proposal_words,
-        authors=_authors(session, item),
+        authors=[name for person_id, name in known.items() if person_id in ids],
         notified=queries.matters_of_item(session, item.id) if item else (),
         entries=queries.item_events(session, item) if item else (),
         beside=registry.beside(session, item.case_id if item else None, acting()),
     )
-
-
-def _authors(session: Session, item: AgendaItem | None) -> list[str]:
-    ids = queries.author_ids(session, item.id) if item else ()
-    known = queries.possible_authors(session) if ids else {}
-    return [name for person_id, name in known.items() if person_id in ids]
 
 
 @routes.pages.route(_ITEM, methods=BOTH)
@@ -421,7 +418,7 @@ def copy_agenda(day: date) -> Answer:
     form = forms.CopyAgendaForm(data={"items": [row.id for row in rows]})
     form.items.choices = {str(row.id): row.heading for row in rows}
     if form.submits(waiting.copy_agenda, meeting=meeting, source=source):
-        return web.see_done("Ärendena är inlagda. Läs igenom dem.", "meetings.agenda", day=day)
+        return web.see_done(_COPIED, "meetings.agenda", day=day)
     return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=source.held_on)
 
 
@@ -433,8 +430,7 @@ def _from_earlier_minutes(meeting: Meeting) -> Answer:
     if form.validate_on_submit() and form.does(
         waiting.copy_earlier, actor=acting(), meeting=meeting, numbers=form.items.data or ()
     ):
-        said = "Ärendena är inlagda. Läs igenom dem."
-        return web.see_done(said, "meetings.agenda", day=meeting.day)
+        return web.see_done(_COPIED, "meetings.agenda", day=meeting.day)
     return form.rendered("meetings/copy_agenda.html", meeting=meeting, held_on=held_on, bare=True)
 
 

@@ -15,7 +15,6 @@ from app.kernel.hooks import Task
 from app.meetings import queries, services
 from app.meetings.domain import MeetingState, last_summons_day, replying
 from app.meetings.policies import PLAN_MEETINGS
-from app.meetings.queries import MeetingRow
 from app.meetings.queries.replies import AheadRow, called_by_seats, replies_ahead
 
 AHEAD = timedelta(days=30)  # how long before its last day a summons is something to do
@@ -33,18 +32,13 @@ def summons_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
         text, due = f"Skicka kallelsen till sammanträdet {day}", last_summons_day(row.held_on, days)
         rule = f"{days} dagar före sammanträdet enligt arbetsordningen"
         if row.state is MeetingState.SUMMONED:
-            if not _is_outdated(session, row):
-                continue
+            if not services.summons_data(session, queries.meeting(session, row.id))["andringar"]:
+                continue  # it still says what the agenda does, and whom the meeting calls
             text, due = f"Skicka en reviderad kallelse till sammanträdet {day}", row.held_on
             rule = "Något har ändrats sedan kallelsen skickades"
         href = url_for("meetings.summons", day=row.held_on)
         found.append(Task(text=text, href=href, due=due, rule=rule))
     return found
-
-
-def _is_outdated(session: Session, row: MeetingRow) -> bool:
-    """Say whether the summons no longer says what the agenda does, or whom the meeting calls."""
-    return bool(services.summons_data(session, queries.meeting(session, row.id))["andringar"])
 
 
 def reply_tasks(session: Session, actor: Actor, today: date) -> list[Task]:

@@ -75,6 +75,7 @@ def workspace(day: date) -> Answer:
     said = answers["by_person"] if answers else ()
     # Answers stand beside those whom the forecast counts; a summons holds no more than names.
     called = whole.sent.convened if whole.sent and not said else whole.convened
+    marks = parts.since_sent_of(whole).marks if office else {}
     next_ = _next(meeting, panels, office=office)
     return render_template(
         "meetings/workspace.html",
@@ -109,7 +110,7 @@ def workspace(day: date) -> Answer:
             meeting.starts_at,
             editable=office and meeting.state in domain.AGENDA_OPEN,
             register=actor.may(READ_REGISTER),
-            marks=_marks(whole) if office else (),
+            marks=tuple(marks.get(item.id, "") for item in whole.items) if marks else (),
         ),
         people=parts.people_part(called, said),
         convener=whole.sent.convener if whole.sent else convener.name if convener else "",
@@ -142,11 +143,6 @@ def events(day: date) -> Answer:
     whole = queries.meeting_whole(db.session(), meeting, written=actor.may(PLAN_MEETINGS, meeting))
     part = parts.events_part(_story(whole), everything=actor.may(READ_AGENDA, meeting))
     return render_template("meetings/events.html", meeting=meeting, events=part)
-
-
-def _marks(whole: MeetingWhole) -> tuple[str, ...]:
-    marks = parts.since_sent_of(whole).marks
-    return tuple(marks.get(item.id, "") for item in whole.items) if marks else ()
 
 
 def _story(whole: MeetingWhole) -> tuple[StoryRow, ...]:

@@ -14,7 +14,7 @@ from sqlalchemy.orm.attributes import flag_modified
 from app.association import queries as association_queries
 from app.association.domain import BodyKind
 from app.documents.engine import is_marked_up
-from app.kernel import editing, history
+from app.kernel import db, editing, history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.hooks import Hook
@@ -249,9 +249,7 @@ def _kept(values: Mapping[str, Any]) -> dict[str, Any]:
 
 def details_of(item: models.AgendaItem) -> domain.ItemDetails:
     """Return how long an item is thought to take, and whom it elects."""
-    return domain.ItemDetails(
-        **{name: getattr(item, name) for name in domain.ItemDetails.__slots__}
-    )
+    return db.part(domain.ItemDetails, item)
 
 
 def _clauses(texts: Iterable[str]) -> list[models.ProposalClause]:

@@ -27,9 +27,9 @@ from app.meetings.queries.replies import (
     called_by_seats,
     is_called,
     left_by_substitutes,
-    reply_by_token,
     reply_of,
     reply_rows,
+    reply_with,
 )
 from app.meetings.services.by_link import signed
 
@@ -275,7 +275,7 @@ def reply_behind(session: Session, *, token: str, address: str) -> Reply:
     since = clock.now() - FAILURE_WINDOW
     if len(accounts_queries.failures(session, _key(address), since=since)) >= FAILURES_PER_ADDRESS:
         raise DomainError("reply.too_many")
-    found = reply_by_token(session, hash_token(token)) or _before_the_move(session, token)
+    found = reply_with(session, token_hash=hash_token(token)) or _before_the_move(session, token)
     if found is None:
         raise DomainError("reply.unknown")
     return found

@@ -142,7 +142,9 @@ def bind(
     places = _marks(contents, in_letter, lengths, length)
     opening = front(contents, places[1:], made_at=made_at)
     total = length + sum(lengths)
-    joiner = Joiner(file, total=total, about=_about(contents, made_at))
+    title, key = f"{contents.heading} {contents.day}", contents.fingerprint()[:32]
+    about = About(title, contents.association, f"D:{made_at:%Y%m%d%H%M%S}Z", key)
+    joiner = Joiner(file, total=total, about=about)
     joiner.add(opened(opening.content), links=opening.links)
     joiner.add(letter)
     for part in parts:
@@ -159,13 +161,4 @@ def _marks(
     item_pages = [summons_page + page for page in in_letter]
     return marks(
         contents, summons_page=summons_page, item_pages=item_pages, paper_pages=paper_pages
-    )
-
-
-def _about(contents: Contents, made_at: datetime) -> About:
-    return About(
-        title=f"{contents.heading} {contents.day}",
-        author=contents.association,
-        made=f"D:{made_at:%Y%m%d%H%M%S}Z",
-        key=contents.fingerprint()[:32],
     )

@@ -199,10 +199,10 @@ class Joiner:
             b"/Type /Page /Parent %d 0 R" % _PAGES,
             b"/Contents [%d 0 R %s %d 0 R]" % (_SAVE, b" ".join(drawn), over),
             b"/Resources " + resources,
-            *_annotations(links),
         ]
         if links:
             kept.pop("/Annots", None)
+            entries.append(b"/Annots [" + b"\n".join(map(_annotation, links)) + b"]")
         entries += [self._entry(name, value, numbers) for name, value in kept.items()]
         self._object(_FIRST_PAGE + self._page, b"<< " + b"\n".join(entries) + b" >>")
         self._page += 1
@@ -320,15 +320,11 @@ def _plain(value: PdfObject) -> bytes:
     return stream.getvalue()
 
 
-def _annotations(links: Sequence[Link]) -> list[bytes]:
-    if not links:
-        return []
-    made = [
+def _annotation(link: Link) -> bytes:
+    return (
         b"<< /Type /Annot /Subtype /Link /Rect [%.2f %.2f %.2f %.2f] /Border [0 0 0] "
         b"/Dest [%d 0 R /Fit] >>" % (*link.box, _FIRST_PAGE + link.page - 1)
-        for link in links
-    ]
-    return [b"/Annots [" + b"\n".join(made) + b"]"]
+    )
 
 
 def _text(value: str) -> bytes:

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from app.documents import services as documents
-from app.kernel import clock, history, machine
+from app.kernel import clock, db, history, machine
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
-from app.meetings.queries import AnnexRow, Papers
+from app.meetings.queries import Papers
 from app.packets import queries
 from app.packets.domain import FRONT, Chapter, Contents, Paper
 from app.packets.models import Packet
@@ -59,14 +59,10 @@ def contents_of(session: Session, meeting: Meeting) -> Contents:
 
 def _chapters(papers: Papers) -> Iterable[Chapter]:
     for item in papers.items:
-        yield Chapter(item.label, item.heading, tuple(_paper(row) for row in item.annexes))
-    loose = tuple(_paper(row) for row in papers.annexes if row.item_id is None)
+        yield Chapter(item.label, item.heading, tuple(db.part(Paper, row) for row in item.annexes))
+    loose = tuple(db.part(Paper, row) for row in papers.annexes if row.item_id is None)
     if loose:
         yield Chapter("", WITHOUT_ITEM, loose)
-
-
-def _paper(row: AnnexRow) -> Paper:
-    return Paper(row.number, row.title, row.sha256, row.filename, row.media_type)
 
 
 def ask(session: Session, *, actor: Actor | None, meeting: Meeting) -> Packet:

@@ -6,6 +6,7 @@ import hashlib
 import logging
 import math
 import time
+from contextlib import suppress
 from datetime import date
 from pathlib import Path
 from tempfile import TemporaryFile
@@ -117,16 +118,10 @@ def office_pdf(content: bytes, suffix: str) -> bytes:
     if kept is not None:
         return storage().get(kept)
     made = to_pdf(content, suffix=suffix)
-    _keep(sha256, storage().put(made))
+    stored = storage().put(made)
+    with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
+        session.add(PdfCopy(source_sha256=sha256, pdf_sha256=stored))
     return made
-
-
-def _keep(source: str, made: str) -> None:
-    try:
-        with db.own_transaction() as session:
-            session.add(PdfCopy(source_sha256=source, pdf_sha256=made))
-    except IntegrityError:
-        log.info("En annan worker gjorde samma fil samtidigt.")
 
 
 packets = Jobs(Packet)

@@ -39,18 +39,14 @@ def still_inside(
             if is_none
             else f"lät {what} i {one.where} gå ut"
         )
-        _let_out(session, actor, one, reason.strip(), sentence)
+        made = Release(
+            key=queries.key_of(one),
+            what=one.what,
+            found_in=one.where,
+            reason=reason.strip(),
+            decided_at=clock.now(),
+            decided_by=actor.name if actor else history.SYSTEM,
+        )
+        session.add(made)
+        history.Noting("release")(session, actor, made, "let_out", f"{sentence}: {made.reason}")
     return []
-
-
-def _let_out(session: Session, actor: Actor | None, find: Find, reason: str, sentence: str) -> None:
-    made = Release(
-        key=queries.key_of(find),
-        what=find.what,
-        found_in=find.where,
-        reason=reason,
-        decided_at=clock.now(),
-        decided_by=actor.name if actor else history.SYSTEM,
-    )
-    session.add(made)
-    history.Noting("release")(session, actor, made, "let_out", f"{sentence}: {reason}")

@@ -14,7 +14,19 @@ from lxml import etree
 from sqlalchemy.exc import IntegrityError
 
 from app.documents import services as documents
-from app.documents.domain import CSV, DOCX, ODP, ODS, ODT, PDF, PPTX, TXT, XLSX, decoded
+from app.documents.domain import (
+    CSV,
+    DOCX,
+    ODP,
+    ODS,
+    ODT,
+    PDF,
+    PPTX,
+    TXT,
+    XLSX,
+    decoded,
+    strangers_xml,
+)
 from app.documents.pdf.shown import as_shown, names_of_unseen
 from app.kernel import clock, db
 from app.kernel.finding import What, in_text
@@ -75,17 +87,15 @@ def _office(content: bytes) -> Iterator[Seen]:
             if part.file_size > _LARGEST_PART:
                 yield What.UNREAD, "", ""
                 continue
-            parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False)
-            yield from _part(part.filename, etree.fromstring(archive.read(part), parser))
+            yield from _part(part.filename, strangers_xml(archive.read(part)))
 
 
 def _part(name: str, root: etree._Element) -> Iterator[Seen]:
     found = list(root.iter("*"))
-    names = {etree.QName(one).localname for one in found}
-    if names & _COMMENTS:
-        number = sum(etree.QName(one).localname in _COMMENTS for one in found)
+    names = [etree.QName(one).localname for one in found]
+    if number := sum(kind in _COMMENTS for kind in names):
         yield What.COMMENT, "", f"{number} st."
-    if names & _CHANGES and not name.startswith("xl/"):
+    if _CHANGES.intersection(names) and not name.startswith("xl/"):
         yield What.TRACKED, "", ""
     yield from _hidden(name, root, found)
     for one in found:
