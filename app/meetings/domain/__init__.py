@@ -224,14 +224,9 @@ def check_link(link: str) -> str:
     return link
 
 
-def days_before(meeting_day: date, sent_day: date) -> int:
-    """Return the number of days between the sending and the meeting (rule SUM)."""
-    return (meeting_day - sent_day).days
-
-
 def summons_is_late(meeting_day: date, sent_day: date, summons_days: int) -> bool:
     """Say whether a summons sent that day comes later than the rules of procedure ask (SUM)."""
-    return days_before(meeting_day, sent_day) < summons_days
+    return sent_day > last_summons_day(meeting_day, summons_days)
 
 
 _DAY = 24 * 60

@@ -16,7 +16,6 @@ from app.meetings.domain import (
     MeetingState,
     agenda_is_shared,
     check_link,
-    days_before,
     last_summons_day,
     summons_is_late,
 )
@@ -94,7 +93,8 @@ class TestRuleSUM:
         assert summons_is_late(date(2017, 2, 24), date(2017, 2, 25), 0)
 
     def test_rule_sum_days_are_counted_from_the_sending_to_the_meeting(self):
-        assert days_before(date(2017, 2, 24), date(2017, 2, 16)) == 8
+        assert not summons_is_late(date(2017, 2, 24), date(2017, 2, 16), 8)
+        assert summons_is_late(date(2017, 2, 24), date(2017, 2, 16), 9)
 
     def test_rule_sum_the_last_day_is_so_many_days_before(self):
         assert last_summons_day(date(2017, 2, 24), 7) == date(2017, 2, 17)
