@@ -187,7 +187,7 @@ def test_minutes_attested_before_there_were_documents_with_signatures_get_one(
     monkeypatch.setenv("PATH", "")  # no LibreOffice
     db_session.commit()
 
-    per_capsulam.prepare(2016)
+    services.prepare(2016)
 
     db_session.expire_all()
     assert attested_document(db_session, version.id) is not None
