@@ -187,7 +187,7 @@ def _make_meeting(
             return False
     where = {"place": day.place, **asdict(day.hours)}
     meeting = meetings.create_meeting(session, actor=actor, body_id=plan.body_id, **where)
-    day.meeting_id = meeting.id
+    day.meeting = meeting
     session.flush()
     return True
 
