@@ -242,7 +242,7 @@ def test_a_folder_that_is_no_package_is_left_alone(ready, tmp_path):
 
 
 def test_a_package_that_breaks_its_schema_is_not_kept(ready, tmp_path, monkeypatch):
-    monkeypatch.setattr(services, "erms", lambda _package: b"<erms/>")
+    monkeypatch.setattr(services.texts, "erms", lambda _package: b"<erms/>")
 
     with pytest.raises(DomainError, match=r"archive\.faulty"):
         export(ready, tmp_path)
