@@ -419,6 +419,11 @@ def frozen_versions(session: Session) -> Sequence[MinutesVersion]:
     return session.scalars(asked.order_by(MinutesVersion.id)).all()
 
 
+def signatures(session: Session) -> Sequence[Attestation]:
+    """Return every signature, the oldest first; also one that no longer fits its version."""
+    return session.scalars(select(Attestation).order_by(Attestation.id)).all()
+
+
 def logged(session: Session, action: str) -> Sequence[AuditEntry]:
     """Return what the log says of one action, the oldest first."""
     asked = select(AuditEntry).where(AuditEntry.action == action)

@@ -31,7 +31,7 @@ from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.freezing import AttestedMinutes
 from app.minutes.domain.terms import ATTESTED, METHOD_SHORT, SIGNER_WORDS, AttestationMethod
 from app.minutes.models import Attestation, Extract, MinutesVersion, Signer
-from app.minutes.queries.frozen import frozen_versions, logged
+from app.minutes.queries.frozen import frozen_versions, logged, signatures
 from app.minutes.services.access import locked_meeting, note, notes_of
 from app.registry import services as registry
 
@@ -404,16 +404,17 @@ def _certifier(actor: Actor | None) -> tuple[str, str]:
 
 def verify_minutes(session: Session) -> list[Verified]:
     """Look whether every frozen version and every signature is what it was (rule ATT)."""
-    versions = frozen_versions(session)
-    given = sum(len(one.attestations) for one in versions)
-    wrong = (*_wrong_versions(session, versions), *_without_version(versions))
+    versions, given = frozen_versions(session), signatures(session)
+    wrong = (*_wrong_versions(session, versions, given), *_without_version(versions))
     return [
         Verified(f"{len(versions)} låsta protokoll", wrong),
-        Verified(f"{given} underskrifter", tuple(_wrong_signatures(session, versions))),
+        Verified(f"{len(given)} underskrifter", tuple(_wrong_signatures(session, versions, given))),
     ]
 
 
-def _wrong_versions(session: Session, versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
+def _wrong_versions(
+    session: Session, versions: Sequence[MinutesVersion], given: Sequence[Attestation]
+) -> Iterator[Finding]:
     by_version, by_paragraph = (
         {row.subject_id: row.details.get("sha256") for row in logged(session, action)}
         for action in ("minutes.frozen", "minutes.frozen_at_once")
@@ -431,8 +432,9 @@ def _wrong_versions(session: Session, versions: Sequence[MinutesVersion]) -> Ite
             yield Finding(place, f"{what} har en annan kontrollsumma än den som loggen har.")
         if documents.fault(one.sha256):
             yield Finding(place, f"{what}: filen är inte längre den som undertecknades.")
-        if holds and not one.paragraph_id and one.meeting.state in ATTESTED and one.waiting:
-            yield Finding(place, f"{what} är justerat, men {len(one.waiting)} underskrift saknas.")
+        lacking = len(one.signers) - sum(each.minutes_version_id == one.id for each in given)
+        if holds and not one.paragraph_id and one.meeting.state in ATTESTED and lacking > 0:
+            yield Finding(place, f"{what} är justerat, men {lacking} underskrift saknas.")
 
 
 def _without_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
@@ -446,17 +448,20 @@ def _without_version(versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
         yield Finding(f"meeting {meeting_id}", sentence)
 
 
-def _wrong_signatures(session: Session, versions: Sequence[MinutesVersion]) -> Iterator[Finding]:
+def _wrong_signatures(
+    session: Session, versions: Sequence[MinutesVersion], given: Sequence[Attestation]
+) -> Iterator[Finding]:
     """Compare the signatures with their versions, and with what the log says was signed."""
     in_log = {
         (row.subject_id, row.details.get("person_id"), row.details.get("sha256")): row
         for row in logged(session, "minutes.attested")
     }
-    for version in versions:
-        for one in version.attestations:
-            row = in_log.pop((version.meeting_id, one.person_id, one.sha256), None)
-            for fault in _faults(version, one, row.details if row else None):
-                yield Finding(f"attestation {one.id}", fault)
+    by_id = {version.id: version for version in versions}
+    for one in (each for each in given if each.minutes_version_id in by_id):
+        version = by_id[one.minutes_version_id]
+        row = in_log.pop((version.meeting_id, one.person_id, one.sha256), None)
+        for fault in _faults(version, one, row.details if row else None):
+            yield Finding(f"attestation {one.id}", fault)
     for row in in_log.values():
         place = f"audit_entry {row.id}"
         yield Finding(place, "Loggen säger att någon undertecknade, men underskriften finns inte.")

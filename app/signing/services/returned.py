@@ -19,7 +19,6 @@ from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
 from app.kernel.errors import DomainError, NotFound
 from app.minutes.domain.terms import AttestationMethod
-from app.minutes.models import MinutesVersion
 from app.minutes.services import open_version
 from app.sealing import queries as sealing
 from app.signing import queries, services
