@@ -22,7 +22,7 @@ MARKED_AS_READ = f"{WITHHELD} enligt protokollet"
 """How the mark begins that a file gets for such §§; it says nothing of the other §§."""
 
 
-class Capacity(StrEnum):
+class EarlierCapacity(StrEnum):
     """As what somebody took part."""
 
     CHAIR = "chair"
@@ -33,20 +33,20 @@ class Capacity(StrEnum):
 
 
 CAPACITY_WORDS = {
-    Capacity.CHAIR: "ordförande",
-    Capacity.VICE_CHAIR: "vice ordförande",
-    Capacity.REGULAR: "ledamot",
-    Capacity.SUBSTITUTE: "ersättare",
-    Capacity.OFFICIAL: "övrig deltagare",
+    EarlierCapacity.CHAIR: "ordförande",
+    EarlierCapacity.VICE_CHAIR: "vice ordförande",
+    EarlierCapacity.REGULAR: "ledamot",
+    EarlierCapacity.SUBSTITUTE: "ersättare",
+    EarlierCapacity.OFFICIAL: "övrig deltagare",
 }
 
 
 @dataclass(frozen=True, slots=True)
-class Attendee:
+class EarlierAttendee:
     """A name in the minutes; it is never taken for one of the people in Klubba."""
 
     name: str
-    capacity: Capacity = Capacity.REGULAR
+    capacity: EarlierCapacity = EarlierCapacity.REGULAR
     present: bool = True
     title: str = ""
     replaces: str = ""
@@ -70,7 +70,7 @@ class Attendee:
 
 
 @dataclass(frozen=True, slots=True)
-class ParagraphFacts:
+class EarlierParagraphFacts:
     """One §. ``clauses`` lack their "att"; a decision in sentences of its own is ``plain``."""
 
     number: int
@@ -84,25 +84,25 @@ class ParagraphFacts:
     withheld: bool = False
 
     @property
-    def kept(self) -> ParagraphFacts:
+    def kept(self) -> EarlierParagraphFacts:
         """Return what may be stored: of a secret § only its numbers (rule O3)."""
         if not self.withheld:
             return self
-        return ParagraphFacts(self.number, WITHHELD, self.case_number, withheld=True)
+        return EarlierParagraphFacts(self.number, WITHHELD, self.case_number, withheld=True)
 
 
 @dataclass(frozen=True, slots=True)
-class MinutesFacts:
+class EarlierFacts:
     """One meeting as its minutes tell it; what they leave out is empty."""
 
     held_on: date
     opened_at: time | None = None
     closed_at: time | None = None
     place: str = ""
-    attendance: tuple[Attendee, ...] = ()
+    attendance: tuple[EarlierAttendee, ...] = ()
     attested_on: date | None = None
     posted_on: date | None = None
-    paragraphs: tuple[ParagraphFacts, ...] = ()
+    paragraphs: tuple[EarlierParagraphFacts, ...] = ()
 
 
 def masked(value: Any) -> Any:

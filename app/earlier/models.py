@@ -28,7 +28,7 @@ class EarlierMinutes(Base):
     opened_at: Mapped[time | None]
     closed_at: Mapped[time | None]
     place: Mapped[str]
-    attendance: Mapped[list[Any]]  # the fields of each ``domain.Attendee``
+    attendance: Mapped[list[Any]]  # the fields of each ``domain.EarlierAttendee``
     attested_on: Mapped[date | None]  # as the file says; nobody has attested anything here
     posted_on: Mapped[date | None]
 

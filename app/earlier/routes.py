@@ -9,7 +9,7 @@ from flask import Blueprint, render_template, url_for
 from sqlalchemy.orm import Session
 
 from app.earlier import queries
-from app.earlier.domain import OWN_CASE, Attendee, ParagraphFacts, span
+from app.earlier.domain import OWN_CASE, EarlierAttendee, EarlierParagraphFacts, span
 from app.earlier.models import EarlierMinutes
 from app.earlier.policies import READ_EARLIER
 from app.kernel import db, ui
@@ -41,11 +41,13 @@ def read(minutes_id: int) -> Answer:
         "earlier/read.html",
         minutes=minutes,
         paragraphs=[
-            one if whole else ParagraphFacts(one.number, "", one.case_number, withheld=True).kept
+            one
+            if whole
+            else EarlierParagraphFacts(one.number, "", one.case_number, withheld=True).kept
             for one in minutes.paragraphs
         ],
         span=span(one.number for one in minutes.paragraphs),
-        attendance=[Attendee(**one) for one in minutes.attendance],
+        attendance=[EarlierAttendee(**one) for one in minutes.attendance],
         cases=queries.cases_named(db.session(), minutes),
         files=[file for _, file in files],
         marked=len(files) < sum(len(record.files) for record in records),

@@ -10,7 +10,7 @@ from app.association import domain
 from app.association import queries as association
 from app.documents import services as documents
 from app.earlier import queries
-from app.earlier.domain import MARKED_AS_READ, OWN_CASE, MinutesFacts, masked, span
+from app.earlier.domain import MARKED_AS_READ, OWN_CASE, EarlierFacts, masked, span
 from app.earlier.models import EarlierMinutes, EarlierParagraph
 from app.kernel import clock, finding, history
 from app.kernel.actor import Actor
@@ -21,7 +21,7 @@ from app.registry import services as registry
 from app.registry.domain import Confidentiality
 
 
-def _same(session: Session, body_id: int, facts: MinutesFacts) -> EarlierMinutes | None:
+def _same(session: Session, body_id: int, facts: EarlierFacts) -> EarlierMinutes | None:
     """Return the minutes that are here of the same meeting: that day's, unless no § is shared."""
     numbers = {one.number for one in facts.paragraphs}
     for found in queries.of_day(session, body_id, facts.held_on):
@@ -31,7 +31,7 @@ def _same(session: Session, body_id: int, facts: MinutesFacts) -> EarlierMinutes
     return None
 
 
-def _check(facts: MinutesFacts) -> None:
+def _check(facts: EarlierFacts) -> None:
     if facts.held_on > clock.today():
         raise DomainError("earlier.not_held", field="held_on", day=facts.held_on)
     for number, times in Counter(one.number for one in facts.paragraphs).items():
@@ -44,7 +44,7 @@ def keep(
     *,
     actor: Actor | None,
     body_id: int,
-    facts: MinutesFacts,
+    facts: EarlierFacts,
     filename: str,
     content: bytes,
 ) -> EarlierMinutes:
@@ -62,7 +62,7 @@ def keep(
 
 
 def _read_out(
-    session: Session, actor: Actor | None, body_id: int, facts: MinutesFacts
+    session: Session, actor: Actor | None, body_id: int, facts: EarlierFacts
 ) -> EarlierMinutes:
     # The number is outside the series: the office's own register may come in later.
     first = f"{OWN_CASE}{facts.held_on}"
@@ -89,7 +89,7 @@ def _register(
     session: Session,
     actor: Actor | None,
     minutes: EarlierMinutes,
-    facts: MinutesFacts,
+    facts: EarlierFacts,
     filename: str,
     content: bytes,
 ) -> None:

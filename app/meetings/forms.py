@@ -15,7 +15,8 @@ from wtforms.widgets import HiddenInput, URLInput
 from app.accounts.queries import PersonRow
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
 from app.kernel import forms
-from app.meetings.domain import ANSWER_WORDS, KIND_WORDS, Answer, InviteePart, ItemDetails, ItemKind
+from app.meetings.domain import ANSWER_WORDS, InviteePart, ItemDetails, ItemKind, ReplyAnswer
+from app.meetings.domain.agenda import KIND_WORDS
 from app.meetings.models import AgendaItem, Meeting
 
 if TYPE_CHECKING:
@@ -290,7 +291,7 @@ class ReplyForm(forms.Form):
         "Svar",
         [InputRequired("Välj ett svar.")],
         choices={str(answer): word for answer, word in ANSWER_WORDS.items()},
-        coerce=Answer,
+        coerce=ReplyAnswer,
     )
     comment = forms.LongText(
         "Meddelande till kansliet",

@@ -15,16 +15,8 @@ from app.documents.models import FileVersion
 from app.kernel.append_only import append_only
 from app.kernel.db import Base, OccasionType, in_enum
 from app.kernel.occasion import Occasion
-from app.meetings.domain import (
-    Answer,
-    Hours,
-    InviteePart,
-    ItemKind,
-    MeetingState,
-    Standing,
-    SummonsKind,
-    WaitingReason,
-)
+from app.meetings.domain import Hours, InviteePart, MeetingState, ReplyAnswer, SummonsKind
+from app.meetings.domain.agenda import ItemKind, StandingPart, WaitingReason
 from app.registry.models import Case
 
 
@@ -90,7 +82,7 @@ class AgendaItem(Base):
     __tablename__ = "agenda_item"
     __table_args__ = (
         in_enum("kind", ItemKind),
-        in_enum("standing", Standing),
+        in_enum("standing", StandingPart),
         CheckConstraint("heading <> ''", name="has_heading"),
         CheckConstraint("planned_minutes > 0", name="takes_some_time"),
         CheckConstraint("election_count > 0", name="elects_somebody"),
@@ -101,7 +93,7 @@ class AgendaItem(Base):
     meeting_id: Mapped[int] = mapped_column(ForeignKey("meeting.id"))
     position: Mapped[int]
     kind: Mapped[ItemKind]
-    standing: Mapped[Standing] = mapped_column(default=Standing.NONE)
+    standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
     heading: Mapped[str]
     background: Mapped[str] = mapped_column(default="")
     marked_up: Mapped[bool] = mapped_column(default=False)  # signs in the background mean something
@@ -283,7 +275,7 @@ class Reply(Base):
 
     __tablename__ = "reply"
     __table_args__ = (
-        in_enum("answer", Answer),
+        in_enum("answer", ReplyAnswer),
         UniqueConstraint("meeting_id", "person_id"),
         UniqueConstraint("token_hash"),
         CheckConstraint("(answer IS NULL) = (answered_at IS NULL)", name="answered_some_day"),
@@ -295,7 +287,7 @@ class Reply(Base):
     token_hash: Mapped[str]
     asked_at: Mapped[datetime]
     asked_for: Mapped[date]  # the day that was summoned to; another day asks anew
-    answer: Mapped[Answer | None]
+    answer: Mapped[ReplyAnswer | None]
     comment: Mapped[str] = mapped_column(default="")
     answered_at: Mapped[datetime | None]
     answered_by: Mapped[str] = mapped_column(default="")

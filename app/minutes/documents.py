@@ -7,7 +7,7 @@ from typing import Any, cast
 from app.association.domain import Letterhead, in_text, letterhead, whose
 from app.documents.engine import Value, prose, prose_lines
 from app.kernel.words import capfirst, day_words, listed
-from app.meetings.domain import Standing
+from app.meetings.domain import StandingPart
 from app.minutes.domain import acts, freezing, outcomes, roster, sentences
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, lines_of
 from app.minutes.domain.freezing import AttestationDates
@@ -278,7 +278,9 @@ def composed_sentences(facts: MinutesFacts, place: int) -> list[str]:
 def _proposal(one: ParagraphFacts) -> list[Value]:
     """Return the proposal where the decision became another one; standing items have none."""
     same = one.proposal == tuple(text for text in one.clauses if text != outcomes.IMMEDIATE_CLAUSE)
-    return [] if same or not one.clauses or one.standing is not Standing.NONE else [*one.proposal]
+    return (
+        [] if same or not one.clauses or one.standing is not StandingPart.NONE else [*one.proposal]
+    )
 
 
 def _lead(words: str) -> str:

@@ -22,7 +22,7 @@ from app.association.models import MemberOrganisation
 from app.documents.models import FileVersion
 from app.kernel.append_only import append_only, refuse_unless, stay_once_set
 from app.kernel.db import Base, in_enum
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import ItemKind, StandingPart
 from app.meetings.models import AgendaItem, Meeting
 from app.minutes.domain import terms
 from app.registry.models import Case
@@ -156,7 +156,7 @@ class Paragraph(Base):
     __tablename__ = "paragraph"
     __table_args__ = (
         in_enum("kind", ItemKind),
-        in_enum("standing", Standing),
+        in_enum("standing", StandingPart),
         in_enum("outcome", terms.Outcome),
         CheckConstraint("tabled_until IS NULL OR outcome = 'tabled'", name="only_tabled_waits"),
         UniqueConstraint("meeting_id", "agenda_item_id"),
@@ -170,7 +170,7 @@ class Paragraph(Base):
     agenda_item_id: Mapped[int | None] = mapped_column(ForeignKey("agenda_item.id"))
     position: Mapped[int]
     kind: Mapped[ItemKind]
-    standing: Mapped[Standing] = mapped_column(default=Standing.NONE)
+    standing: Mapped[StandingPart] = mapped_column(default=StandingPart.NONE)
     series: Mapped[str | None]  # "1:2016": body and year
     number: Mapped[int | None]
     heading: Mapped[str]

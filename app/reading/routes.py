@@ -26,7 +26,8 @@ from app.kernel.storage import storage
 from app.kernel.web import Answer
 from app.meetings import queries as meetings
 from app.meetings import services as meeting_services
-from app.meetings.domain import KIND_WORDS, MeetingState
+from app.meetings.domain import MeetingState
+from app.meetings.domain.agenda import KIND_WORDS
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_MEETINGS
 from app.meetings.queries import AnnexRow, ItemRow, Papers
 from app.meetings.services import summoning

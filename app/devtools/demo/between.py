@@ -10,7 +10,7 @@ from app.devtools.demo import at, workday
 from app.devtools.demo.people import Cast, acting
 from app.kernel.actor import Role
 from app.meetings import queries, services
-from app.meetings.domain import Answer, ItemDetails, ItemKind, MeetingState, WaitingReason
+from app.meetings.domain import ItemDetails, ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.models import Meeting
 from app.meetings.services import replying
 from app.planning import services as planning
@@ -20,11 +20,11 @@ from app.reading import services as reading
 _AGO = timedelta(days=9)
 # One of the regulars cannot come; the substitute for the same member serves instead.
 _ANSWERS = (
-    ("ingrid", Answer.ATTENDS, ""),
-    ("karin", Answer.DISTANCE, ""),
-    ("anneli", Answer.ABSENT, "Har redan ett annat möte den dagen."),
-    ("rolf", Answer.ATTENDS, ""),
-    ("sara", Answer.ABSENT, ""),
+    ("ingrid", ReplyAnswer.ATTENDS, ""),
+    ("karin", ReplyAnswer.DISTANCE, ""),
+    ("anneli", ReplyAnswer.ABSENT, "Har redan ett annat möte den dagen."),
+    ("rolf", ReplyAnswer.ATTENDS, ""),
+    ("sara", ReplyAnswer.ABSENT, ""),
 )
 _NOTE = "Fråga hur det gick förra gången, och vad kommunen själv betalar."
 

@@ -12,7 +12,7 @@ from app.kernel.errors import DomainError
 from app.kernel.hooks import PanelLink
 from app.kernel.machine import Machine, Transition
 from app.kernel.words import day_words
-from app.meetings.domain.agenda import KIND_WORDS, ItemDetails, ItemKind, Standing, WaitingReason
+from app.meetings.domain.agenda import ItemDetails, ItemKind, StandingPart, WaitingReason
 
 
 class MeetingState(StrEnum):
@@ -53,7 +53,7 @@ class InviteePart(StrEnum):
     FOR_INFORMATION = "for_information"
 
 
-class Answer(StrEnum):
+class ReplyAnswer(StrEnum):
     """What somebody answers to a summons."""
 
     ATTENDS = "attends"
@@ -62,9 +62,9 @@ class Answer(StrEnum):
 
 
 ANSWER_WORDS = {
-    Answer.ATTENDS: "Kommer",
-    Answer.DISTANCE: "Deltar på distans",
-    Answer.ABSENT: "Kan inte komma",
+    ReplyAnswer.ATTENDS: "Kommer",
+    ReplyAnswer.DISTANCE: "Deltar på distans",
+    ReplyAnswer.ABSENT: "Kan inte komma",
 }
 
 

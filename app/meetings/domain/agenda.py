@@ -27,7 +27,7 @@ KIND_WORDS = {
 }
 
 
-class Standing(StrEnum):
+class StandingPart(StrEnum):
     """The part that a standing item plays; the minutes write their usual sentences from it."""
 
     NONE = "none"
@@ -41,20 +41,20 @@ class Standing(StrEnum):
 
 # How the charter's lines are understood; the first that fits decides.
 _STANDING = (
-    (r"öppn", Standing.OPENING),
-    (r"dagordning", Standing.AGENDA),
-    (r"justerare|justera", Standing.ATTESTERS),
-    (r"föregående|protokoll", Standing.PREVIOUS_MINUTES),
-    (r"övriga", Standing.OTHER_QUESTIONS),
-    (r"avslut", Standing.CLOSING),
+    (r"öppn", StandingPart.OPENING),
+    (r"dagordning", StandingPart.AGENDA),
+    (r"justerare|justera", StandingPart.ATTESTERS),
+    (r"föregående|protokoll", StandingPart.PREVIOUS_MINUTES),
+    (r"övriga", StandingPart.OTHER_QUESTIONS),
+    (r"avslut", StandingPart.CLOSING),
 )
 _STANDING_KINDS = {
-    Standing.OPENING: ItemKind.INFORMATION,
-    Standing.AGENDA: ItemKind.DECISION,
-    Standing.PREVIOUS_MINUTES: ItemKind.DECISION,
-    Standing.ATTESTERS: ItemKind.ELECTION,
-    Standing.OTHER_QUESTIONS: ItemKind.INFORMATION,
-    Standing.CLOSING: ItemKind.INFORMATION,
+    StandingPart.OPENING: ItemKind.INFORMATION,
+    StandingPart.AGENDA: ItemKind.DECISION,
+    StandingPart.PREVIOUS_MINUTES: ItemKind.DECISION,
+    StandingPart.ATTESTERS: ItemKind.ELECTION,
+    StandingPart.OTHER_QUESTIONS: ItemKind.INFORMATION,
+    StandingPart.CLOSING: ItemKind.INFORMATION,
 }
 _FEW = ("en", "två", "tre", "fyra", "fem", "sex", "sju", "åtta", "nio", "tio", "elva", "tolv")
 _PREVIOUS = re.compile(
@@ -96,16 +96,16 @@ class StandingItem:
     """One fixed item of a new agenda, with its usual proposal."""
 
     heading: str
-    standing: Standing
+    standing: StandingPart
     kind: ItemKind
     clauses: tuple[str, ...]
 
 
-def standing_of(heading: str) -> Standing:
+def standing_of(heading: str) -> StandingPart:
     """Return the part that a heading from the charter plays on the agenda."""
     lowered = heading.casefold()
     found = (part for sign, part in _STANDING if re.search(sign, lowered))
-    return next(found, Standing.NONE)
+    return next(found, StandingPart.NONE)
 
 
 def named(held: Sequence[tuple[date, time]]) -> tuple[str, ...]:
@@ -128,19 +128,19 @@ def standing_items(lines: str, previous: str) -> tuple[StandingItem, ...]:
 
 def _standing_item(heading: str, previous: str) -> StandingItem:
     standing = standing_of(heading)
-    informs = standing is Standing.NONE and heading.casefold().startswith(("inform", "rapport"))
+    informs = standing is StandingPart.NONE and heading.casefold().startswith(("inform", "rapport"))
     kind = ItemKind.INFORMATION if informs else _STANDING_KINDS.get(standing, ItemKind.DECISION)
     return StandingItem(heading, standing, kind, usual_proposal(standing, previous))
 
 
-def usual_proposal(standing: Standing, previous: str) -> tuple[str, ...]:
+def usual_proposal(standing: StandingPart, previous: str) -> tuple[str, ...]:
     """Return the att-satser that a standing item begins with, without the word "att"."""
-    if standing is Standing.AGENDA:
+    if standing is StandingPart.AGENDA:
         return ("godkänna dagordningen",)
-    if standing is Standing.PREVIOUS_MINUTES:
+    if standing is StandingPart.PREVIOUS_MINUTES:
         minutes = f"protokollet från {previous}" if previous else "föregående protokoll"
         return (f"lägga {minutes} till handlingarna",)
-    if standing is Standing.ATTESTERS:
+    if standing is StandingPart.ATTESTERS:
         return ("utse en ledamot att tillsammans med ordföranden justera protokollet",)
     return ()
 
@@ -159,8 +159,10 @@ def follow_previous(clause: str, *, before: str, now: str, held: Collection[str]
     """
     if not _PREVIOUS.fullmatch(clause):
         return clause
-    chosen = {usual_proposal(Standing.PREVIOUS_MINUTES, one)[0] for one in held if one != before}
-    return clause if clause in chosen else usual_proposal(Standing.PREVIOUS_MINUTES, now)[0]
+    chosen = {
+        usual_proposal(StandingPart.PREVIOUS_MINUTES, one)[0] for one in held if one != before
+    }
+    return clause if clause in chosen else usual_proposal(StandingPart.PREVIOUS_MINUTES, now)[0]
 
 
 def place_of_new(headings: Sequence[str], closing_headings: Sequence[str]) -> int:

@@ -4,17 +4,17 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, timedelta
 
-from app.meetings.domain import ANSWER_WORDS, Answer, MeetingState
+from app.meetings.domain import ANSWER_WORDS, MeetingState, ReplyAnswer
 
-COMING = frozenset({Answer.ATTENDS, Answer.DISTANCE})
+COMING = frozenset({ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE})
 NEAR = timedelta(days=7)  # from then on a missing quorum is something for the office to see to
 
 
-def answer_words(answer: Answer | None) -> tuple[str, str]:
+def answer_words(answer: ReplyAnswer | None) -> tuple[str, str]:
     """Return the mark and the word of an answer: "Kommer", "Inget svar än"."""
     if answer is None:
         return "coming", "Inget svar än"
-    return "rejected" if answer is Answer.ABSENT else "done", ANSWER_WORDS[answer]
+    return "rejected" if answer is ReplyAnswer.ABSENT else "done", ANSWER_WORDS[answer]
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,7 +30,7 @@ class Called:
     substitute: bool = False
     member_id: int | None = None
     order: int = 0
-    answer: Answer | None = None
+    answer: ReplyAnswer | None = None
     serves_for: int | None = None
 
     @property
@@ -57,7 +57,7 @@ def next_substitute(people: Iterable[Called], regular: Called) -> Called | None:
     free = [
         one
         for one in people
-        if one.substitute and one.serves_for is None and one.answer is not Answer.ABSENT
+        if one.substitute and one.serves_for is None and one.answer is not ReplyAnswer.ABSENT
     ]
     return min(free, key=lambda one: (not _same_member(one, regular), one.order), default=None)
 
@@ -85,11 +85,11 @@ def shift(people: Sequence[Called]) -> Shift:
 
 
 def _stands(one: Called, regular: Called | None) -> bool:
-    return one.substitute and one.answer is not Answer.ABSENT and _away(regular)
+    return one.substitute and one.answer is not ReplyAnswer.ABSENT and _away(regular)
 
 
 def _away(one: Called | None) -> bool:
-    return one is not None and one.regular and one.answer is Answer.ABSENT
+    return one is not None and one.regular and one.answer is ReplyAnswer.ABSENT
 
 
 def _asked(by_id: dict[int, Called]) -> tuple[tuple[tuple[int, int], ...], tuple[int, ...]]:

@@ -75,7 +75,7 @@ class ItemRow(NamedTuple):
     id: int
     position: int
     kind: domain.ItemKind
-    standing: domain.Standing
+    standing: domain.StandingPart
     heading: str
     background: str
     presenter: str

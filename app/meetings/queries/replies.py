@@ -15,7 +15,7 @@ from app.association.models import Body, Seat
 from app.association.queries import SeatRow
 from app.kernel import db
 from app.kernel.actor import Role
-from app.meetings.domain import Answer, InviteePart, MeetingState
+from app.meetings.domain import InviteePart, MeetingState, ReplyAnswer
 from app.meetings.domain.replying import Called
 from app.meetings.models import Invitee, Meeting, Reply
 from app.meetings.queries.meetings import Convened
@@ -27,7 +27,7 @@ class ReplyRow(NamedTuple):
     person_id: int
     name: str
     telephone: str
-    answer: Answer | None
+    answer: ReplyAnswer | None
     comment: str
     answered_at: datetime | None
     answered_by: str
@@ -167,7 +167,7 @@ class AheadRow(NamedTuple):
     held_on: date
     body_id: int
     person_id: int
-    answer: Answer | None
+    answer: ReplyAnswer | None
     moved: bool  # to a day that nobody has been called to yet
     serves_for_id: int | None
     serves_for: str | None

@@ -14,8 +14,8 @@ from sqlalchemy.orm import Session, aliased
 
 from app.documents.models import FileVersion
 from app.kernel import db
-from app.meetings.domain import AGENDA_OPEN, UNSENT, ItemDetails, ItemKind, Standing, day_in_words
-from app.meetings.domain.agenda import standing_of
+from app.meetings.domain import AGENDA_OPEN, UNSENT, day_in_words
+from app.meetings.domain.agenda import ItemDetails, ItemKind, StandingPart, standing_of
 from app.meetings.domain.changes import COLUMNS
 from app.meetings.models import Meeting, Summons
 from app.meetings.queries.agenda import agenda, annexes, numbered
@@ -185,7 +185,7 @@ def _item(item: Mapping[str, Any], place: int, found: Sequence[AnnexRow]) -> Ite
         id=item["id"],
         position=place,
         kind=ItemKind(item["slag"]) if "slag" in item else _kind(item),
-        standing=Standing(item["fast"]) if "fast" in item else standing_of(item["rubrik"]),
+        standing=StandingPart(item["fast"]) if "fast" in item else standing_of(item["rubrik"]),
         heading=item["rubrik"],
         background=json.dumps(blocks, ensure_ascii=False) if blocks else "",
         presenter=item["foredragande"].removeprefix("Föredragande: "),

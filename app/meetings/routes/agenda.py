@@ -16,8 +16,8 @@ from app.kernel.hooks import Task
 from app.kernel.web import BOTH, Answer
 from app.kernel.words import counted
 from app.meetings import domain, forms, queries, routes, services
-from app.meetings.domain import MeetingState, Standing
-from app.meetings.domain.agenda import ItemAccess, planned_beyond, starting_times
+from app.meetings.domain import MeetingState, StandingPart
+from app.meetings.domain.agenda import KIND_WORDS, ItemAccess, planned_beyond, starting_times
 from app.meetings.models import AgendaItem, Meeting
 from app.meetings.policies import PLAN_MEETINGS, READ_AGENDA, READ_ANNEX, WISH_MATTER, WRITE_ITEM
 from app.meetings.queries import AnnexRow, ItemRow
@@ -41,8 +41,8 @@ def _note(item: ItemRow, at: str) -> Iterator[str]:
     """Yield "ca kl. 10.15", "Beslut", "2 att-satser", "bilaga 5", as far as there is any."""
     if at:
         yield at
-    if item.standing is Standing.NONE:
-        yield domain.KIND_WORDS[item.kind]
+    if item.standing is StandingPart.NONE:
+        yield KIND_WORDS[item.kind]
     if item.clauses:
         yield counted(len(item.clauses), "1 att-sats", "att-satser")
     if item.annexes:
@@ -74,7 +74,7 @@ def agenda(day: date) -> Answer:
         gone=since.gone if since else (),
         waiting=planning.waiting_part(session, meeting) if may_write else [],
         may_wish=meeting.state in domain.AGENDA_OPEN and acting().may(WISH_MATTER, meeting),
-        kinds=domain.KIND_WORDS,
+        kinds=KIND_WORDS,
         item_notes=_notes(meeting, items),
         lead="Förslag till beslut",
         may_write=may_write,

@@ -17,7 +17,8 @@ from app.kernel import clock, db, mail_states, ui
 from app.kernel.words import counted
 from app.meetings import domain, queries
 from app.meetings.documents import SinceSent, since_sent
-from app.meetings.domain import Answer, MeetingState, PanelLack, agenda, journey, replying
+from app.meetings.domain import MeetingState, PanelLack, ReplyAnswer, agenda, journey, replying
+from app.meetings.domain.agenda import KIND_WORDS
 from app.meetings.domain.journey import AgendaFacts, ItemFacts, Lack
 from app.meetings.models import Meeting
 from app.meetings.queries import ItemRow, MeetingRow, MeetingWhole, RecipientRow
@@ -79,7 +80,7 @@ def _item_facts(item: ItemRow, fixed: Container[str]) -> ItemFacts:
         label=item.label,
         kind=item.kind,
         has_proposal=bool(item.clauses),
-        fixed=item.standing is not domain.Standing.NONE or (item.heading in fixed and empty),
+        fixed=item.standing is not domain.StandingPart.NONE or (item.heading in fixed and empty),
         elects=bool(item.details.election_of),
         numbered=bool(item.numbers),
         text="\n".join([item.background, *item.clauses]),
@@ -183,7 +184,7 @@ def agenda_part(
     marks = marks or tuple(
         "Tillagt efter kallelsen" if sent and not item.sent_as else "" for item in items
     )
-    return _part("agenda")(items, texts, day, domain.KIND_WORDS, editable, times, marks, register)
+    return _part("agenda")(items, texts, day, KIND_WORDS, editable, times, marks, register)
 
 
 def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
@@ -194,7 +195,7 @@ def times_of(items: Sequence[ItemRow], starts_at: time) -> list[str]:
 
 @lru_cache(maxsize=REMEMBERED)
 def people_part(
-    called: queries.Convened, answers: tuple[tuple[int, Answer | None], ...] = ()
+    called: queries.Convened, answers: tuple[tuple[int, ReplyAnswer | None], ...] = ()
 ) -> Markup:
     """Return who is called, with what each has answered."""
     said = dict(answers)
@@ -205,7 +206,7 @@ def people_part(
     return _part("people")(groups)
 
 
-def _person(called: queries.Convenee, said: Mapping[int, Answer | None]) -> dict[str, str]:
+def _person(called: queries.Convenee, said: Mapping[int, ReplyAnswer | None]) -> dict[str, str]:
     note = ", ".join(filter(None, (called.role, called.organisation)))
     person = {"name": called.name, "note": note}
     if called.person_id in said:

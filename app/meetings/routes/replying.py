@@ -16,8 +16,7 @@ from app.kernel.errors import DomainError, NotFound, sentence
 from app.kernel.hooks import PanelLink
 from app.kernel.web import BOTH, Answer, see_done, see_other
 from app.meetings import queries, routes
-from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack
-from app.meetings.domain import Answer as Said
+from app.meetings.domain import ANSWER_WORDS, MeetingState, PanelLack, ReplyAnswer
 from app.meetings.domain.replying import Forecast, answer_words, forecast, may_answer, worries
 from app.meetings.forms import ReplyForm
 from app.meetings.models import Meeting, Reply
@@ -56,7 +55,7 @@ def _line(
     one: Convenee, row: ReplyRow, stand_in: ReplyRow | None, *, regular: bool
 ) -> dict[str, Any]:
     mark, word = answer_words(row.answer)
-    unserved = regular and row.answer is Said.ABSENT and stand_in is None
+    unserved = regular and row.answer is ReplyAnswer.ABSENT and stand_in is None
     return {
         "person_id": one.person_id,
         "name": one.name,
@@ -117,9 +116,9 @@ def _lacks(meeting: Meeting, found: Forecast | None) -> list[PanelLack]:
 _GONE, _REFUSED, _TOO_MANY = 410, 422, 429
 _TOKEN = "/svar/<token>"  # noqa: S105 -- an address
 _THANKS = {
-    Said.ATTENDS: "Tack. Vi räknar med att du kommer.",
-    Said.DISTANCE: "Tack. Vi räknar med att du deltar på distans.",
-    Said.ABSENT: "Tack för beskedet att du inte kan komma.",
+    ReplyAnswer.ATTENDS: "Tack. Vi räknar med att du kommer.",
+    ReplyAnswer.DISTANCE: "Tack. Vi räknar med att du deltar på distans.",
+    ReplyAnswer.ABSENT: "Tack för beskedet att du inte kan komma.",
 }
 
 

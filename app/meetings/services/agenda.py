@@ -63,7 +63,7 @@ def _follow(
 ) -> None:
     for item in queries.items(session, meeting.id):
         wrong = [one for one in item.clauses if anew(one.text) != one.text]
-        if item.standing is not domain.Standing.PREVIOUS_MINUTES or not wrong:
+        if item.standing is not domain.StandingPart.PREVIOUS_MINUTES or not wrong:
             continue
         for clause in wrong:
             clause.text = anew(clause.text)
@@ -79,9 +79,11 @@ def _add_previous(session: Session, actor: Actor | None, meeting: models.Meeting
     charter = association_queries.charter(session)
     fixed = agenda.standing_items(charter.fixed_items, now)
     place = next(
-        (n for n, x in enumerate(fixed) if x.standing is domain.Standing.PREVIOUS_MINUTES), None
+        (n for n, x in enumerate(fixed) if x.standing is domain.StandingPart.PREVIOUS_MINUTES), None
     )
-    if place is None or any(item.standing is domain.Standing.PREVIOUS_MINUTES for item in items):
+    if place is None or any(
+        item.standing is domain.StandingPart.PREVIOUS_MINUTES for item in items
+    ):
         return
     earlier = {one.heading for one in fixed[:place]}
     at = max((n for n, item in enumerate(items, start=1) if item.heading in earlier), default=0)
@@ -186,7 +188,7 @@ def add_standing_items(session: Session, meeting: models.Meeting) -> None:
     fixed_items = agenda.standing_items(charter.fixed_items, before)
     if not before and meeting.body.kind is not BodyKind.BOARD:
         fixed_items = tuple(
-            x for x in fixed_items if x.standing is not domain.Standing.PREVIOUS_MINUTES
+            x for x in fixed_items if x.standing is not domain.StandingPart.PREVIOUS_MINUTES
         )
     session.add_all(standing_row(meeting, at, one) for at, one in enumerate(fixed_items, start=1))
     session.flush()
@@ -198,7 +200,7 @@ def add_item(
     actor: Actor | None,
     meeting: models.Meeting,
     clauses: Iterable[str] = (),
-    standing: domain.Standing = domain.Standing.NONE,
+    standing: domain.StandingPart = domain.StandingPart.NONE,
     added_late: bool = False,
     marked_up: bool | None = None,
     once: str = "",

@@ -19,7 +19,7 @@ from app.kernel.outbox import queue_mail
 from app.kernel.settings import full_address
 from app.kernel.ui import clock_time, long_date
 from app.meetings import queries
-from app.meetings.domain import ANSWER_WORDS, Answer
+from app.meetings.domain import ANSWER_WORDS, ReplyAnswer
 from app.meetings.domain.replying import may_answer, shift
 from app.meetings.models import Meeting, Reply
 from app.meetings.queries import Convened
@@ -129,7 +129,7 @@ def give_answer(
     actor: Actor | None,
     meeting: Meeting,
     person_id: int,
-    answer: Answer,
+    answer: ReplyAnswer,
     comment: str = "",
     link_of: LinkOf | None = None,
 ) -> Reply:
@@ -214,7 +214,7 @@ class _Post:
     def release(self, row: Reply, regular: Reply | None) -> None:
         """Let a substitute who was asked be free, and say so if the regular comes after all."""
         row.serves_for_id = None
-        if regular is None or Answer.ABSENT in {row.answer, regular.answer}:
+        if regular is None or ReplyAnswer.ABSENT in {row.answer, regular.answer}:
             return
         other = regular.person.name
         self._send(row, "Du behöver inte tjänstgöra.", _RELEASED, other=other)

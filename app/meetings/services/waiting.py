@@ -16,7 +16,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.history import AuditEntry
 from app.kernel.hooks import Hook
 from app.meetings import domain, queries
-from app.meetings.domain import ItemDetails, ItemKind, MeetingState, Standing, WaitingReason
+from app.meetings.domain import ItemDetails, ItemKind, MeetingState, StandingPart, WaitingReason
 from app.meetings.models import AgendaItem, Annex, ItemAuthor, Meeting, WaitingMatter
 from app.meetings.queries import ItemRow
 from app.meetings.queries.agenda import ITEM_REMOVED, heading_of
@@ -346,7 +346,7 @@ def _item(session: Session, actor: Actor, meeting: Meeting, entry: AuditEntry) -
         presenter=kept.get("presenter", ""),
         clauses=kept.get("clauses", ()),
         case_id=kept.get("case_id"),
-        standing=Standing(kept.get("standing", Standing.NONE)),
+        standing=StandingPart(kept.get("standing", StandingPart.NONE)),
         subordinate=kept.get("subordinate", False),
         details=ItemDetails(**kept.get("more", {})),
     )

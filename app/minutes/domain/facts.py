@@ -14,7 +14,7 @@ from functools import cached_property
 from typing import Any, ClassVar
 
 from app.association.domain import Charter
-from app.meetings.domain import Hours, ItemKind, MeetingState, Standing
+from app.meetings.domain import Hours, ItemKind, MeetingState, StandingPart
 from app.minutes.domain import terms
 from app.minutes.domain.presence import Attendee, PresenceTable, presence_table
 from app.minutes.domain.terms import Place, Problem, Weight
@@ -195,7 +195,7 @@ class ParagraphFacts:
     number: int = 0  # preliminary until the minutes are frozen (rule NUM)
     numbered: bool = False  # the number is final
     label: str = ""  # "§ 57"
-    standing: Standing = Standing.NONE
+    standing: StandingPart = StandingPart.NONE
     agenda_item_id: int | None = None
     agenda_position: int | None = None  # the item's order on the agenda
     agenda_number: str = ""  # "7", known when the §§ have another order than the agenda

@@ -9,7 +9,7 @@ from typing import Any
 
 from app.association.domain import Charter
 from app.kernel.words import day_words
-from app.meetings.domain import MeetingState, Standing
+from app.meetings.domain import MeetingState, StandingPart
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.attending import duties_at, roster_problems
 from app.minutes.domain.facts import ASKS_FOR_DECISION, NOTHING, MinutesFacts, ParagraphFacts, about
@@ -260,7 +260,7 @@ def _unwritten(facts: MinutesFacts) -> Iterator[Problem]:
 def _only_heading(one: ParagraphFacts) -> bool:
     """Say whether only the heading would be printed; the standing §§ say their own."""
     return (
-        one.standing is Standing.NONE
+        one.standing is StandingPart.NONE
         and one.outcome is Outcome.NONE
         and one.kind not in ASKS_FOR_DECISION
         and not (one.background.strip() or one.notes.strip() or one.clauses or one.annexes)

@@ -5,7 +5,7 @@ from datetime import date, time
 
 from app.association.domain import spoken
 from app.kernel.words import clock_words, day_words, listed
-from app.meetings.domain import Standing
+from app.meetings.domain import StandingPart
 from app.minutes.domain import presence
 from app.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts, about
 from app.minutes.domain.presence import Attendee, Change, PresenceTable, Service
@@ -257,7 +257,7 @@ def agenda_clause(added: Sequence[ParagraphFacts], paragraphs: Sequence[Paragrap
     """Return the decision on the agenda, naming what was added at the meeting."""
     if not added:
         return APPROVE_AGENDA
-    other = next((p.place for p in paragraphs if p.standing is Standing.OTHER_QUESTIONS), None)
+    other = next((p.place for p in paragraphs if p.standing is StandingPart.OTHER_QUESTIONS), None)
     own = [p for p in added if other is None or p.place < other]
     under = [p for p in added if p not in own]
     parts = []
@@ -276,4 +276,4 @@ def _quoted(paragraphs: Sequence[ParagraphFacts]) -> list[str]:
 
 def additions(paragraphs: Sequence[ParagraphFacts]) -> list[ParagraphFacts]:
     """Return the §§ that were not on the agenda that was sent."""
-    return [p for p in paragraphs if p.added and p.standing is Standing.NONE]
+    return [p for p in paragraphs if p.added and p.standing is StandingPart.NONE]

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from app.meetings.domain import Standing
+from app.meetings.domain import StandingPart
 from app.minutes.domain.acts import deliberation_problems
 from app.minutes.domain.ballots import introduction, result
 from app.minutes.domain.facts import ASKS_FOR_DECISION, MinutesFacts, ParagraphFacts
@@ -149,7 +149,7 @@ def mark_of(facts: MinutesFacts, paragraph: ParagraphFacts) -> Mark:
 
 
 def _lacking(facts: MinutesFacts, paragraph: ParagraphFacts) -> Iterator[Mark]:
-    if paragraph.standing is Standing.ATTESTERS and not facts.attesters:
+    if paragraph.standing is StandingPart.ATTESTERS and not facts.attesters:
         yield Mark("missing", "justerare saknas")
     if lacks_decision(paragraph):
         yield Mark("missing", "beslut saknas")

@@ -10,7 +10,8 @@ from wtforms.validators import InputRequired, Optional
 from wtforms.widgets import CheckboxInput, HiddenInput, ListWidget
 
 from app.kernel import forms
-from app.meetings.domain import KIND_WORDS, ItemKind
+from app.meetings.domain import ItemKind
+from app.meetings.domain.agenda import KIND_WORDS
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee
 

@@ -14,7 +14,7 @@ from app.kernel import db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import EditConflict
 from app.kernel.web import BOTH, Answer, saved, see_done, see_other, unsaved, wants_json
-from app.meetings.domain import MeetingState, Standing
+from app.meetings.domain import MeetingState, StandingPart
 from app.minutes import documents, queries, routes, services
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Presence, PresenceTable, Service, recused, tried
@@ -221,7 +221,7 @@ def _page(
         recusals=outcomes.recusal_panel(facts, paragraph.place, beside.hints),
         groups=_groups(facts.table, paragraph.place),
         additions=_additions(facts, paragraph),
-        lacks_attester=paragraph.standing is Standing.ATTESTERS and not facts.attesters,
+        lacks_attester=paragraph.standing is StandingPart.ATTESTERS and not facts.attesters,
         in_session=meeting.state is MeetingState.IN_SESSION,
         movable=not paragraph.numbered,
         movable_up=paragraph.place > 1 and not facts.at(paragraph.place - 1).numbered,
@@ -318,7 +318,7 @@ def _note(person: Attendee, table: PresenceTable, place: int) -> str:
 def _additions(facts: MinutesFacts, paragraph: ParagraphFacts) -> str:
     """Return the decision that names what was added, when the § on the agenda lacks it."""
     added = additions(facts.paragraphs)
-    if paragraph.standing is not Standing.AGENDA or not added:
+    if paragraph.standing is not StandingPart.AGENDA or not added:
         return ""
     if all(one.heading in " ".join(paragraph.clauses) for one in added):
         return ""

@@ -12,7 +12,7 @@ from app.kernel import db
 from app.kernel.authz import acting, requires
 from app.kernel.web import BOTH, Answer
 from app.meetings import queries as meetings
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import ItemKind, StandingPart
 from app.minutes import queries, routes, services
 from app.minutes.domain.attending import SILENT
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts, about
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 
 def course_panel(facts: MinutesFacts, paragraph: ParagraphFacts) -> dict[str, Any]:
     """Return what the § page shows of the matter's course; what hangs at it costs a statement."""
-    election = paragraph.kind is ItemKind.ELECTION and paragraph.standing is Standing.NONE
+    election = paragraph.kind is ItemKind.ELECTION and paragraph.standing is StandingPart.NONE
     return {
         "ending": course_words(paragraph),
         "breaks": [

@@ -15,7 +15,7 @@ from app.kernel.errors import DomainError, sentence
 from app.kernel.web import Answer, saved, see_other, unsaved, wants_json
 from app.kernel.words import clock_words
 from app.meetings import queries as meetings
-from app.meetings.domain import AGENDA_OPEN, MeetingState, Standing
+from app.meetings.domain import AGENDA_OPEN, MeetingState, StandingPart
 from app.meetings.policies import READ_MEETINGS
 from app.meetings.services import own_notes
 from app.minutes import documents, queries, routes, services
@@ -255,7 +255,7 @@ def _before_the_chair(meeting: Meeting) -> dict[str, Any]:
         "amended": unwritten_amendment(facts, paragraph.place),
         "undoable": may_undo(facts, paragraph.place),
         "attesters": [one.name for one in facts.attesters]
-        if paragraph.standing is Standing.ATTESTERS
+        if paragraph.standing is StandingPart.ATTESTERS
         else [],
         "say": next_words(facts, paragraph.place) if paragraph.proposal else None,
         "notes": [text for item_id, text in notes if item_id == paragraph.agenda_item_id],

@@ -13,7 +13,7 @@ from app.accounts import services as accounts
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError
 from app.kernel.words import counted
-from app.meetings.domain import Answer
+from app.meetings.domain import ReplyAnswer
 from app.meetings.queries import ReplyRow
 from app.minutes import queries
 from app.minutes.domain.terms import SEATED, Capacity, ChangeKind, Mode
@@ -267,10 +267,10 @@ def begin_from_replies(people: Sequence[Attendance], replies: Sequence[ReplyRow]
         row = rows.get(reply.person_id)
         if row is None or reply.answer is None:
             continue
-        if reply.answer is Answer.ABSENT:
+        if reply.answer is ReplyAnswer.ABSENT:
             row.present = False
             continue
-        if reply.answer is Answer.DISTANCE:
+        if reply.answer is ReplyAnswer.DISTANCE:
             row.mode = Mode.VIDEO
         if row.capacity is Capacity.SUBSTITUTE:
             _substitute(row, rows.get(reply.serves_for_id or 0))

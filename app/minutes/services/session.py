@@ -17,7 +17,7 @@ from app.kernel.errors import DomainError, NotFound
 from app.kernel.words import clock_words
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
-from app.meetings.domain import Hours, ItemKind, MeetingEvent, Standing, agenda
+from app.meetings.domain import Hours, ItemKind, MeetingEvent, StandingPart, agenda
 from app.minutes import queries
 from app.minutes.domain import outcomes, sentences
 from app.minutes.domain.facts import Break
@@ -140,7 +140,7 @@ def _belongs_above(item: AgendaItem) -> bool:
 
 
 def _paragraph(item: AgendaItem, position: int) -> Paragraph:
-    opening = item.standing is Standing.OPENING and not item.background
+    opening = item.standing is StandingPart.OPENING and not item.background
     return Paragraph(
         meeting_id=item.meeting_id,
         agenda_item_id=item.id,
@@ -229,7 +229,7 @@ def _closing(meeting: Meeting, minutes: Minutes) -> str:
 
 def _write_closing(session: Session, meeting: Meeting, sentence: str) -> None:
     paragraphs = queries.paragraphs_of(session, meeting.id)
-    last = next((p for p in paragraphs if p.standing is Standing.CLOSING), None)
+    last = next((p for p in paragraphs if p.standing is StandingPart.CLOSING), None)
     if last is not None and not last.background:
         last.background = sentence
     elif paragraphs:
@@ -348,7 +348,7 @@ def remove_adjournment(
     note(session, actor, paragraph, "break_removed", f"tog bort ajourneringen {_words(found)}")
 
 
-(_PROPOSED,) = agenda.usual_proposal(Standing.ATTESTERS, "")
+(_PROPOSED,) = agenda.usual_proposal(StandingPart.ATTESTERS, "")
 
 
 def set_duties(
@@ -432,7 +432,7 @@ def _write_attesters(session: Session, meeting: Meeting, told: _Attesting, now: 
         clauses = [one.text for one in row.clauses]
         own = row.from_proposal or clauses in ([_PROPOSED], [told.clause])
         if (
-            row.standing is Standing.ATTESTERS
+            row.standing is StandingPart.ATTESTERS
             and own
             and not queries.has_immediate_version(session, row.id)
         ):

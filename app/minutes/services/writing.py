@@ -20,7 +20,7 @@ from app.kernel.history import AuditEntry
 from app.kernel.texts import att_clauses
 from app.meetings import queries as meeting_queries
 from app.meetings import services as meetings
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import ItemKind, StandingPart
 from app.meetings.domain.agenda import clean_heading, moved
 from app.minutes import queries
 from app.minutes.domain.sentences import APPROVE_AGENDA, additions, agenda_clause
@@ -339,7 +339,7 @@ def name_additions(session: Session, *, actor: Actor | None, meeting: Meeting) -
     """
     writable(session, meeting)
     facts = queries.minutes_whole(session, meeting.id)
-    agenda = next((p for p in facts.paragraphs if p.standing is Standing.AGENDA), None)
+    agenda = next((p for p in facts.paragraphs if p.standing is StandingPart.AGENDA), None)
     if agenda is None:
         raise DomainError("minutes.no_agenda_paragraph")
     added = additions(facts.paragraphs)
@@ -393,7 +393,7 @@ def dismiss(session: Session, *, actor: Actor, meeting: Meeting, unsaved_id: int
 def follow(session: Session, meeting_id: int, anew: Callable[[str], str]) -> None:
     """Write the usual att-sats on the previous minutes ``anew``."""
     for paragraph in queries.paragraphs_of(session, meeting_id):
-        if paragraph.standing is not Standing.PREVIOUS_MINUTES:
+        if paragraph.standing is not StandingPart.PREVIOUS_MINUTES:
             continue
         wrong = [one for one in paragraph.clauses if anew(one.text) != one.text]
         for clause in wrong:

@@ -8,7 +8,7 @@ import pytest
 
 from app.association.domain import BodyKind
 from app.meetings import queries, services
-from app.meetings.domain import Standing
+from app.meetings.domain import StandingPart
 from app.minutes import queries as minutes
 from tests.factories import cycle
 from tests.factories import meetings as make
@@ -27,7 +27,7 @@ def autumn(db_session, world, meeting):
 
 def said(db_session, meeting):
     rows = queries.agenda(db_session, meeting.id)
-    return next(row for row in rows if row.standing is Standing.PREVIOUS_MINUTES).clauses[0]
+    return next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES).clauses[0]
 
 
 def move(db_session, director, meeting, day):
@@ -67,7 +67,7 @@ def test_after_a_cancelled_moved_or_added_meeting_the_previous_one_is_named(
 
 def test_what_somebody_has_written_otherwise_stays(db_session, world, director, autumn):
     rows = queries.agenda(db_session, autumn.id)
-    item = next(row for row in rows if row.standing is Standing.PREVIOUS_MINUTES)
+    item = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
     chosen = "lägga protokollet från den 24 februari 2017 till handlingarna"
     services.edit_item(
         db_session,
@@ -101,7 +101,7 @@ def test_the_minutes_that_are_being_written_follow_too(db_session, world):
 
     def decided():
         rows = minutes.paragraphs_of(db_session, held.id)
-        one = next(row for row in rows if row.standing is Standing.PREVIOUS_MINUTES)
+        one = next(row for row in rows if row.standing is StandingPart.PREVIOUS_MINUTES)
         return one.clauses[0].text
 
     assert decided() == "lägga protokollet från den 7 oktober 2016 till handlingarna"

@@ -8,7 +8,7 @@ import pytest
 
 from app.kernel.errors import DomainError, EditConflict
 from app.meetings import queries, services
-from app.meetings.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, Standing
+from app.meetings.domain import InviteePart, ItemKind, MeetingEvent, MeetingState, StandingPart
 from app.registry import queries as registry_queries
 from tests.factories import meetings as make
 from tests.factories.people import create_person
@@ -35,7 +35,7 @@ def test_a_new_meeting_opens_a_case_and_gets_the_fixed_items(db_session, meeting
     ]
     assert items[2].clauses == ("lägga föregående protokoll till handlingarna",)
     assert items[3].kind is ItemKind.ELECTION
-    assert items[5].standing is Standing.OTHER_QUESTIONS
+    assert items[5].standing is StandingPart.OTHER_QUESTIONS
 
 
 def test_the_next_meeting_lays_the_minutes_of_the_one_before_to_the_files(

@@ -8,7 +8,7 @@ import pytest
 
 from app.kernel.errors import DomainError
 from app.meetings import queries, services
-from app.meetings.domain import Answer, ItemKind, MeetingState, WaitingReason
+from app.meetings.domain import ItemKind, MeetingState, ReplyAnswer, WaitingReason
 from app.meetings.queries.replies import reply_rows
 from app.meetings.services.replying import give_answer
 from tests.factories import meetings as make
@@ -47,7 +47,9 @@ def test_the_revised_summons_says_that_the_meeting_is_held(
 def test_everybody_is_asked_anew_whether_they_come(db_session, world, director, seed):
     make.send_summons(db_session, world, seed)
     person = reply_rows(db_session, seed.id)[0].person_id
-    give_answer(db_session, actor=director, meeting=seed, person_id=person, answer=Answer.ABSENT)
+    give_answer(
+        db_session, actor=director, meeting=seed, person_id=person, answer=ReplyAnswer.ABSENT
+    )
     cancel(db_session, director, seed)
 
     reinstate(db_session, director, seed)

@@ -11,7 +11,7 @@ from app.association.models import Seat
 from app.kernel.actor import Role
 from app.kernel.hooks import tasks
 from app.meetings import queries, services
-from app.meetings.domain import Answer
+from app.meetings.domain import ReplyAnswer
 from app.meetings.services import replying
 from tests.factories import meetings as make
 from tests.integration.meetings.samples import DAY
@@ -83,7 +83,7 @@ class TestByLink:
         row = answer_of(db_session, summoned, world.board_users[2])
         assert f"Ditt svar: {word}" in page.words
         assert "Gå till sammanträdet och handlingarna" in page.words
-        assert (row.answer, row.comment) == (Answer(said), "Kommer kl. 10")
+        assert (row.answer, row.comment) == (ReplyAnswer(said), "Kommer kl. 10")
         assert row.answered_by == "Kent Arvidsson"
 
     def test_a_substitute_who_is_asked_sees_for_whom(
@@ -280,7 +280,7 @@ class TestTasks:
             actor=member,
             meeting=summoned,
             person_id=member.person_id,
-            answer=Answer.ABSENT,
+            answer=ReplyAnswer.ABSENT,
         )
         assert not [t for t in self.found(app, db_session, member) if "Svara" in t.text]
         substitute = world.actor(world.board_users[7], Role.SUBSTITUTE)

@@ -12,14 +12,14 @@ from app.association.models import Seat
 from app.kernel import db
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries, services
-from app.meetings.domain import Answer, InviteePart
+from app.meetings.domain import InviteePart, ReplyAnswer
 from app.meetings.queries.replies import reply_of
 from app.meetings.services import replying
 from tests.factories import meetings as make
 
 pytestmark = pytest.mark.both_databases
 
-YES, FAR, NO = Answer.ATTENDS, Answer.DISTANCE, Answer.ABSENT
+YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 
 
 def link_of(token):

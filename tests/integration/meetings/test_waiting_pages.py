@@ -11,7 +11,7 @@ from app.applications.domain import ApplicationState
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import queries, services
-from app.meetings.domain import ItemDetails, ItemKind, Standing, WaitingReason
+from app.meetings.domain import ItemDetails, ItemKind, StandingPart, WaitingReason
 from tests.factories import board
 from tests.factories import meetings as make
 from tests.factories.people import create_person
@@ -219,7 +219,7 @@ class TestCopy:
         source = next(
             row
             for row in queries.agenda(db_session, seed.id)
-            if row.annexes and row.standing is Standing.NONE
+            if row.annexes and row.standing is StandingPart.NONE
         )
         path = "/sammantraden/2017-04-28/dagordning/kopiera"
 

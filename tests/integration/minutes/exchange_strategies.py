@@ -9,7 +9,7 @@ from typing import Any
 
 from hypothesis import strategies as st
 
-from app.meetings.domain import InviteePart, ItemKind, MeetingState, Standing
+from app.meetings.domain import InviteePart, ItemKind, MeetingState, StandingPart
 from app.minutes.domain.terms import (
     AttestationMethod,
     Capacity,
@@ -149,7 +149,7 @@ class Writer:
         """Draw the agenda."""
         facts = {
             "kind": members_of(ItemKind),
-            "standing": members_of(Standing),
+            "standing": members_of(StandingPart),
             "heading": words,
             "background": texts,
             "presenter": texts,
@@ -222,7 +222,7 @@ class Writer:
         """Draw §§; all are numbered once the minutes have been frozen."""
         facts = {
             "kind": members_of(ItemKind),
-            "standing": members_of(Standing),
+            "standing": members_of(StandingPart),
             "heading": words,
             "case": self.case,
             "background": texts,

@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from app.kernel import counters
 from app.kernel.errors import DomainError
-from app.meetings.domain import Standing
+from app.meetings.domain import StandingPart
 from app.minutes import services
 from app.minutes.domain.outcomes import IMMEDIATE_CLAUSE
 from app.minutes.domain.terms import Outcome
@@ -157,4 +157,4 @@ def test_an_item_taken_up_before_its_turn_is_told(held):
     version = services.freeze(held.session, actor=held.actor, meeting=held.meeting)
     told = version.file_version.data["paragrafer"][one.place - 1]["narvaro"]
     assert told == ["Ärende 6 på dagordningen behandlas före ärende 5."]
-    assert held.facts.at(1).standing is Standing.OPENING
+    assert held.facts.at(1).standing is StandingPart.OPENING

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import pytest
 
-from app.meetings.domain import Answer
+from app.meetings.domain import ReplyAnswer
 from app.meetings.services import replying
 from app.minutes import queries, services
 from app.minutes.domain.terms import Mode
 from tests.factories import meetings as make
 from tests.factories.people import create_world
 
-YES, FAR, NO = Answer.ATTENDS, Answer.DISTANCE, Answer.ABSENT
+YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 
 
 @pytest.fixture

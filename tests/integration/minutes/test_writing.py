@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from app.kernel import history
 from app.kernel.errors import DomainError, NotFound
 from app.meetings import services as meetings
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import ItemKind, StandingPart
 from app.meetings.models import AgendaItem
 from app.minutes import services
 from app.minutes.domain.terms import ChangeKind
@@ -66,7 +66,7 @@ def test_the_paragraphs_come_from_the_agenda_with_standing_sentences(opened: See
     facts = opened.facts
     assert facts.at(1).background.startswith("Ordföranden hälsar välkommen")
     assert facts.at(2).clauses == ("godkänna dagordningen",)
-    assert facts.at(3).standing is Standing.PREVIOUS_MINUTES
+    assert facts.at(3).standing is StandingPart.PREVIOUS_MINUTES
     assert facts.at(6).clauses == facts.at(6).proposal
     assert all(p.from_proposal for p in facts.paragraphs)
     assert [p.added for p in facts.paragraphs].index(True) == 11
@@ -209,7 +209,7 @@ def test_the_closing_time_comes_after_the_opening(opened: SeedMeeting) -> None:
 
 def test_the_closing_paragraph_tells_the_time_when_there_is_one(opened: SeedMeeting) -> None:
     row = opened.session.get_one(Paragraph, opened.paragraph(70))
-    row.standing = Standing.CLOSING
+    row.standing = StandingPart.CLOSING
     row.background = ""
     close(opened, time(14))
     assert opened.facts.at(14).background.endswith("avslutar sammanträdet kl. 14.00.")

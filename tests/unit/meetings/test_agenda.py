@@ -6,7 +6,7 @@ import pytest
 
 from app.association.domain import Charter
 from app.kernel.texts import att_clauses
-from app.meetings.domain import ItemDetails, ItemKind, Standing
+from app.meetings.domain import ItemDetails, ItemKind, StandingPart
 from app.meetings.domain.agenda import (
     clean_heading,
     election_words,
@@ -22,15 +22,15 @@ from app.meetings.domain.agenda import (
 @pytest.mark.parametrize(
     ("heading", "standing"),
     [
-        ("Sammanträdet öppnas", Standing.OPENING),
-        ("Mötets öppnande", Standing.OPENING),
-        ("Godkännande av dagordning", Standing.AGENDA),
-        ("Val av justerare", Standing.ATTESTERS),
-        ("Föregående protokoll", Standing.PREVIOUS_MINUTES),
-        ("Genomgång av protokoll från föregående möte", Standing.PREVIOUS_MINUTES),
-        ("Övriga frågor", Standing.OTHER_QUESTIONS),
-        ("Sammanträdet avslutas", Standing.CLOSING),
-        ("Informationsärenden", Standing.NONE),
+        ("Sammanträdet öppnas", StandingPart.OPENING),
+        ("Mötets öppnande", StandingPart.OPENING),
+        ("Godkännande av dagordning", StandingPart.AGENDA),
+        ("Val av justerare", StandingPart.ATTESTERS),
+        ("Föregående protokoll", StandingPart.PREVIOUS_MINUTES),
+        ("Genomgång av protokoll från föregående möte", StandingPart.PREVIOUS_MINUTES),
+        ("Övriga frågor", StandingPart.OTHER_QUESTIONS),
+        ("Sammanträdet avslutas", StandingPart.CLOSING),
+        ("Informationsärenden", StandingPart.NONE),
     ],
 )
 def test_the_charters_lines_are_understood(heading, standing):
@@ -68,7 +68,7 @@ def test_an_own_fixed_item_is_for_decision():
 
 
 def test_the_first_meeting_names_no_day_for_earlier_minutes():
-    assert usual_proposal(Standing.PREVIOUS_MINUTES, "") == (
+    assert usual_proposal(StandingPart.PREVIOUS_MINUTES, "") == (
         "lägga föregående protokoll till handlingarna",
     )
 

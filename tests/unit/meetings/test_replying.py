@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.meetings.domain import Answer, MeetingState
+from app.meetings.domain import MeetingState, ReplyAnswer
 from app.meetings.domain.replying import (
     COMING,
     Called,
@@ -22,7 +22,7 @@ from app.meetings.domain.replying import (
     worries,
 )
 
-YES, FAR, NO = Answer.ATTENDS, Answer.DISTANCE, Answer.ABSENT
+YES, FAR, NO = ReplyAnswer.ATTENDS, ReplyAnswer.DISTANCE, ReplyAnswer.ABSENT
 DAY = date(2017, 2, 24)
 
 
@@ -206,4 +206,4 @@ def test_answers_are_taken_from_the_summons_until_the_meeting_opens(state):
 
 
 def test_coming_is_in_the_room_or_at_a_distance():
-    assert {one for one in Answer if one in COMING} == {YES, FAR}
+    assert {one for one in ReplyAnswer if one in COMING} == {YES, FAR}

@@ -7,7 +7,7 @@ from itertools import count
 from typing import Any
 
 from app.association.domain import Charter
-from app.meetings.domain import ItemKind, MeetingState, Standing
+from app.meetings.domain import ItemKind, MeetingState
 from app.minutes.domain.facts import MinutesFacts, ParagraphFacts
 from app.minutes.domain.presence import Attendee, Change
 from app.minutes.domain.terms import Capacity, ChangeKind, label
@@ -104,4 +104,4 @@ def minutes(attendees: list[Attendee], places: int = 14, **values: Any) -> Minut
     )
 
 
-__all__ = ["ChangeKind", "Standing", "board", "change", "minutes", "paragraph", "person"]
+__all__ = ["ChangeKind", "board", "change", "minutes", "paragraph", "person"]

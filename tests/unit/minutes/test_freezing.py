@@ -7,7 +7,7 @@ from datetime import date, time
 
 import pytest
 
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import ItemKind, StandingPart
 from app.minutes.domain.freezing import (
     Unfinished,
     attestation_dates,
@@ -78,7 +78,7 @@ def test_rule_k6_information_needs_no_decision(kind):
 
 def test_information_without_a_word_is_pointed_out():
     empty = [paragraph(at, kind=ItemKind.INFORMATION) for at in (1, 3)]
-    opening = paragraph(2, kind=ItemKind.INFORMATION, standing=Standing.OPENING)
+    opening = paragraph(2, kind=ItemKind.INFORMATION, standing=StandingPart.OPENING)
 
     (found,) = freezing_problems(facts(paragraphs=[empty[0], opening, empty[1]]))
 

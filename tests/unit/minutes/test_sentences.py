@@ -7,7 +7,7 @@ from datetime import date, time
 
 from app.association.domain import Charter
 from app.kernel.words import listed
-from app.meetings.domain import ItemKind, Standing
+from app.meetings.domain import ItemKind, StandingPart
 from app.minutes.domain.roster import quorum_runs, recusal_sentences, roster, roster_at, spans_of
 from app.minutes.domain.sentences import (
     additions,
@@ -206,9 +206,9 @@ def test_standing_sentences() -> None:
 
 
 def test_the_agendas_decision_names_what_was_added() -> None:
-    agenda = paragraph(1, "Dagordning", standing=Standing.AGENDA)
+    agenda = paragraph(1, "Dagordning", standing=StandingPart.AGENDA)
     own = [paragraph(place, f"Eget {place}", added=True) for place in (2, 3)]
-    other = paragraph(4, "Övriga frågor", standing=Standing.OTHER_QUESTIONS, added=True)
+    other = paragraph(4, "Övriga frågor", standing=StandingPart.OTHER_QUESTIONS, added=True)
     last = paragraph(5, "Studiebesök", added=True)
     everything = [agenda, *own, other, last]
     assert additions(everything) == [*own, last]
@@ -317,7 +317,7 @@ def test_quorum_is_shown_once_for_each_span_where_the_same_people_serve() -> Non
 
 def test_every_paragraph_has_a_mark_for_how_far_it_has_come() -> None:
     paragraphs = [
-        paragraph(1, standing=Standing.ATTESTERS, kind=ItemKind.ELECTION, clauses=("utse",)),
+        paragraph(1, standing=StandingPart.ATTESTERS, kind=ItemKind.ELECTION, clauses=("utse",)),
         paragraph(2),
         paragraph(3, clauses=("bevilja",), from_proposal=True),
         paragraph(4, clauses=("bevilja",)),

@@ -6,7 +6,7 @@ from datetime import date, time
 
 import pytest
 
-from app.earlier.domain import Attendee, ParagraphFacts, masked, span
+from app.earlier.domain import EarlierAttendee, EarlierParagraphFacts, masked, span
 from app.kernel.errors import DomainError
 from app.moving_in.domain import minutes
 from app.moving_in.domain.rows import Context, settled
@@ -55,7 +55,7 @@ def facts(*parts, **more):
 def test_a_heading_is_read_however_it_is_written(heading):
     (one,) = facts(FRONT, heading, "Text.").paragraphs
 
-    assert one == ParagraphFacts(4, "Budget", "2025/7", "Text.")
+    assert one == EarlierParagraphFacts(4, "Budget", "2025/7", "Text.")
 
 
 @pytest.mark.parametrize(
@@ -197,7 +197,7 @@ def test_rule_o3_a_secret_paragraph_is_marked_and_only_its_numbers_are_kept():
     text = "§ 1 Klagomål från Eva (sekretess)\nDnr 2025-13\nOm Eva.\n§ 2 Utbildning om sekretess"
     secret, other = facts(FRONT, text).paragraphs
 
-    assert secret.kept == ParagraphFacts(1, "Sekretess", "2025-13", withheld=True)
+    assert secret.kept == EarlierParagraphFacts(1, "Sekretess", "2025-13", withheld=True)
     assert other.kept is other
 
 
@@ -260,7 +260,7 @@ def test_minutes_are_told_from_other_papers():
 
 
 def test_words_of_an_attendee_and_of_few_paragraphs():
-    one = Attendee("Siv Alm", replaces="Per Holm", recused_from=(5,), takes_minutes=True)
+    one = EarlierAttendee("Siv Alm", replaces="Per Holm", recused_from=(5,), takes_minutes=True)
 
     assert one.words == "ledamot, tjänstgör för Per Holm, jäv i § 5, sekreterare"
     assert (span([4]), span([])) == ("§ 4", "")

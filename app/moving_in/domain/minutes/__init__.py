@@ -6,7 +6,13 @@ from dataclasses import asdict, replace
 from itertools import chain
 from typing import Any
 
-from app.earlier.domain import CAPACITY_WORDS, Attendee, Capacity, MinutesFacts, ParagraphFacts
+from app.earlier.domain import (
+    CAPACITY_WORDS,
+    EarlierAttendee,
+    EarlierCapacity,
+    EarlierFacts,
+    EarlierParagraphFacts,
+)
 from app.kernel.errors import DomainError
 from app.kernel.finding import MASKED
 from app.moving_in.domain.minutes import front, layout, paragraphs
@@ -128,7 +134,9 @@ def read(source: Source, context: Context) -> Iterator[Row]:
         doubts[""] = f"{why}. Filen sparas som den är, med de uppgifter som du fyller i."
     elif not people:
         doubts[""] = "Ingen närvaro hittades. Protokollet kan sparas ändå."
-    elif _BY_LOOKS.search(around) or all(one.capacity is not Capacity.CHAIR for one in people):
+    elif _BY_LOOKS.search(around) or all(
+        one.capacity is not EarlierCapacity.CHAIR for one in people
+    ):
         doubts[""] = "Närvaron gick inte att läsa säkert. Jämför den med filen."
     if any(_PRESENT.match(line) for one in laid.sections for line in front.lines_of(one.blocks)):
         doubts[""] = "Filen verkar ha flera sammanträden. Dela den, så att varje får sin egen fil."
@@ -184,7 +192,7 @@ def _body(texts: Sequence[str], context: Context) -> str:
     return ""
 
 
-def _attendee_row(one: Attendee, lines: Sequence[str], *, mixed: bool) -> Row:
+def _attendee_row(one: EarlierAttendee, lines: Sequence[str], *, mixed: bool) -> Row:
     text = next((line for line in lines if one.name in line), one.name)
     unsure = mixed and not any(front.has_role(one.name, line) for line in lines)
     return Row(
@@ -199,7 +207,7 @@ def _attendee_row(one: Attendee, lines: Sequence[str], *, mixed: bool) -> Row:
 
 
 def _paragraph_rows(
-    sections: Sequence[layout.Section], found: Sequence[ParagraphFacts]
+    sections: Sequence[layout.Section], found: Sequence[EarlierParagraphFacts]
 ) -> Iterator[Row]:
     for place, (section, one) in enumerate(zip(sections, found, strict=True)):
         doubts = {}
@@ -217,7 +225,7 @@ def _paragraph_rows(
         yield Row("paragraph", asdict(one), text[:_SHOWN], doubts=doubts, extra=extra)
 
 
-def facts_of(row: Row) -> MinutesFacts:
+def facts_of(row: Row) -> EarlierFacts:
     """Return what a settled row says.
 
     Raises:
@@ -228,27 +236,31 @@ def facts_of(row: Row) -> MinutesFacts:
     found += [one for line in row.values.get("typed", ()) for one in _typed(line)]
     told = {one.name: row[one.name] for one in _MEETING if one.name != "body"}
     found.sort(key=lambda one: one.number)
-    return MinutesFacts(**told, attendance=tuple(people), paragraphs=tuple(found))
+    return EarlierFacts(**told, attendance=tuple(people), paragraphs=tuple(found))
 
 
-def _attendee(row: Row) -> Attendee:
-    told = {**row.values, "capacity": Capacity(row["capacity"]), "present": not row["absent"]}
+def _attendee(row: Row) -> EarlierAttendee:
+    told = {
+        **row.values,
+        "capacity": EarlierCapacity(row["capacity"]),
+        "present": not row["absent"],
+    }
     del told["absent"]
-    return Attendee(**told, recused_from=tuple(row.extra.get("recused_from", ())))
+    return EarlierAttendee(**told, recused_from=tuple(row.extra.get("recused_from", ())))
 
 
-def _paragraph(row: Row) -> ParagraphFacts:
+def _paragraph(row: Row) -> EarlierParagraphFacts:
     tables = tuple(tuple(map(tuple, table)) for table in row.extra.get("tables", ()))
-    return ParagraphFacts(**row.values, plain=row.extra.get("plain", False), tables=tables)
+    return EarlierParagraphFacts(**row.values, plain=row.extra.get("plain", False), tables=tables)
 
 
-def _typed(line: str) -> list[ParagraphFacts]:
+def _typed(line: str) -> list[EarlierParagraphFacts]:
     if span := _SPAN.fullmatch(line):
         numbers = range(int(span[1]), int(span[2]) + 1)
         if 0 < len(numbers) <= _MOST_PARAGRAPHS:
-            return [ParagraphFacts(number, _UNREAD_HEADING) for number in numbers]
+            return [EarlierParagraphFacts(number, _UNREAD_HEADING) for number in numbers]
     elif one := _ONE.fullmatch(line):
-        return [ParagraphFacts(int(one[1]), one[2] or _UNREAD_HEADING)]
+        return [EarlierParagraphFacts(int(one[1]), one[2] or _UNREAD_HEADING)]
     raise DomainError("moving_in.minutes_paragraph", field="typed", line=line)
 
 

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import date
 
-from app.earlier.domain import Attendee, Capacity, ParagraphFacts
+from app.earlier.domain import EarlierAttendee, EarlierCapacity, EarlierParagraphFacts
 from app.kernel import reading
 from app.kernel.texts import one_line
 from app.moving_in.domain.grant_facts import A_PARTY
@@ -105,19 +105,22 @@ _ABSENT = r"frånv|förhind|(?:ej|inte) närv|\bsjuk\b"
 _TURNED = re.compile(rf"^((?:von |af )?{_WORD}(?: {_WORD})?), ({_WORD})(?=,| \(| i stället|$)")
 _TICKS = {"närvarande": True, "närvaro": True, "närv": True, "frånvarande": False}
 _ROLES = (
-    (Capacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
-    (Capacity.CHAIR, r"\bordf"),
-    (Capacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant|(?:tjänstgör|i stället) för"),
-    (Capacity.OFFICIAL, r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator"),
+    (EarlierCapacity.VICE_CHAIR, r"\bv(?:ice|\.)? ?ordf"),
+    (EarlierCapacity.CHAIR, r"\bordf"),
+    (EarlierCapacity.SUBSTITUTE, r"\bers(?:ätt|\b)|\btjg\b|suppleant|(?:tjänstgör|i stället) för"),
+    (
+        EarlierCapacity.OFFICIAL,
+        r"chef\b|sekr|samordnare|revisor|ekonom\b|administratör|koordinator",
+    ),
 )
 _LISTS = {
-    "members": Capacity.REGULAR,
-    "substitutes": Capacity.SUBSTITUTE,
-    "others": Capacity.OFFICIAL,
-    "absent": Capacity.REGULAR,
-    "chair": Capacity.CHAIR,
-    "vice": Capacity.VICE_CHAIR,
-    "secretary": Capacity.OFFICIAL,
+    "members": EarlierCapacity.REGULAR,
+    "substitutes": EarlierCapacity.SUBSTITUTE,
+    "others": EarlierCapacity.OFFICIAL,
+    "absent": EarlierCapacity.REGULAR,
+    "chair": EarlierCapacity.CHAIR,
+    "vice": EarlierCapacity.VICE_CHAIR,
+    "secretary": EarlierCapacity.OFFICIAL,
 }
 
 
@@ -267,18 +270,20 @@ def astray(lines: Iterable[str]) -> list[str]:
     return [one.string for one in found if one and one[2] and one[0][0] in "Kk"][:1]
 
 
-def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]) -> list[Attendee]:
+def attendance(
+    said: Labelled, around: str, paragraphs: Sequence[EarlierParagraphFacts]
+) -> list[EarlierAttendee]:
     """Return who took part, and who was replaced; ``around`` is all that is not a §."""
-    found: dict[str, Attendee] = {}
+    found: dict[str, EarlierAttendee] = {}
     for label, capacity in _LISTS.items():
         for name, notes in _people(said.get(label, ())):
             one = _attendee(name, notes, capacity, present=label != "absent")
             if label == "chair" and name in found:
-                found[name] = replace(found[name], capacity=Capacity.CHAIR)
+                found[name] = replace(found[name], capacity=EarlierCapacity.CHAIR)
             found.setdefault(name, one)
     for one in list(found.values()):
         if one.replaces:
-            found.setdefault(one.replaces, Attendee(one.replaces, present=False))
+            found.setdefault(one.replaces, EarlierAttendee(one.replaces, present=False))
     chosen = [c for one in paragraphs for c in one.clauses if re.search(r"\bjustera(?:re)?\b", c)]
     attesters = " ".join(said.get("attester") or chosen[:1])
     writers = re.findall(rf"(?i:sekreterare|vid protokollet)[^\n]*?[\W_]+({_NAME})", around)[:1]
@@ -288,14 +293,15 @@ def attendance(said: Labelled, around: str, paragraphs: Sequence[ParagraphFacts]
     people = [
         replace(
             one,
-            attests=one.attests or (one.name in attesters and one.capacity is not Capacity.CHAIR),
+            attests=one.attests
+            or (one.name in attesters and one.capacity is not EarlierCapacity.CHAIR),
             takes_minutes=one.takes_minutes
             or one.name in (*said.get("secretary", ())[:1], *writers),
             recused_from=tuple(p.number for p in paragraphs if _is_recused(one.name, p)),
         )
         for one in found.values()
     ]
-    return sorted(people, key=lambda one: list(Capacity).index(one.capacity))
+    return sorted(people, key=lambda one: list(EarlierCapacity).index(one.capacity))
 
 
 def is_unplaced(said: Labelled, name: str) -> bool:
@@ -312,8 +318,8 @@ def has_role(name: str, line: str) -> bool:
     return re.search(roles, ", ".join(notes), re.IGNORECASE) is not None
 
 
-def _is_official(one: Attendee | None) -> bool:
-    return one is not None and one.capacity is Capacity.OFFICIAL
+def _is_official(one: EarlierAttendee | None) -> bool:
+    return one is not None and one.capacity is EarlierCapacity.OFFICIAL
 
 
 def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
@@ -337,30 +343,32 @@ def _people(cells: Iterable[str]) -> list[tuple[str, list[str]]]:
     return found
 
 
-def _attendee(name: str, notes: Sequence[str], listed_as: Capacity, *, present: bool) -> Attendee:
+def _attendee(
+    name: str, notes: Sequence[str], listed_as: EarlierCapacity, *, present: bool
+) -> EarlierAttendee:
     text = ", ".join(notes)
     roles = (role for role, words in _ROLES if re.search(words, text, re.IGNORECASE))
     capacity = next(roles, listed_as)
-    if listed_as is Capacity.OFFICIAL and capacity is not Capacity.SUBSTITUTE:
+    if listed_as is EarlierCapacity.OFFICIAL and capacity is not EarlierCapacity.SUBSTITUTE:
         capacity = listed_as  # a guest may be the chair of something else
-    replaced = _REPLACES.search(text) if capacity is Capacity.SUBSTITUTE else None
+    replaced = _REPLACES.search(text) if capacity is EarlierCapacity.SUBSTITUTE else None
     said = (one.lower() if re.fullmatch(r"\w+(?:chef|are|ör)", one) else one for one in notes)
     titles = (
         one
         for one in said
         if one[:1].islower() and not one.startswith(("sekr", "ej ", "protokoll"))
     )
-    return Attendee(
+    return EarlierAttendee(
         name,
         capacity,
         present=present and not re.search(_ABSENT, text, re.IGNORECASE),
-        title=next(titles, "") if capacity is Capacity.OFFICIAL else "",
+        title=next(titles, "") if capacity is EarlierCapacity.OFFICIAL else "",
         replaces=replaced[1] if replaced else "",
         attests="juster" in text.lower(),
         takes_minutes=re.search(r"(?i)sekr|protokoll(?:för|\b)", text) is not None,
     )
 
 
-def _is_recused(name: str, paragraph: ParagraphFacts) -> bool:
+def _is_recused(name: str, paragraph: EarlierParagraphFacts) -> bool:
     sentences = re.split(r"[.\n]", paragraph.background)
     return any(name in one and re.search(r"\bjäv", one, re.IGNORECASE) for one in sentences)

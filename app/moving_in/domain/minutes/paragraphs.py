@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from enum import Enum, auto
 from itertools import groupby
 
-from app.earlier.domain import ParagraphFacts
+from app.earlier.domain import EarlierParagraphFacts
 from app.kernel.texts import one_line
 from app.moving_in.domain.minutes.layout import ABOUT, ATT, BULLET, COUNTED, Block, Section, decides
 from app.moving_in.domain.source import SECRECY, Paragraph, Table, table_of
@@ -58,7 +58,7 @@ class _Part(Enum):
     SENT = auto()
 
 
-def read(section: Section) -> ParagraphFacts:
+def read(section: Section) -> EarlierParagraphFacts:
     """Return what a § says."""
     reader = _Reader()
     for block in (*map(Paragraph, _run_in(section.rest)), *_with_tables(section.blocks)):
@@ -66,7 +66,7 @@ def read(section: Section) -> ParagraphFacts:
     if not reader.clauses and reader.text and _IN_SO_MANY_WORDS.match(reader.text[-1]):
         reader.clauses, reader.plain = [reader.text.pop()], True
     text = "\n".join(reader.text)
-    return ParagraphFacts(
+    return EarlierParagraphFacts(
         number=section.number,
         heading=reader.heading,
         case_number=reader.case_number,
