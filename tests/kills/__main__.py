@@ -9,12 +9,18 @@ from collections import Counter
 from pathlib import Path
 
 import click
+from alembic import command
 from sqlalchemy import Engine, create_engine, text
 
+from app import create_app
+from app.kernel import backup
+from app.kernel.db import make_engine
+from app.kernel.schema import alembic_config
+from tests.conftest import settings_for
 from tests.kills import descendants, proof
 from tests.kills.installation import Installation
 from tests.kills.office import Office, Places, Work
-from tests.support import postgres
+from tests.support import demonstration, postgres
 
 PROCESSES = ("web", "worker", "backup")
 
@@ -39,8 +45,8 @@ def run(database: str, kills: int, seed: int) -> list[str]:
     with tempfile.TemporaryDirectory(prefix="klubba-kills-") as name:
         folder = Path(name)
         first = Installation(folder / "first", _database(database, folder, "first"))
-        for command in (("db", "upgrade"), ("demo",), ("sealing", "init")):
-            first.command(*command).check_returncode()
+        _fill(first, folder)
+        before = {number for number, _name in descendants.running()}
         engine = create_engine(first.environment["DATABASE_URL"])
         descendants.adopt_orphans(adopt=True)
         try:
@@ -48,7 +54,7 @@ def run(database: str, kills: int, seed: int) -> list[str]:
             found = [
                 *proof.finish_work(first, engine),
                 *proof.of_database(first, engine, works),
-                *proof.of_machine(first),
+                *proof.of_machine(first, before),
             ]
         finally:
             engine.dispose()
@@ -65,6 +71,20 @@ def run(database: str, kills: int, seed: int) -> list[str]:
     return found
 
 
+def _fill(installation: Installation, folder: Path) -> None:
+    """Give an installation the demonstration that all tests share, and a seal."""
+    url, file = demonstration.empty_file(folder)
+    app = create_app(settings_for(url, installation.files.parent))
+    installation.files.mkdir()
+    demonstration.put_into(app, file, installation.files)
+    command.stamp(alembic_config(url), "head")
+    target = make_engine(installation.environment["DATABASE_URL"])
+    backup.copy_all(app.extensions["engine"], target)
+    for engine in (app.extensions["engine"], target):
+        engine.dispose()
+    installation.command("sealing", "init").check_returncode()
+
+
 def _work_and_kill(
     installation: Installation, places: Places, kills: int, chance: random.Random
 ) -> tuple[dict[str, Work], Counter[str]]:
@@ -79,6 +99,7 @@ def _work_and_kill(
             killed[installation.kill_one(chance)] += 1
             for name in PROCESSES:
                 installation.start(name)
+        installation.finish_backup()
     finally:
         office.go_home()
     installation.stop()

@@ -7,17 +7,19 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import time
 import urllib.request
+from datetime import datetime, timedelta
 from pathlib import Path
 from random import Random
 
-from app.config import ROOT
+from tests.conftest import SECRET
 from tests.kills import descendants
+from tests.support import demonstration, processes
+from tests.support.processes import Process
 
-FLASK = (sys.executable, "-m", "flask", "--app", "wsgi")
-GUNICORN = (sys.executable, "-m", "gunicorn", "-c", "gunicorn.conf.py", "wsgi:app")
+FLASK = ("flask", "--app", "wsgi")
+GUNICORN = ("gunicorn", "-c", "gunicorn.conf.py", "wsgi:app")
 PATIENCE = 120
 
 
@@ -31,31 +33,33 @@ class Installation:
         self.address = f"http://127.0.0.1:{port}"
         self.temporary = folder / "tmp"
         self.temporary.mkdir(parents=True)
+        self.files = folder / "files"
         self.backups = folder / "backups"
         self.environment = {
             **os.environ,
             "PORT": str(port),
             "DATABASE_URL": database_url,
-            "KLUBBA_FILES": str(folder / "files"),
+            "KLUBBA_FILES": str(self.files),
+            "SECRET_KEY": SECRET,
             "TMPDIR": str(self.temporary),
             "WEB_WORKERS": "2",
             "LOG_LEVEL": "critical",
         }
         self.log = folder / "log"
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.processes: dict[str, Process] = {}
         self.whole_backups: list[Path] = []
-        self._before = {number for number, _name in descendants.running()}
+        self._began = time.monotonic()
 
-    def command(self, *words: str, **environment: str) -> subprocess.CompletedProcess[str]:
+    def now(self) -> datetime:
+        """Return the time of the installation, which goes on from that of the demonstration."""
+        return demonstration.TODAY + timedelta(seconds=time.monotonic() - self._began)
+
+    def _environment_now(self) -> dict[str, str]:
+        return {**self.environment, "KLUBBA_CLOCK": self.now().isoformat()}
+
+    def command(self, *words: str) -> subprocess.CompletedProcess[str]:
         """Run one of Klubba's commands to its end."""
-        return subprocess.run(
-            [*FLASK, *words],
-            env=self.environment | environment,
-            cwd=ROOT,
-            check=False,
-            capture_output=True,
-            text=True,
-        )
+        return processes.run(*FLASK, *words, env=self._environment_now())
 
     def start(self, name: str) -> None:
         """Start a process unless it runs; a backup goes to a folder of its own each time."""
@@ -69,14 +73,18 @@ class Installation:
             "worker": (*FLASK, "worker", "--pause", "0.2"),
             "backup": (*FLASK, "backup", str(self.backups / str(time.monotonic_ns()))),
         }[name]
-        with self.log.open("ab") as log:
-            self.processes[name] = subprocess.Popen(
-                command, env=self.environment, cwd=ROOT, stdout=log, stderr=log,
-                start_new_session=True,
-            )  # fmt: skip
+        self.processes[name] = Process(
+            *command, env=self._environment_now(), stdout=self.log, stderr=self.log
+        )
 
-    def _keep_last_backup(self, process: subprocess.Popen[bytes] | None) -> None:
-        if process is None or process.returncode or not isinstance(process.args, tuple):
+    def finish_backup(self) -> None:
+        """Let the backup that is under way come to its end."""
+        process = self.processes.pop("backup")
+        process.wait()
+        self._keep_last_backup(process)
+
+    def _keep_last_backup(self, process: Process | None) -> None:
+        if process is None or process.poll():
             return
         for old in self.whole_backups:
             shutil.rmtree(old, ignore_errors=True)
@@ -116,10 +124,6 @@ class Installation:
             process.kill()
         process.wait()
         return name
-
-    def left_running(self) -> list[str]:
-        """Return the names of what runs although everything has been stopped."""
-        return [name for number, name in descendants.running() if number not in self._before]
 
     def stop(self, *names: str) -> None:
         """End processes the way a service manager does."""

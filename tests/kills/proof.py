@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 
 from sqlalchemy import Connection, Engine, MetaData, func, select, text
 
-from app.kernel import clock
+from tests.kills import descendants
 from tests.kills.installation import Installation
 from tests.kills.office import Work
 
@@ -33,12 +33,12 @@ def finish_work(installation: Installation, engine: Engine) -> Iterator[str]:
     leased = [table for table in tables.sorted_tables if "claimed_until" in table.columns]
     with engine.begin() as connection:  # as if the leases of the dead had run out
         for table in leased:
-            connection.execute(table.update().values(claimed_until=clock.now()))
+            connection.execute(table.update().values(claimed_until=installation.now()))
     installation.start("worker")
     deadline = time.monotonic() + PATIENCE
     left = 1
     while left and time.monotonic() < deadline:
-        time.sleep(1)
+        time.sleep(0.2)
         with engine.connect() as connection:
             left = sum(
                 connection.scalar(
@@ -67,10 +67,11 @@ def of_database(installation: Installation, engine: Engine, works: Mapping[str, 
     )
 
 
-def of_machine(installation: Installation) -> Iterator[str]:
+def of_machine(installation: Installation, before: set[int]) -> Iterator[str]:
     """Yield processes and temporary files that nobody took away."""
-    for name in installation.left_running():
-        yield f"still running: {name}"
+    for number, name in descendants.running():
+        if number not in before:
+            yield f"still running: {name}"
     for path in sorted(installation.temporary.iterdir()):
         yield f"left in the temporary folder: {path.name}"
 
@@ -78,7 +79,7 @@ def of_machine(installation: Installation) -> Iterator[str]:
 def of_backup(installation: Installation, fresh: Installation) -> Iterator[str]:
     """Put the last whole backup back beside the first installation, and verify it."""
     if not installation.whole_backups:
-        yield "no backup was finished between the kills"
+        yield "no backup was finished"
         return
     restored = fresh.command("restore", str(installation.whole_backups[-1]), "--verify")
     if restored.returncode:
