@@ -107,7 +107,7 @@ def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeti
         .where(Paragraph.heading == heading, Meeting.state.in_(states))
         .order_by(Meeting.held_on, Paragraph.position)
     )
-    return db.required(session.execute(rows).tuples().first())
+    return db.required(session.execute(rows).first())
 
 
 def _mask(player: Player) -> None:
