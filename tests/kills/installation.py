@@ -9,7 +9,7 @@ import socket
 import subprocess
 import time
 import urllib.request
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from random import Random
 
@@ -52,7 +52,8 @@ class Installation:
 
     def now(self) -> datetime:
         """Return the time of the installation, which goes on from that of the demonstration."""
-        return demonstration.TODAY + timedelta(seconds=time.monotonic() - self._began)
+        passed = timedelta(seconds=time.monotonic() - self._began)
+        return demonstration.TODAY.astimezone(UTC) + passed
 
     def _environment_now(self) -> dict[str, str]:
         return {**self.environment, "KLUBBA_CLOCK": self.now().isoformat()}
