@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import json
+import os
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
@@ -15,26 +16,30 @@ import pytest
 from docx import Document
 from flask import Flask
 from flask.testing import FlaskClient
+from jinja2 import FileSystemBytecodeCache
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.test import TestResponse
 
-from app import create_app
 from app.accounts.models import User
 from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
 from app.economy.queries import payments_missing
-from app.kernel import audit, backup, backup_database, clock, db
+from app.kernel import backup, backup_database, clock, db
+from app.kernel.actor import Actor
 from app.minutes import exchange as of_minutes
 from app.reports.queries import every_schedule
 from tests.browser import samples
-from tests.conftest import settings_for
 from tests.support import people, postgres, releases
-from tests.support.database import create_postgresql
+from tests.support.installations import empty_app, run
 
 pytestmark = pytest.mark.slow
 WORD = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
-KINDS = ["sqlite", pytest.param("postgresql", marks=pytest.mark.postgres)]
+WAYS = [  # where a backup was taken, and where it is put back
+    pytest.param(("sqlite", "sqlite"), id="sqlite"),
+    pytest.param(("postgresql", "postgresql"), id="postgresql", marks=pytest.mark.postgres),
+    pytest.param(("sqlite", "postgresql"), id="moved", marks=pytest.mark.postgres),
+]
 
 
 @pytest.fixture(params=releases.ALL, ids=lambda path: path.name)
@@ -43,54 +48,52 @@ def unpacked(request: pytest.FixtureRequest, tmp_path: Path) -> Path:
     return releases.unpack(request.param, tmp_path / "release")
 
 
-@pytest.fixture(params=KINDS)
+@pytest.fixture(params=WAYS)
 def restored(
     request: pytest.FixtureRequest, unpacked: Path, tmp_path: Path
 ) -> Iterator[tuple[Flask, backup.Manifest]]:
     """Today's program on the backup of a release, at the moment when that was taken."""
-    url = f"sqlite:///{tmp_path}/restored.sqlite3"
-    if request.param == "postgresql":
-        if not postgres.available():
-            pytest.skip(postgres.MISSING)
-        url = create_postgresql("restored")
-    app = create_app(settings_for(url, tmp_path))
-    app.testing = True  # or the notice board is asked for at its public address
-    with app.app_context():
-        manifest = backup.restore(
-            db.engine(), tmp_path / "files", unpacked / f"backup-{request.param}"
-        )
-    with clock.stopped_at(datetime.fromisoformat(manifest.taken_at)):
-        yield app, manifest
-    app.extensions["engine"].dispose()
+    taken_on, kind = request.param
+    if kind == "postgresql" and not postgres.available():
+        pytest.skip(postgres.MISSING)
+    copy = unpacked / f"backup-{taken_on}"
+    with empty_app(kind, tmp_path) as app:
+        app.testing = True  # or the notice board is asked for at its public address
+        app.jinja_env.bytecode_cache = FileSystemBytecodeCache(os.environ[postgres.RUN_DIRECTORY])
+        done = run(app, "restore", copy, "--verify")
+        assert done.exit_code == 0, done.output
+        assert done.output.strip().endswith("Allt är som det lämnades.")  # also the newest seal
+        manifest = backup.read(copy)
+        with clock.stopped_at(datetime.fromisoformat(manifest.taken_at)):
+            yield app, manifest
 
 
-def everybody(app: Flask) -> list[FlaskClient]:
-    """Sign in everyone who may, the office first; the last one is nobody."""
-    clients = []
+def everybody(app: Flask) -> list[tuple[Actor, FlaskClient]]:
+    """Sign in everyone who may, the office first."""
     with app.app_context(), Session(db.engine()) as session:
-        for user in session.scalars(select(User).order_by(User.id)).all():
-            client = app.test_client()
-            people.sign_in(session, client, user)
-            clients.append(client)
-    return [*clients, app.test_client()]
+        users = session.scalars(select(User).order_by(User.id)).all()
+        clients = [app.test_client() for _ in users]
+        return [
+            (people.sign_in(session, client, user), client)
+            for user, client in zip(users, clients, strict=True)
+        ]
 
 
 def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
         found = backup_database.rows(connection)
+        assert backup.is_newest(connection)
+    assert manifest.seal
+    assert len(manifest.files) > 100
     assert {table: found.get(table) for table in manifest.rows} == manifest.rows
     with app.app_context(), db.new_session(read_only=True) as session:
-        report = audit.verify(session)
         # Nobody is late with a report that the release could not take.
         owed = [one for own in every_schedule(session) for one in own.periods]
         unknown = payments_missing(session)
     assert owed
     assert unknown  # and no grant from then reads as if nothing had been paid
     assert not [one for one in owed if one.late(date(2026, 1, 1))]
-    assert not report.findings
-    assert report.head is not None
-    assert report.head.sha256 == manifest.seal
 
     if app.extensions["engine"].dialect.name == "sqlite":  # pages are the same on both
         answers = opened(app)
@@ -106,15 +109,16 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
 
 def opened(app: Flask) -> dict[str, TestResponse]:
     """Open every page as somebody who may, or else as nobody; return the answers by address."""
-    clients, answers = everybody(app), {}
+    signed_in, nobody, answers = everybody(app), (None, app.test_client()), {}
     for address in samples.addresses(app):
-        for place, client in enumerate(clients):
-            with client.get(address.path) as answer:
+        door = app.view_functions[address.endpoint].permission  # test_permissions.py tries it
+        for one in [*(one for one in signed_in if door.allows(one[0])), nobody]:
+            with one[1].get(address.path) as answer:
                 answer.get_data()  # and let the file go that it may come from
             answers[address.path] = answer
             if answer.status_code < 400 and "/logga-in" not in (answer.location or ""):
-                if place < len(clients) - 1:
-                    clients.insert(0, clients.pop(place))  # who may see this may see the next
+                # Who may see this may see the next.
+                signed_in.sort(key=lambda other, first=one: other is not first)
                 break
     return answers
 
