@@ -103,16 +103,32 @@ def changed(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return copy
 
 
+@pytest.fixture(scope="module")
+def stored(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """What the newest release stored."""
+    return releases.unpack(releases.ALL[-1], tmp_path_factory.mktemp("release"))
+
+
+@pytest.fixture(scope="module")
+def upgraded(stored: Path) -> Path:
+    """Its SQLite file, migrated to today."""
+    file = stored / "upgraded.sqlite3"
+    backup_database.fill(file, stored / "backup-sqlite" / backup_database.SQLITE)
+    command.upgrade(alembic_config(f"sqlite:///{file}"), "head")
+    return file
+
+
 @pytest.fixture(params=["sqlite", pytest.param("postgresql", marks=pytest.mark.postgres)])
-def filled(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Engine]:
-    """The database of the newest release, with the rows of a year."""
-    stored = releases.unpack(releases.ALL[-1], tmp_path) / f"backup-{request.param}"
+def filled(request: pytest.FixtureRequest, stored: Path, tmp_path: Path) -> Iterator[Engine]:
+    """The database of the newest release, with the rows of a year, migrated to today."""
     if request.param == "sqlite":
         engine = make_engine(f"sqlite:///{tmp_path}/filled.sqlite3")
-        backup_database.restore(engine, stored / backup_database.SQLITE)
+        backup_database.restore(engine, request.getfixturevalue("upgraded"))
     else:
-        engine = make_engine(create_postgresql("filled"))
-        backup_database.restore(engine, stored / backup_database.DUMP)
+        address = create_postgresql("filled")
+        engine = make_engine(address)
+        backup_database.restore(engine, stored / "backup-postgresql" / backup_database.DUMP)
+        command.upgrade(alembic_config(address), "head")
     yield engine
     engine.dispose()
 
@@ -172,7 +188,6 @@ def test_a_generated_migration_keeps_rows_triggers_and_children(
 ):
     config = alembic_config(filled.url.render_as_string(hide_password=False))
     config.set_main_option("script_location", str(changed / "migrations"))
-    command.upgrade(config, (ROOT / "migrations/.current-alembic-head").read_text().strip())
     columns = columns_of(filled)
     before, schema_before = rows(filled, columns), schema_of(filled)
     cases = cases_of_paragraphs(filled, "case_id")
@@ -211,7 +226,6 @@ def test_every_table_with_rows_can_be_rebuilt(filled: Engine, tmp_path: Path):
     shutil.copytree(ROOT / "migrations", tmp_path / "migrations")
     config = alembic_config(filled.url.render_as_string(hide_password=False))
     config.set_main_option("script_location", str(tmp_path / "migrations"))
-    command.upgrade(config, "head")
     columns = columns_of(filled)
     before = rows(filled, columns), schema_of(filled)
     head = (ROOT / "migrations/.current-alembic-head").read_text().strip()

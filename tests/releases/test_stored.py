@@ -25,7 +25,7 @@ from app.accounts.models import User
 from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
 from app.economy.queries import payments_missing
-from app.kernel import backup, backup_database, clock, db
+from app.kernel import backup, backup_database, clock, db, schema
 from app.kernel.actor import Actor
 from app.minutes import exchange as of_minutes
 from app.reports.queries import every_schedule
@@ -83,7 +83,7 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
         found = backup_database.rows(connection)
-        assert backup.is_newest(connection)
+        assert backup.number(connection) == schema.wanted()
     assert manifest.seal
     assert len(manifest.files) > 100
     assert {table: found.get(table) for table in manifest.rows} == manifest.rows

@@ -39,7 +39,15 @@ def other(database_kind, tmp_path):
         yield made
 
 
-def test_every_row_comes_over_and_the_new_database_goes_on(numbered, other):
+def schema_of(app):
+    with app.extensions["engine"].connect() as connection:
+        return dump(connection)
+
+
+def test_every_row_comes_over_into_the_whole_schema_and_the_new_database_goes_on(numbered, other):
+    backup.upgrade(other.extensions["engine"])
+    migrated = schema_of(other)
+    other.extensions["engine"].dispose()  # a SQLite file is replaced
     with numbered.app_context(), db.new_session() as session:
         letter = {"heading": "Samråd", "subject_type": "x", "subject_id": 1}
         queue_mail(session, recipient="siv@example.se", body=f"/samrad/{'k' * 43}", **letter)
@@ -50,6 +58,7 @@ def test_every_row_comes_over_and_the_new_database_goes_on(numbered, other):
     assert moved.exit_code == 0, moved.output
     assert "är lika i båda." in moved.output
     assert "Allt är som det lämnades." in moved.output
+    assert schema_of(other) == migrated
     engines = [app.extensions["engine"] for app in (numbered, other)]
     assert backup_moving.prints(engines[0]) == backup_moving.prints(engines[1])
     with other.app_context(), db.new_session() as session:
@@ -61,18 +70,6 @@ def test_every_row_comes_over_and_the_new_database_goes_on(numbered, other):
         assert session.scalar(select(func.count()).select_from(FileVersion)) == 11
         with pytest.raises(DBAPIError, match="append-only"):
             session.execute(text("UPDATE audit_entry SET sentence = ''"))
-
-
-def test_the_schema_is_the_one_that_migrating_gives(numbered, other):
-    engine = other.extensions["engine"]
-    backup.upgrade(engine)
-    with engine.connect() as connection:
-        migrated = dump(connection)
-
-    assert run(numbered, "db", "copy", address(other)).exit_code == 0
-
-    with engine.connect() as connection:
-        assert dump(connection) == migrated
 
 
 def test_what_is_written_meanwhile_is_noticed_and_it_can_be_done_again(
