@@ -83,7 +83,7 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
     app, manifest = restored
     with app.app_context(), db.engine().connect() as connection:
         found = backup_database.rows(connection)
-        assert backup.number(connection) == schema.wanted()
+        assert schema.number(connection) == schema.wanted()
     assert manifest.seal
     assert len(manifest.files) > 100
     assert {table: found.get(table) for table in manifest.rows} == manifest.rows
