@@ -276,9 +276,7 @@ def take_back(move_id: int) -> Answer:
     found, form = queries.move(db.session(), move_id), Form()
     if found.state is not MoveState.SAVED:
         return see_other(".move", move_id=move_id)
-    if form.validate_on_submit() and form.does(
-        taking_back.take_back, actor=acting(), move_id=move_id
-    ):
+    if form.submits(taking_back.take_back, move_id=move_id):
         return see_done("Inflyttningen är tillbakatagen.", ".index")
     return form.rendered(
         "moving_in/take_back.html",
@@ -296,8 +294,6 @@ def take_back_file(move_id: int, part_id: int) -> Answer:
     name = next((one.name for one in found.parts if one.id == part_id and one.made), None)
     if name is None or found.state is not MoveState.SAVED:
         return see_other(".move", move_id=move_id)
-    if form.validate_on_submit() and form.does(
-        taking_back.take_back_file, actor=acting(), move_id=move_id, part_id=part_id
-    ):
+    if form.submits(taking_back.take_back_file, move_id=move_id, part_id=part_id):
         return see_done(f"{name} är tillbakatagen.", ".move", move_id=move_id)
     return form.rendered("moving_in/take_back.html", move=found, called=name, reasons=[])

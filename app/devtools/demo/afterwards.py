@@ -50,10 +50,7 @@ _SENT: dict[str, tuple[Way, str]] = {
         Way.LETTER,
         "Förbundets revisorer, Skellefteå kommun, 931 85 Skellefteå",
     ),
-    "Samverkansteamet i Norsjö": (
-        Way.LETTER,
-        "Samverkansteamet, Storgatan 67, 935 81 Norsjö",
-    ),
+    "Samverkansteamet i Norsjö": (Way.LETTER, "Samverkansteamet, Storgatan 67, 935 81 Norsjö"),
 }
 _POSTED = "Förbundets revisorer"
 
@@ -96,7 +93,6 @@ def _show(player: Player, meeting: Meeting) -> None:
         sha256=disclosure.gather(session, meeting.id).sha256,
         unpublish_on=end if end is not None and end > player.today else None,
     )
-    session.flush()
 
 
 def _found(session: Session, heading: str, *states: MeetingState) -> tuple[Meeting, Paragraph]:
@@ -123,7 +119,6 @@ def _mask(player: Player) -> None:
             kind=Kind.PERSONAL_DATA,
             reason="Insatserna har så få anställda att det går att förstå vem som avses.",
         )
-        player.session.flush()
         _show(player, meeting)
 
 
@@ -184,7 +179,6 @@ def _read(player: Player, meeting: Meeting) -> None:
             paragraph_id=paragraph_of(cast, meeting, "competence").id,
             text="Det här stämmer med vad vi kom fram till. Jag har inget att tillägga.",
         )
-        session.flush()
         review.mark_ready(session, actor=ingrid, version_id=version.id)
     with at(meeting.held_on + _READ_AFTER + timedelta(days=1), 9):
         review.resolve(session, actor=player.cast.director, comment_id=told.id)
@@ -197,7 +191,6 @@ def _read(player: Player, meeting: Meeting) -> None:
             text="Ska det inte framgå när styrgruppen för Arbetsspåret återkommer? Jag minns att "
             "vi sade före årsskiftet.",
         )
-    session.flush()
 
 
 def _attest_at_once(player: Player) -> None:
@@ -209,9 +202,7 @@ def _attest_at_once(player: Player) -> None:
     with at(meeting.held_on, 14):
         about: dict[str, Any] = {**player.cast.on(meeting), "paragraph_id": paragraph.id}
         minutes_services.declare_immediate(**about)
-        session.flush()
         version = minutes_services.freeze_immediate(**about)
-        session.flush()
         for signer in version.signers:
             player.sign(version, signer.person_id)
     with at(meeting.held_on + timedelta(days=1)):

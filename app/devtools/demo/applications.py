@@ -83,7 +83,6 @@ class Desk:
                 open_to_all=True,
             )
             call = calls.create_call(**self.cast.office, facts=facts)
-            self.session.flush()
             calls.publish_call(**self.cast.office, call_id=call.id)
 
     def pending(self) -> None:
@@ -139,7 +138,6 @@ class Desk:
 
     def _write(self, answers: Answers, actor: Actor, *, on_paper: bool = False) -> Application:
         made = drafting.create_draft(self.session, actor=actor, on_paper=on_paper)
-        self.session.flush()
         which = OnApplication(session=self.session, actor=actor, application_id=made.id)
         for key, content in answers.items():
             drafting.save_section(**which, key=key, version=0, content=content)
@@ -190,7 +188,6 @@ class Desk:
         """Put a prepared application on the agenda of a meeting, with its papers."""
         made, plan = self.made.get(key) or self.prepare(key), self.plans.get(key)
         brief = lettering.make_brief(**self.cast.about(made))
-        self.session.flush()
         proposing.put_on_agenda(
             **self.cast.about(made),
             meeting_id=meeting.id,
@@ -235,17 +232,14 @@ class Desk:
 
     def _agree(self, made: Application) -> None:
         row = agreeing.begin_agreement(**self.cast.about(made))
-        self.session.flush()
         terms = replace(
             agreeing.terms_of(row),
             our_signatory=f"{self.cast.people['ingrid'].name}, ordförande",
             owner_signatory="Birger Norlander, förvaltningschef",
         )
         agreeing.save_agreement(**self.cast.about(made), version=row.version_id, terms=terms)
-        self.session.flush()
 
     def _run(self, made: Application) -> None:
-        self.session.flush()
         found = initiatives.initiative_of(self.session, made.id)
         if found is None:
             return
@@ -258,14 +252,12 @@ class Desk:
     def assign(self, made: Application, group: str, day: date, meets: date) -> Preparation:
         """Give it to a group that meets on a day."""
         with at(day):
-            round_ = preparing.assign(
+            return preparing.assign(
                 **self.cast.about(made),
                 body_id=self.cast.groups[group].id,
                 meets_on=meets,
                 due_on=meets - timedelta(days=2),
             )
-            self.session.flush()
-        return round_
 
     def opinions(
         self, round_: Preparation, stances: Iterable[tuple[str, Stance]], day: date
@@ -282,7 +274,6 @@ class Desk:
 
     def _opinion(self, round_: Preparation, key: str) -> dict[str, Any]:
         """Return what a member of the group acts on the own organisation's opinion with."""
-        self.session.flush()
         self.session.expire(round_, ["opinions"])
         person = self.cast.people[key]
         own = next(
@@ -323,7 +314,6 @@ class Desk:
         meeting = round_.meeting
         if meeting is None:
             return
-        self.session.flush()
         names = [self.cast.people[key].name for key in present]
         opinions.save_meeting(
             **self.cast.office,
@@ -335,7 +325,6 @@ class Desk:
             absent=meeting.absent,
             other_points="Nästa möte hålls om sex veckor.",
         )
-        self.session.flush()
         opinions.make_report(**self.cast.office, meeting_id=meeting.id)
 
     def propose(
@@ -354,7 +343,6 @@ class Desk:
                 version=0,
                 wanted=Ruling(kind, amounts=self.amounts(made, share), reasons=reasons),
             )
-            self.session.flush()
 
     def amounts(self, made: Application, share: int) -> dict[Cell, int]:
         """Return a share of everything that is applied for, by year and line."""

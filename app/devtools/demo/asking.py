@@ -1,12 +1,15 @@
-"""The demonstration's surveys: 2023 and 2024 are published, and this year's is open."""
+"""The demonstration's indicators: its surveys, riket's results, and what is public of them."""
 
 import random
 from datetime import date, timedelta
 
 from sqlalchemy.orm import Session
 
-from app.devtools.demo import at, earlier_years
+from app.devtools.demo import at
+from app.devtools.demo.earlier_years import YEARS, are_over, initiatives
 from app.devtools.seed_files import read
+from app.indicators import services as results
+from app.indicators.domain.entries import Entry, Source, fingerprint
 from app.kernel.actor import Actor
 from app.surveys import domain, services
 from app.surveys.domain import Question, SurveyEvent, catalogue, counting, wording
@@ -29,6 +32,8 @@ _OWN = Question(
     "own.recommend", "ongoing", "Skulle du tipsa en vän om insatsen?", catalogue.YES.answers, 1
 )
 _INTRO = "Vi vill veta hur stödet fungerar. Dina svar hjälper oss att göra det bättre."
+_RIKET = read("riket")
+_CHOSEN = date(2025, 3, 24)
 
 
 def _english() -> dict[str, str]:
@@ -60,7 +65,7 @@ def _invented(link: SurveyInvitation, sheets: tuple[int, ...]) -> Counts:
 
 
 def _earlier(session: Session, actor: Actor, year: int) -> None:
-    known = {name: one.id for name, one in earlier_years.initiatives(session).items()}
+    known = {name: one.id for name, one in initiatives(session).items()}
     with at(date(year, 10, 2)):
         survey = services.create(
             session,
@@ -73,7 +78,6 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
         for (group, name), years in _LINKS.items():
             link = services.add_link(survey, group, known.get(name), name)
             link.asked = years[year][0]
-        session.flush()
         services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     with at(date(year, 11, 6)):
         services.advance(session, actor=actor, survey=survey, event=SurveyEvent.CLOSE)
@@ -85,20 +89,43 @@ def _earlier(session: Session, actor: Actor, year: int) -> None:
 
 def ask(session: Session, actor: Actor, today: date) -> None:
     """Make the surveys; the one that is open has a bundle typed in and is in English too."""
-    for year in (2023, 2024):
+    for year in YEARS:
         _earlier(session, actor, year)
     survey = designing.start(
-        session,
-        actor=actor,
-        year=today.year,
-        title=f"Årets enkät {today.year}",
-        national=True,
+        session, actor=actor, year=today.year, title=f"Årets enkät {today.year}", national=True
     )
     survey.intro, survey.last_day = _INTRO, today + timedelta(days=45)
     survey.translations = {"en": _english()}
-    session.flush()
     designing.save_question(session, actor=actor, survey=survey, question=_OWN, version=0)
     services.advance(session, actor=actor, survey=survey, event=SurveyEvent.OPEN)
     link = survey.invitations[0]
     services.set_asked(session, actor=actor, link=link, asked=34)
     answering.add_bundle(session, actor=actor, link=link, counts=_invented(link, (11, 10, 1)))
+
+
+def _entry(key: str, everybody: int, women: int | None = None, men: int | None = None) -> Entry:
+    return Entry(key, everybody, women_part=women, men_part=men)
+
+
+def compare_with_riket(session: Session, office: Actor) -> None:
+    """Enter riket's results in the February after each year, and comment on the last."""
+    if not are_over():
+        return
+    for year in YEARS:
+        given = {key: _entry(key, *shares) for key, shares in _RIKET[str(year)].items()}
+        seen = fingerprint({}, given)
+        with at(date(year + 1, 2, 10)):
+            results.enter(
+                session, actor=office, year=year, source=Source.NATIONAL, given=given, seen=seen
+            )
+    with at(date(YEARS[-1] + 1, 2, 17)):
+        for key, text in _RIKET["comments"].items():
+            results.comment(session, actor=office, year=YEARS[-1], key=key, text=text, version=0)
+
+
+def show_to_everybody(session: Session, office: Actor) -> None:
+    """Put all that is on offer of the last year on the public page."""
+    if are_over():
+        with at(_CHOSEN):
+            keys = results.offers(session, YEARS[-1])
+            results.choose_public(session, actor=office, year=YEARS[-1], keys=keys)

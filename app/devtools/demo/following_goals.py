@@ -37,9 +37,10 @@ class DemoGoal:
 _GOALS = [row_of(DemoGoal, one) for one in _WRITTEN["goals"]]
 
 
-def follow_goals(session: Session, cast: Cast, today: date) -> None:
+def follow_goals(cast: Cast, today: date) -> None:
     """Play the years; the director writes, and the administrator reads her examples."""
-    office, reader = cast.director, acting(cast.people["jonas"], Role.ADMINISTRATOR)
+    session, office = cast.session, cast.director
+    reader = acting(cast.people["jonas"], Role.ADMINISTRATOR)
     years = earlier_years.YEARS if earlier_years.are_over() else ()
     _read_scb(session, office, years or (today.year - 2, today.year - 1), today)
     for place, year in enumerate(years):
@@ -123,5 +124,4 @@ def _follow_up(session: Session, office: Actor, plan: GoalYear, place: int) -> N
 def _ask(session: Session, office: Actor, year: int, texts: dict[str, str]) -> GoodExample:
     found = examples.write(session, actor=office, year=year, texts=texts)
     examples.ask(session, actor=office, example=found)
-    session.flush()
     return found

@@ -17,7 +17,6 @@ from app.devtools.demo import (
     following_goals,
     paying,
     reporting,
-    results,
 )
 from app.devtools.demo.applications import VAGEN_VIDARE_MET
 from app.devtools.demo.people import FOUNDED, load_association
@@ -45,14 +44,14 @@ def load(session: Session) -> None:
     between.between_meetings(cast, today)
     player.desk.pending()
     reporting.report(session, player.desk.applicant, office, today)
-    paying.pay(session, cast, today)
+    paying.pay(cast, today)
     bookkeeping.keep_books(session, office, today)
     asking.ask(session, office, today)
     budgeting.keep_budgets(session, office, today)
-    results.compare_with_riket(session, office)
-    following_goals.follow_goals(session, cast, today)
+    asking.compare_with_riket(session, office)
+    following_goals.follow_goals(cast, today)
     annual.account_for_the_year(player)
-    results.show_to_everybody(session, office)
+    asking.show_to_everybody(session, office)
     player.mail_has_left()
 
 
@@ -72,7 +71,6 @@ def _play_summons(player: Player) -> None:
     """Play the meeting of 2017-02-24: the summons follows the facts, the decisions are invented."""
     cast = player.cast
     made = player.desk.vagen_vidare()
-    cast.session.flush()
     with at(date(2017, 1, 9), 9):
         meeting = seed_summons.plan(
             **cast.office,

@@ -17,10 +17,10 @@ from app.kernel.actor import Actor, Role
 from app.kernel.spreadsheets import Ore, as_csv
 
 
-def pay(session: Session, cast: Cast, today: date) -> None:
+def pay(cast: Cast, today: date) -> None:
     """Enter what the plans had before this year, and two requests for this one."""
     clerk, director = acting(cast.people["jonas"], Role.ADMINISTRATOR), cast.director
-    ready = []
+    session, ready = cast.session, []
     for found in followup.initiatives(session, director, everything=True):
         if found.moved_in:  # paid and settled with its own years
             continue

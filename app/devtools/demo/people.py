@@ -28,6 +28,13 @@ _SETTINGS = (
     ("appeal_court", "Förvaltningsrätten i Umeå\nBox 193\n901 05 Umeå"),
     ("login_second_factor", "never"),  # quick to get into; a signature asks for the code anyway
 )
+_GROUPS = (  # who can log in, the key of their body, and how the list at start names it
+    (seed_people.OFFICE, "", ", förbundskansliet"),
+    (seed_people.BOARD, "board", ", styrelsen"),
+    (seed_people.LSG, "lsg", ", LSG"),
+    (seed_people.DEVELOPMENT_GROUP, "development", ", utvecklingsgruppen"),
+    (seed_people.OTHERS, "", ""),
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,16 +83,9 @@ def is_demonstration(session: Session) -> bool:
 
 def logins() -> list[tuple[str, str, str]]:
     """Return (e-mail, name, role) of everybody who can log in, for the list at start."""
-    groups = (
-        (", förbundskansliet", seed_people.OFFICE),
-        (", styrelsen", seed_people.BOARD),
-        (", LSG", seed_people.LSG),
-        (", utvecklingsgruppen", seed_people.DEVELOPMENT_GROUP),
-        ("", seed_people.OTHERS),
-    )
     return [
         (seed.email, f"{seed.given_name} {seed.family_name}", ROLE_WORDS[seed.role] + where)
-        for where, group in groups
+        for group, _, where in _GROUPS
         for seed in group
     ]
 
@@ -113,42 +113,26 @@ def load_association(session: Session) -> Cast:
         ]
     )
     session.add_all(Setting(name=name, value=one, changed_at=FOUNDED) for name, one in _SETTINGS)
-    members = _members(session)
-    board = Body(name="Styrelsen", kind=BodyKind.BOARD)
-    lsg = Body(name="Lokala samverkansgruppen (LSG)", kind=BodyKind.PREPARATORY)
-    development = Body(name="Utvecklingsgruppen", kind=BodyKind.PREPARATORY)
-    session.add_all([board, lsg, development])
-    session.flush()
-    password_hash = strong.hasher.hash(seed_people.PASSWORD)
-    groups: list[tuple[tuple[SeedPerson, ...], Body | None]] = [
-        (seed_people.OFFICE, None),
-        (seed_people.BOARD, board),
-        (seed_people.LSG, lsg),
-        (seed_people.DEVELOPMENT_GROUP, development),
-        (seed_people.OTHERS, None),
-    ]
-    people: dict[str, Person] = {}
-    for group, body in groups:
-        for seed in group:
-            person = _person(session, seed)
-            people[seed.key] = person
-            _login(session, person, seed, password_hash)
-            _seats(session, person, seed, body, members)
-    for seed in seed_people.GUESTS:
-        people[seed.key] = _person(session, seed)
-    session.flush()
-    director = acting(people["helena"], Role.DIRECTOR)
-    return Cast(session, people, board, {"lsg": lsg, "development": development}, director)
-
-
-def _members(session: Session) -> dict[str, MemberOrganisation]:
     members = {
         name: MemberOrganisation(name=name, party_type=party_type, position=position)
         for position, (name, party_type) in enumerate(seed_people.MEMBERS, 1)
     }
-    session.add_all(members.values())
-    session.flush()
-    return members
+    bodies = {
+        "board": Body(name="Styrelsen", kind=BodyKind.BOARD),
+        "lsg": Body(name="Lokala samverkansgruppen (LSG)", kind=BodyKind.PREPARATORY),
+        "development": Body(name="Utvecklingsgruppen", kind=BodyKind.PREPARATORY),
+    }
+    session.add_all([*members.values(), *bodies.values()])
+    password_hash = strong.hasher.hash(seed_people.PASSWORD)
+    people: dict[str, Person] = {}
+    for group, body, _ in _GROUPS:
+        for seed in group:
+            person = people[seed.key] = _person(session, seed)
+            _login(session, person, seed, password_hash)
+            _seats(session, person, seed, bodies.get(body), members.get(seed.member))
+    for seed in seed_people.GUESTS:
+        people[seed.key] = _person(session, seed)
+    return Cast(session, people, bodies["board"], bodies, acting(people["helena"], Role.DIRECTOR))
 
 
 def _person(session: Session, seed: SeedPerson) -> Person:
@@ -189,9 +173,8 @@ def _seats(
     person: Person,
     seed: SeedPerson,
     body: Body | None,
-    members: dict[str, MemberOrganisation],
+    member: MemberOrganisation | None,
 ) -> None:
-    member = members.get(seed.member)
     terms = _terms() if body else [(FOUNDED.date(), None)]
     session.add_all(
         Seat(

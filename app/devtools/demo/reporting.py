@@ -65,10 +65,7 @@ def report(session: Session, owner: Actor, office: Actor, today: date) -> None:
         by = owner if owner.person_id in queries.writers(session, initiative).owner_side else office
         for period in periods:
             sheet = queries.sheet(session, queries.schedule(session, initiative), period.number)
-            which: dict[str, Any] = {
-                "initiative": initiative,
-                "number": period.number,
-            }
+            which: dict[str, Any] = {"initiative": initiative, "number": period.number}
             with at(period.due_on - timedelta(days=2)):
                 row = services.save(
                     session, actor=by, version=0, answers=invented(sheet, 3 * place), **which

@@ -41,6 +41,7 @@ from tests.support import processes
 
 ROOT = Path(__file__).parents[3]
 HOSTILE = "åäö 🙂 </w:t> & <x> \x00\x0b\ufffe {{dnr}} " + "ord " * 2_500
+validator = cache(OpenXmlValidator)
 every_kind = pytest.mark.parametrize("kind", KINDS.values(), ids=list(KINDS))
 every_data = pytest.mark.parametrize("data", ["full", "minimal", "hostile", "empty_lists"])
 
@@ -141,7 +142,7 @@ def test_the_document_opens_again_with_nothing_left_of_the_template(
 def test_the_document_is_valid_open_xml(kind: DocumentKind, data: str, tmp_path: Path) -> None:
     path = tmp_path / f"{kind.name}.docx"
     path.write_bytes(made(kind, data).content)
-    result = OpenXmlValidator().validate(path)
+    result = validator().validate(path)
     assert result.is_valid, result.errors
 
 
@@ -347,10 +348,13 @@ def test_libreoffice_opens_every_document(tmp_path: Path) -> None:
         PROTOKOLLSUTDRAG: ["§ 61", "§ 68", "Utdragets överensstämmelse"],
         ANSLAGSBEVIS: ["2016-12-20", "laglighetsprövning"],
     }
-    for kind in wanted:  # test_archival opens every kind with its example
-        (tmp_path / f"{kind.name}.docx").write_bytes(made(kind).content)
-    for kind in KINDS.values():
-        (tmp_path / f"{kind.name}-hostile.docx").write_bytes(made(kind, "hostile").content)
+    for kind in KINDS.values():  # test_archival opens each with its example
+        if kind in wanted:
+            (tmp_path / f"{kind.name}.docx").write_bytes(made(kind).content)
+        # The heading of 2 500 words takes most of the time, and is the same in all of them.
+        worst = context(kind, "hostile") if kind in wanted else worse(sample(kind))
+        hostile = filled(kind, template(kind), worst)
+        (tmp_path / f"{kind.name}-hostile.docx").write_bytes(hostile.content)
     profile = f"-env:UserInstallation=file://{tmp_path}/profile"
     files = [str(path) for path in tmp_path.glob("*.docx")]
     subprocess.run(
