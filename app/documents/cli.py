@@ -17,7 +17,7 @@ commands = AppGroup("documents", help="The Word documents and their templates.")
 _ADDRESS = re.compile(r"(\d{4}-\d\d-\d\d)-[a-z0-9-]+")
 
 
-class Day(click.ParamType[dt.date]):
+class MeetingDay(click.ParamType[dt.date]):
     """A date on the command line, refused with the same sentences as in a form.
 
     What the address of a meeting's page has, as 2017-02-24-2, names another one of that day.
@@ -68,7 +68,7 @@ def restyle(kinds: tuple[str, ...]) -> None:
 
 @commands.command("render")
 @click.argument("kind")
-@click.option("--meeting", "day", type=Day(), required=True, help="The day of the meeting.")
+@click.option("--meeting", "day", type=MeetingDay(), required=True, help="The day of the meeting.")
 @click.option("--paragraph", type=int, help="The number of one §.")
 @click.option("--out", type=click.Path(file_okay=False, path_type=Path), required=True)
 def render(kind: str, day: dt.date, paragraph: int | None, out: Path) -> None:

@@ -9,7 +9,7 @@ from flask.cli import AppGroup
 from sqlalchemy.orm import Session
 
 from app.association import queries as association
-from app.documents.cli import Day
+from app.documents.cli import MeetingDay
 from app.kernel import cli, db
 from app.kernel.errors import DomainError, NotFound, sentence
 from app.minutes import exchange
@@ -18,7 +18,7 @@ commands = AppGroup("meeting", help="Whole meetings as files (docs/meeting.schem
 
 
 @commands.command("export")
-@click.argument("day", metavar="DATE", type=Day())
+@click.argument("day", metavar="DATE", type=MeetingDay())
 @click.option("--body", "name", help="The body's name; the board when left out.")
 def export(day: date, name: str | None) -> None:
     """Write the meeting of DATE to standard output."""

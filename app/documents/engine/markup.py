@@ -104,7 +104,7 @@ class Layout:
         if number and self._bound:
             _start_anew(paragraph, number, self._bound[-1])
         if lone and (lone.endswith(".punkt") or lone in self._shape.running):
-            _let_points_say_more(paragraph, lone)
+            _let_points_choose_list(paragraph, lone)
 
     def _table(self, table: Element) -> None:
         data_rows = package.find(table, "./w:tr[not(./w:trPr/w:tblHeader)]")
@@ -218,7 +218,7 @@ def _start_anew(paragraph: Element, number: tuple[int, int], path: str) -> None:
     properties.get_or_add_numId().set(package.name("w:val"), f"klubba:num:{instance}:{path}")
 
 
-def _let_points_say_more(paragraph: Element, path: str) -> None:
+def _let_points_choose_list(paragraph: Element, path: str) -> None:
     """Let a point name another list than the paragraph's own."""
     properties = paragraph.get_or_add_pPr()  # type: ignore[attr-defined]
     own = properties.numPr

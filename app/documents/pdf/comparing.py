@@ -38,14 +38,14 @@ class PageCompared:
 
 
 @dataclass(frozen=True, slots=True)
-class Compared:
+class PdfComparison:
     """Every page of the first PDF, as it is in the second, and the text of the pages after them."""
 
     pages: tuple[PageCompared, ...]
     added: tuple[str, ...]
 
 
-def compare(first: bytes, second: bytes) -> Compared:
+def compare(first: bytes, second: bytes) -> PdfComparison:
     """Hold every page of one PDF against the page with the same number in another.
 
     Raises:
@@ -60,7 +60,7 @@ def compare(first: bytes, second: bytes) -> Compared:
             if len(other) < len(one):
                 raise UnreadablePdf(f"{len(other)} pages instead of {len(one)}")
             added = (" ".join(_words(other[at])) for at in range(len(one), len(other)))
-            return Compared(tuple(_pages(one, other)), tuple(added))
+            return PdfComparison(tuple(_pages(one, other)), tuple(added))
     except PdfiumError as error:
         raise UnreadablePdf(str(error)) from error
 

@@ -87,7 +87,7 @@ def has_money(text: str) -> bool:
     return _MONEY.search(text) is not None
 
 
-def says_more_between(text: str) -> bool:
+def has_words_between(text: str) -> bool:
     """Say whether a text's amounts are parted by more than the words of a list of years."""
     between = " ".join(_MONEY.split(text)[1:-1])
     return not all(map(_IN_A_LIST.fullmatch, re.findall(r"[^\W\d]+", between.lower())))

@@ -124,7 +124,7 @@ def _facts(lines: list[str]) -> Facts:
     facts.amounts = grant_facts.amounts_in(grant_facts.take_day(facts, text), facts.years)
     if found := _NOT_COUNTED.search(" ".join(text.split())):
         facts.doubt = f"Det står ”{found[0]}”. Räkna själv ut vad som gäller för varje år."
-    elif grant_facts.says_more_between(text):
+    elif grant_facts.has_words_between(text):
         facts.doubt = "Texten nämner flera belopp. Ta bara med dem som förbundet har beviljat."
     return facts
 

@@ -277,26 +277,26 @@ def _dated(head: Head, line: Line) -> Cell:
 
 
 def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
-    def said(name: str) -> str:
+    def cell(name: str) -> str:
         return next(filter(None, (one_line(head.text(line, name)) for head, line in lines)), "")
 
     head, first = lines[0]
-    heading, doubts = said("heading") or said("both") or said("content"), {}
-    shared = not (said("heading") and said("content"))  # the two have one column
+    heading, doubts = cell("heading") or cell("both") or cell("content"), {}
+    shared = not (cell("heading") and cell("content"))  # the two have one column
     if shared and ": " in heading and "both" in head.columns:
         heading = heading.rpartition(": ")[0]
     records = [one for head, line in lines for one in _records(head, line, heading)]
     if all(isinstance(one["dated"], date) for one in records):
         records.sort(key=lambda one: one["dated"])
     heading, marked = register_outline.without_secrecy(heading)
-    counterpart = said("counterpart")
+    counterpart = cell("counterpart")
     if not ("counterpart" in head.columns and _has_parties(head)):
         came = records[0] if records and records[0]["direction"] == "in" else None
         counterpart = came["counterpart"] if came else counterpart if not records else ""
-    others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", said("heading")}
+    others = {one_line(head.text(line, "heading")) for head, line in lines} - {"", cell("heading")}
     if others and not shared:
         doubts["heading"] = f"Samma nummer har också ärendemeningen ”{min(others)}”."
-    closed, closed_on = _closing(said("closed_on") or said("state"), doubts)
+    closed, closed_on = _closing(cell("closed_on") or cell("state"), doubts)
     secrecy = next((t for h, line in lines if not _is_public(t := h.text(line, "secrecy"))), "")
     not_public = any(key(head.text(line, "public")) in {"nej", "n", "0"} for head, line in lines)
     secrecy = secrecy or marked or ("ja" if not_public else "")
@@ -309,7 +309,7 @@ def _case(number: str, lines: Sequence[tuple[Head, Line]]) -> Row:
         "number": number,
         "heading": heading,
         "counterpart": counterpart,
-        "opened_on": said("opened_on"),
+        "opened_on": cell("opened_on"),
         "closed": closed,
         "closed_on": closed_on,
         "confidential": bool(secrecy),

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from app.documents import queries as files
 from app.documents import services as documents
 from app.documents.domain import PDF
-from app.documents.pdf.comparing import Compared, UnreadablePdf, compare
+from app.documents.pdf.comparing import PdfComparison, UnreadablePdf, compare
 from app.kernel import clock
 from app.kernel.actor import Actor
 from app.kernel.audit import Finding, Verified
@@ -66,7 +66,7 @@ def receive_signed(
     return kept
 
 
-def _compared(sent: bytes, returned: bytes) -> Compared:
+def _compared(sent: bytes, returned: bytes) -> PdfComparison:
     try:
         compared = compare(sent, returned)
     except UnreadablePdf as error:
