@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 
 from flask import Flask, Response, session
 from flask.testing import FlaskClient
+from markupsafe import Markup
 from sqlalchemy import Engine, event
 
 from app.devtools import bench
@@ -221,7 +222,7 @@ def _memories() -> list[Any]:
     """Return every memory of rendered parts: a remembered function that gives Markup."""
     kind = type(lru_cache(_medians))
     remembered = [found for found in gc.get_objects() if isinstance(found, kind)]
-    return [found for found in remembered if _gives(found.__wrapped__) == "Markup"]
+    return [found for found in remembered if _gives(found.__wrapped__) in (Markup, "Markup")]
 
 
 def _gives(function: object) -> object:
