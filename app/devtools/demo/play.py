@@ -33,8 +33,6 @@ from app.signing import services as signing
 _S = MeetingState
 _ORDER = list(MeetingState)
 STARTS, ENDS, CLOSED = time(9), time(15), time(14, 30)
-
-
 PAPER_BEFORE = timedelta(days=60)  # older minutes were signed on paper
 
 

@@ -15,17 +15,8 @@ from docx.opc.constants import CONTENT_TYPE as CT
 from docx.opc.constants import RELATIONSHIP_TYPE as RT
 from docx.opc.part import XmlPart
 
-from app.documents.engine.package import (
-    NAMES,
-    Element,
-    around,
-    find,
-    name,
-    remove,
-    settle,
-    unwrap,
-    value,
-)
+from app.documents.engine import package
+from app.documents.engine.package import NAMES, Element, around, find, name, remove, value
 from app.documents.stationery import pictures
 from app.documents.stationery.looks import Styles
 from app.documents.stationery.placing import Page, shows_logotype
@@ -155,15 +146,15 @@ def references(root: Element) -> list[tuple[Element, str, str]]:
 def _clean(part: XmlPart) -> Iterator[str]:
     """Clean a header or footer, and yield what people will miss in it."""
     root = part.element
-    settle(root)
+    package.settle(root)
     for element in find(root, _DROPPED):
         remove(element)
     for control in reversed(find(root, ".//w:sdt")):
         for text in find(control, "self::*[w:sdtPr/w:showingPlcHdr or w:sdtPr/w:date]//w:t"):
             remove(text)
-        unwrap(control, next(iter(find(control, "./w:sdtContent")), made("<w:p/>")))
+        package.unwrap(control, next(iter(find(control, "./w:sdtContent")), made("<w:p/>")))
     for element in find(root, ".//w:hyperlink | .//w:customXml | .//w:smartTag"):
-        unwrap(element)
+        package.unwrap(element)
     for run in find(root, ".//w:r"):
         if is_on(run, "./w:rPr/w:vanish"):
             remove(run)
@@ -181,7 +172,7 @@ def _without_fields(root: Element) -> None:
     for simple in reversed(find(root, ".//w:fldSimple")):
         _settle_field(simple.get(name("w:instr"), ""), find(simple, ".//w:t"))
         simple.append(made(f"<w:r>{_count_mark(simple.get(name('w:instr'), ''))}</w:r>"))
-        unwrap(simple)
+        package.unwrap(simple)
     begun: list[tuple[list[str], list[Element]]] = []
     for element in find(root, ".//w:fldChar | .//w:instrText | .//w:t"):
         kind = element.get(name("w:fldCharType"))

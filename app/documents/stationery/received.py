@@ -15,14 +15,7 @@ from docx.opc.exceptions import PackageNotFoundError
 from docx.opc.part import Part
 from docx.oxml.exceptions import XmlchemyError
 
-from app.documents.engine.package import (
-    LARGEST,
-    Element,
-    find,
-    name,
-    parsed,
-    remove,
-)
+from app.documents.engine.package import LARGEST, Element, find, name, parsed, remove
 from app.kernel.tables import OLE
 
 _TYPES = "[Content_Types].xml"
