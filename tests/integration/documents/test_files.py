@@ -13,7 +13,8 @@ from app.documents import queries, services
 from app.documents.models import FileVersion
 from app.kernel import history
 from app.kernel.errors import NotFound
-from app.kernel.storage import storage
+from app.kernel.settings import settings
+from app.kernel.storage import place
 from app.kernel.web import download
 from tests.factories import people
 
@@ -85,8 +86,7 @@ def test_what_is_not_there_is_not_found(db_session):
 
 def test_a_file_that_was_changed_on_disk_is_never_handed_out(db_session, clock):
     version = store(db_session)
-    path = storage()._path(version.sha256)  # type: ignore[attr-defined]
-    path.write_bytes(b"annat")
+    place(settings().storage_dir, version.sha256).write_bytes(b"annat")
 
     with pytest.raises(ValueError, match="changed"):
         services.content(version)

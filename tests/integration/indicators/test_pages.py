@@ -192,6 +192,14 @@ def test_a_comment_that_is_saved_as_it_was_is_not_logged_again(db_session, offic
     assert len(history.events(db_session, queries.year_row(db_session, 2016))) == 1
 
 
+def test_a_choice_that_is_saved_as_it_was_is_not_logged_again(db_session, office):
+    keys = [f"insats.{create_initiative(db_session, office).id}"]
+    for _ in range(2):
+        services.choose_public(db_session, actor=office, year=2017, keys=keys)
+
+    assert len(history.events(db_session, queries.year_row(db_session, 2017))) == 1
+
+
 def test_rule_anon_last_years_survey_is_public_only_while_it_is_locked(
     db_session, new_client, office
 ):

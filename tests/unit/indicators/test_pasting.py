@@ -29,6 +29,7 @@ def test_ordinary_spellings_of_a_share(cell):
         "Indikator\tDeltagare pågående\tPersonal\tStyrelse\n1\t87 %\t–\n",
         "Indikator;Grupp;Andel negativa;Andel positiva\n1;Deltagare pågående;5%;87%",
         "Område;Grupp;Indikator;Andel\nÄlvbygden;Pågående;1;60 %\nRiket;Pågående;1;87 %",
+        "Indikator;Grupp;Andel\n1;Pågående;60 %\n;Riket;87 %",
         "Förbund;Kod;Andel\nÄlvbygden;1.ongoing;60 %\nRiket;;87 %\nÄlvbygden;2.ongoing;61 %",
         f"Kod;Fråga;Riket\n1.ongoing;{USEFUL};87\nTotalt;;87\n2.ongoing",
         "Kod;Riket 2023;Riket 2024;Förändring\n1.ongoing;50;87;37",
