@@ -173,8 +173,7 @@ def _told_to_board(session: Session, application: Application, day: date) -> Age
 
 def call_up_decline(session: Session, actor: Actor, case_id: int, meeting_id: int) -> bool:
     """Put a declined grant on a meeting's agenda, and say whether it waited for one."""
-    for matter in declines_waiting(session):
-        if matter.case_id == case_id:
-            registry.matter_placed(session, actor, meeting_id, matter)
-            return True
-    return False
+    waiting = {one.case_id: one for one in declines_waiting(session)}
+    if case_id in waiting:
+        registry.matter_placed(session, actor, meeting_id, waiting[case_id])
+    return case_id in waiting

@@ -15,6 +15,7 @@ from app.applications.services import preparing as services
 from app.kernel.actor import Actor, Role
 from tests.factories.applications import create_application
 from tests.factories.people import World, actor_for
+from tests.support.kept import kept
 
 
 def office(world: World) -> Actor:
@@ -27,6 +28,7 @@ def member(world: World, index: int) -> Actor:
     return actor_for(world.group_users[index], (Role.MEMBER, world.group.id))
 
 
+@kept
 def in_preparation(session: Session, world: World, **values: Any) -> Application:
     """Make an application that the group has been asked about."""
     made = create_application(session, state=ApplicationState.REGISTERED)

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from app.accounts.models import Person, User
 from app.applications.models import Application, Call, Collaborator
 from app.kernel import clock as kernel_clock
+from app.kernel import history
 from app.kernel.actor import Role
 from tests.factories.applications import create_application
 from tests.factories.people import create_person, create_world
@@ -191,3 +192,9 @@ def test_only_the_office_keeps_calls(client, sign_in, world, call, role):
 
 def test_a_call_that_does_not_exist_is_a_page_that_does_not_exist(office):
     assert office.get(f"{ALL}/999").status_code == 404
+
+
+def test_a_call_saved_as_it_was_leaves_nothing_in_the_log(office, db_session, call):
+    page = f"/ansokningar/utlysningar/{call.id}/andra"
+    assert office.post(page, data=office.get(page).form()).status_code == 303
+    assert not history.events(db_session, call)

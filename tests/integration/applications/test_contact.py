@@ -50,3 +50,13 @@ def test_the_office_lets_somebody_into_a_draft_without_reading_it(
     assert "är den som ska ersättas" in same.words
     assert office.get(f"/ansokningar/{made.id}").status_code == 404
     assert client.get(page).status_code == 403
+
+
+def test_a_contact_can_come_without_anybody_leaving(db_session, office, fatima):
+    made = create_application(db_session, applicant=fatima)
+    nils = {"given_name": "Nils", "family_name": "Nyström", "email": "nils@medlefors.example"}
+
+    office.post(f"/ansokningar/{made.id}/byt-kontakt", data=nils | {"leaving": "0"})
+
+    people = queries.collaborators(db_session, made.id)
+    assert [one.person.name for one in people] == [fatima.name, "Nils Nyström"]

@@ -8,6 +8,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import IntegrityError
 
+from app.accounts.models import Person
 from app.applications import queries
 from app.applications.domain import ApplicationState, Kind, Outcome, Part
 from app.applications.domain.completing import FILES, titles
@@ -22,13 +23,14 @@ from app.applications.models import (
     CompletionPoint,
     CompletionRequest,
 )
-from app.applications.services import collaborating, drafting
+from app.applications.services import collaborating, drafting, explain
 from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock as now_clock
 from app.kernel import history
 from app.kernel.actor import Actor
 from app.kernel.errors import DomainError, EditConflict, NotFound
 from tests.factories.applications import create_application, full_answers
+from tests.factories.people import create_world
 from tests.support.people import make_person
 
 
@@ -366,3 +368,22 @@ def test_the_database_refuses_what_goes_around_the_services(db_session, fatima, 
 
     with pytest.raises(IntegrityError):
         db_session.execute(text(statement))
+
+
+def test_what_a_number_is_may_not_itself_be_a_personnummer(db_session, fatima):
+    said = {"place": "application:1", "where": "texten", "texts": {}}
+    with pytest.raises(DomainError, match=r"release\.holds_number"):
+        explain(db_session, actor=fatima, **said, reason="Det är 19121212-1212")
+
+
+def test_only_what_the_last_application_answered_is_taken_over(db_session, fatima):
+    answers = {"organisation": {"name": "Medlefors"}, "initiative": {"name": "Bron"}}
+    person = db_session.get(Person, fatima.person_id)
+    create_world(db_session)
+    create_application(
+        db_session, applicant=person, state=ApplicationState.SUBMITTED, answers=answers
+    )
+
+    made = drafting.create_draft(db_session, actor=fatima, as_last_time=True)
+
+    assert queries.answers(db_session, made.id) == {"organisation": {"name": "Medlefors"}}

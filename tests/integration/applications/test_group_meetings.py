@@ -17,6 +17,7 @@ from app.applications.services import opinions as services
 from app.applications.services import preparing as preparing_services
 from app.association.domain import BodyKind
 from app.documents import services as documents
+from app.kernel import history
 from app.kernel.errors import DomainError, EditConflict, NotFound
 from app.registry import queries as registry
 from tests.factories.people import create_body, create_world
@@ -324,3 +325,17 @@ def test_the_group_reads_its_meetings_and_no_others(client, sign_in, db_session,
     assert client.post(address_of(meeting, "/arende")).status_code == 403
     for rest in ("", "/rapport", "/rapport.docx"):
         assert client.get(address_of(elsewhere, rest)).status_code == 404
+
+
+def test_notes_saved_as_they_were_leave_nothing_in_the_log(db_session, world, meeting):
+    save(db_session, world, meeting)
+    before = len(history.events(db_session, meeting))
+    save(db_session, world, meeting)
+    assert len(history.events(db_session, meeting)) == before
+
+
+@pytest.mark.parametrize("chosen", ["²", "9" * 30])
+def test_a_matter_that_is_no_number_is_not_found(client, sign_in, world, meeting, chosen):
+    sign_in(client, world.director)
+    address = f"/ansokningar/grupper/{meeting.id}/arende"
+    assert client.post(address, data={"preparation_id": chosen}).status_code == 404

@@ -14,6 +14,7 @@ from app.devtools.seed_applications import VAGEN_VIDARE
 from app.kernel import clock, history
 from app.kernel.actor import Role
 from tests.factories.applications import create_application
+from tests.support.kept import kept as copied
 from tests.support.people import make_member
 
 AUTOSAVE = {"Accept": "application/json"}
@@ -31,18 +32,18 @@ def draft(db_session, writer):
     return made
 
 
-@pytest.fixture
-def full(db_session, writer, draft):
+@copied
+def written_in_full(session, writer, draft):
     for key, content in VAGEN_VIDARE.items():
         drafting.save_section(
-            db_session,
-            actor=writer,
-            application_id=draft.id,
-            key=key,
-            version=0,
-            content=content,
+            session, actor=writer, application_id=draft.id, key=key, version=0, content=content
         )
     return draft
+
+
+@pytest.fixture
+def full(db_session, writer, draft):
+    return written_in_full(db_session, writer, draft)
 
 
 def page(draft, key):

@@ -281,3 +281,8 @@ def test_costs_that_nobody_else_pays_are_lines_of_their_own():
     costs = (Cost("staff", amounts={"2017": 700}), Cost("travel", amounts={"2017": 300}))
     lines = applied_lines(Budget(("2017",), costs, applied={2017: 1_000}))
     assert [one.text for one in lines] == ["Personal", "Resor och logi"]
+
+
+def test_a_change_of_content_without_money_is_asked_for_as_a_change():
+    matter = Matter("Medlefors", "Bron", Kind.CHANGE)
+    assert asked(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."

@@ -14,6 +14,14 @@ from app.kernel.actor import Role
 from tests.factories.applications import create_application
 from tests.factories.people import create_login, create_person, create_seat
 from tests.integration.applications.handling import DUE, POINTS
+from tests.support.kept import kept
+
+_made = kept(create_application)
+
+
+@kept
+def _asked(session, **given):
+    return completing.request(session, **given)
 
 
 @pytest.fixture
@@ -41,7 +49,7 @@ def make(db_session, fatima):
     """``make(state)`` makes Fatima's application."""
 
     def one(state=ApplicationState.SUBMITTED, **values):
-        return create_application(db_session, applicant=fatima.person, state=state, **values)
+        return _made(db_session, applicant=fatima.person, state=state, **values)
 
     return one
 
@@ -52,9 +60,7 @@ def ask(db_session, office_actor):
 
     def one(application, **changes):
         given = {"points": POINTS, "due_on": DUE, **changes}
-        return completing.request(
-            db_session, actor=office_actor, application_id=application.id, **given
-        )
+        return _asked(db_session, actor=office_actor, application_id=application.id, **given)
 
     return one
 

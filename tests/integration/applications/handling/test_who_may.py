@@ -26,11 +26,8 @@ class TestWhoMay:
         "komplettering/ny",
     )
 
-    @pytest.mark.parametrize("act", ACTS)
     @pytest.mark.parametrize("who", ["applicant", "chair", "member", "auditor", "stranger"])
-    def test_only_the_office_handles(
-        self, browser_for, db_session, world, make, ask, fatima, who, act
-    ):
+    def test_only_the_office_handles(self, browser_for, db_session, world, make, ask, fatima, who):
         found = make()
         ask(found)
         stranger = create_login(
@@ -44,30 +41,30 @@ class TestWhoMay:
             "auditor": world.auditor,
             "stranger": stranger,
         }
-        answer = browser_for(users[who]).post(f"{page_of(found)}/{act}", data={"reason": "Nej."})
-        assert answer.status_code in {403, 404}
+        browser = browser_for(users[who])
+        for act in self.ACTS:
+            answer = browser.post(f"{page_of(found)}/{act}", data={"reason": "Nej."})
+            assert answer.status_code in {403, 404}, act
         assert found.state is S.SUBMITTED
         assert open_request(db_session, found.id) is not None
 
-    @pytest.mark.parametrize("who", ["administrator", "director", "chair", "auditor"])
-    def test_only_the_applicant_answers(
-        self, browser_for, db_session, world, make, ask, who, change
-    ):
+    def test_only_the_applicant_answers(self, browser_for, db_session, world, make, ask, change):
         found = make()
         ask(found)
         change(found, men=77)
-        answer = browser_for(getattr(world, who)).post(f"{page_of(found)}/komplettering/1/svara")
-        assert answer.status_code in {403, 404}
+        for who in (world.administrator, world.director, world.chair, world.auditor):
+            answer = browser_for(who).post(f"{page_of(found)}/komplettering/1/svara")
+            assert answer.status_code in {403, 404}, who.email
         assert open_request(db_session, found.id) is not None
 
-    @pytest.mark.parametrize("page", ["", "/komplettering/1", "/skillnad/2"])
-    def test_another_applicant_finds_nothing(self, browser_for, db_session, make, ask, page):
+    def test_another_applicant_finds_nothing(self, browser_for, db_session, make, ask):
         found = make()
         ask(found)
         person = create_person(db_session, "Sven Främling", email="sven@annat.example")
         create_seat(db_session, person, Role.APPLICANT)
         other = browser_for(create_login(db_session, person))
-        assert other.get(f"{page_of(found)}{page}").status_code == 404
+        for page in ("", "/komplettering/1", "/skillnad/2"):
+            assert other.get(f"{page_of(found)}{page}").status_code == 404, page
 
     @pytest.mark.parametrize("number", ["0", "99999999999999999999"])
     def test_a_number_that_no_row_can_have_is_not_found(self, office, make, number):
