@@ -73,7 +73,7 @@ class Application(Base):
     __tablename__ = "application"
     __table_args__ = (
         in_enum("state", domain.ApplicationState),
-        in_enum("kind", domain.Kind),
+        in_enum("kind", domain.ApplicationKind),
         in_enum("direction", domain.Direction),
         in_enum("outcome", domain.Outcome),
         CheckConstraint(
@@ -121,7 +121,7 @@ class Application(Base):
     name: Mapped[str] = mapped_column(default="")
     organisation: Mapped[str] = mapped_column(default="")
     organisation_number: Mapped[str] = mapped_column(default="")
-    kind: Mapped[domain.Kind] = mapped_column(default=domain.Kind.NEW)
+    kind: Mapped[domain.ApplicationKind] = mapped_column(default=domain.ApplicationKind.NEW)
     direction: Mapped[domain.Direction | None]
     starts_on: Mapped[date | None]
     ends_on: Mapped[date | None]
@@ -256,12 +256,15 @@ class Collaborator(Base):
     """Somebody on the applicant's side and what she or he may do with this application."""
 
     __tablename__ = "application_collaborator"
-    __table_args__ = (in_enum("part", domain.Part), UniqueConstraint("application_id", "person_id"))
+    __table_args__ = (
+        in_enum("part", domain.WriterPart),
+        UniqueConstraint("application_id", "person_id"),
+    )
 
     id: Mapped[int] = mapped_column(primary_key=True)
     application_id: Mapped[int] = mapped_column(ForeignKey("application.id"))
     person_id: Mapped[int] = mapped_column(ForeignKey("person.id"), index=True)
-    part: Mapped[domain.Part]
+    part: Mapped[domain.WriterPart]
     added_at: Mapped[datetime]
     added_by: Mapped[str]
 

@@ -1,7 +1,7 @@
 """Who may do what with applications: each permission is an OR of ANDs."""
 
 from app.applications import domain
-from app.applications.domain import Access, Part
+from app.applications.domain import Access, WriterPart
 from app.kernel.actor import (
     Actor,
     Predicate,
@@ -31,7 +31,7 @@ def handed_over(actor: Actor | None, obj: object | None) -> bool:
     return actor is not None and isinstance(obj, Access) and actor.person_id in obj.former
 
 
-def _has_part(*parts: Part) -> Predicate:
+def _has_part(*parts: WriterPart) -> Predicate:
     """Hold for a collaborator with one of these parts in this application."""
 
     def allows(actor: Actor | None, obj: object | None) -> bool:
@@ -42,9 +42,9 @@ def _has_part(*parts: Part) -> Predicate:
     return allows
 
 
-takes_part = _has_part(Part.COMMENT, Part.WRITE, Part.SUBMIT)
-writes = _has_part(Part.WRITE, Part.SUBMIT)
-leads = _has_part(Part.SUBMIT)  # may invite others and submit
+takes_part = _has_part(WriterPart.COMMENT, WriterPart.WRITE, WriterPart.SUBMIT)
+writes = _has_part(WriterPart.WRITE, WriterPart.SUBMIT)
+leads = _has_part(WriterPart.SUBMIT)  # may invite others and submit
 
 
 def on_paper(_actor: Actor | None, obj: object | None) -> bool:

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, Label, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from app.applications import domain
-from app.applications.domain import INHERITING, KIND_WORDS, Kind, Outcome
+from app.applications.domain import INHERITING, KIND_WORDS, ApplicationKind, Outcome
 from app.applications.domain.changing import TOPIC_WORDS, Topic
 from app.applications.models import Application, Submission
 from app.applications.queries import TOPIC
@@ -47,7 +47,7 @@ class AwardRow(NamedTuple):
     summary: str | None
     published: bool  # the minutes have been at some time, though they may be taken away
     application_id: int
-    kind: Kind
+    kind: ApplicationKind
     topic: str | None
     former_owner: str | None
 

@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.accounts.models import Person
-from app.applications.domain import Part
+from app.applications.domain import WriterPart
 from app.applications.models import (
     Application,
     ApplicationDecision,
@@ -286,7 +286,7 @@ def known(session: Session) -> list[Known]:
         select(Application.name, Application.organisation, Person.email)
         .join(Collaborator, Collaborator.application_id == Application.id)
         .join(Person, Person.id == Collaborator.person_id)
-        .where(Person.email != "", Collaborator.part != Part.FORMER)
+        .where(Person.email != "", Collaborator.part != WriterPart.FORMER)
         .order_by(Application.id.desc(), Collaborator.id)
     )
     return db.read(session, Known, people) + db.read(session, Known, applicants)

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
 from app.applications import queries as applications
-from app.applications.domain import Part, agreeing
+from app.applications.domain import WriterPart, agreeing
 from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
 from app.applications.domain.budget import Budget, budget_of
 from app.applications.domain.changing import Grant, Line, Topic
@@ -76,7 +76,7 @@ def every(session: Session) -> Sequence[Initiative]:
 
 def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
     """Hold for the initiatives on whose owner's side somebody is, or is as one who writes."""
-    without = {Part.FORMER, Part.COMMENT} if writing else {Part.FORMER}
+    without = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
     own = select(Collaborator.application_id).where(
         Collaborator.person_id == person_id, Collaborator.part.not_in(sorted(without))
     )
@@ -122,7 +122,7 @@ def owner_side(session: Session, found: Initiative) -> list[Collaborator]:
     rows = session.scalars(
         select(Collaborator)
         .join(sides, sides.c.application_id == Collaborator.application_id)
-        .where(sides.c.initiative_id == found.id, Collaborator.part != Part.FORMER)
+        .where(sides.c.initiative_id == found.id, Collaborator.part != WriterPart.FORMER)
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     )
@@ -133,7 +133,7 @@ def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person
     """Return those who have handed the initiative over, each after the owner's name then."""
     changes = {one.application_id: one.application.form.change for one in found.extensions}
     rows = select(Collaborator).where(
-        Collaborator.application_id.in_(changes), Collaborator.part == Part.FORMER
+        Collaborator.application_id.in_(changes), Collaborator.part == WriterPart.FORMER
     )
     return [
         (change.before.owner, one.person)

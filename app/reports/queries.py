@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications import queries as applications
-from app.applications.domain import Direction, Part, agreeing
+from app.applications.domain import Direction, WriterPart, agreeing
 from app.applications.models import AgreementReport, Collaborator
 from app.applications.queries import changing
 from app.figures import queries as figures
@@ -198,7 +198,7 @@ def _writers(session: Session, found: Initiative) -> Sequence[Collaborator]:
         .where(
             Collaborator.application_id.in_(followup.application_ids(found)),
             Collaborator.person_id.in_(followup.access(session, found).owner_side),
-            Collaborator.part.in_([Part.WRITE, Part.SUBMIT]),
+            Collaborator.part.in_([WriterPart.WRITE, WriterPart.SUBMIT]),
         )
         .order_by(Collaborator.id)
         .options(joinedload(Collaborator.person))

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from typing import Any
 
-from app.applications.domain.differences import Part, marked
+from app.applications.domain.differences import TextPiece, marked
 from app.kernel.clock import STOCKHOLM
 from app.kernel.words import listed
 from app.minutes.domain.freezing import AttestationDates
@@ -56,8 +56,8 @@ class Difference:
     """One part of a § in two wordings: what was taken away and what was put in are marked."""
 
     label: str
-    before: tuple[Part, ...]
-    after: tuple[Part, ...]
+    before: tuple[TextPiece, ...]
+    after: tuple[TextPiece, ...]
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import Person, User
 from app.applications import queries
-from app.applications.domain import Part
+from app.applications.domain import WriterPart
 from app.applications.models import Application, Collaborator
 from app.applications.services import drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
@@ -42,7 +42,7 @@ def two_writers(session: Session) -> None:
         Collaborator(
             application_id=full.id,
             person_id=writers[1].person_id,
-            part=Part.WRITE,
+            part=WriterPart.WRITE,
             added_at=clock.now(),
             added_by="Fatima",
         )

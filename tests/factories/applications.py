@@ -13,13 +13,13 @@ from sqlalchemy.orm import Session
 
 from app.accounts.models import Person
 from app.applications.domain import (
+    ApplicationKind,
     ApplicationState,
     DecisionKind,
     Direction,
-    Kind,
     Outcome,
-    Part,
     Stage,
+    WriterPart,
 )
 from app.applications.domain.budget import budget_of
 from app.applications.domain.form import LATEST_FORM
@@ -70,7 +70,7 @@ def create_application(
         name=head.get("name", ""),
         organisation=organisation.get("name", ""),
         organisation_number=organisation.get("organisation_number", ""),
-        kind=Kind(head.get("kind", Kind.NEW)),
+        kind=ApplicationKind(head.get("kind", ApplicationKind.NEW)),
         direction=Direction(head["direction"]) if head.get("direction") else None,
         starts_on=_day(head.get("starts_on")),
         ends_on=_day(head.get("ends_on")),
@@ -120,7 +120,7 @@ def _add_collaborator(session: Session, application: Application, person: Person
         Collaborator(
             application_id=application.id,
             person_id=person.id,
-            part=Part.SUBMIT,
+            part=WriterPart.SUBMIT,
             added_at=clock.now(),
             added_by="Kansliet",
         )

@@ -270,7 +270,7 @@ def applicants_word(
     return APPLICANT_WORDS[state]
 
 
-class Kind(StrEnum):
+class ApplicationKind(StrEnum):
     """What is applied for; an extension or a change inherits from an earlier application."""
 
     NEW = "new"
@@ -281,13 +281,13 @@ class Kind(StrEnum):
 
 
 KIND_WORDS = {
-    Kind.NEW: "Ny insats",
-    Kind.EXTENSION: "Förlängning av en pågående insats",
-    Kind.CHANGE: "Ändring av en beviljad insats",
-    Kind.PRE_STUDY: "Förstudie",
-    Kind.ESF: "Medfinansiering av ett ESF-projekt",
+    ApplicationKind.NEW: "Ny insats",
+    ApplicationKind.EXTENSION: "Förlängning av en pågående insats",
+    ApplicationKind.CHANGE: "Ändring av en beviljad insats",
+    ApplicationKind.PRE_STUDY: "Förstudie",
+    ApplicationKind.ESF: "Medfinansiering av ett ESF-projekt",
 }
-INHERITING = frozenset({Kind.EXTENSION, Kind.CHANGE})
+INHERITING = frozenset({ApplicationKind.EXTENSION, ApplicationKind.CHANGE})
 
 
 class Direction(StrEnum):
@@ -303,7 +303,7 @@ DIRECTION_WORDS = {
 }
 
 
-class Part(StrEnum):
+class WriterPart(StrEnum):
     """What a collaborator may do with an application."""
 
     SUBMIT = "submit"
@@ -313,11 +313,11 @@ class Part(StrEnum):
 
 
 PART_WORDS = {
-    Part.SUBMIT: "Skriver, bjuder in och skickar in",
-    Part.WRITE: "Skriver",
-    Part.COMMENT: "Läser och kommenterar",
+    WriterPart.SUBMIT: "Skriver, bjuder in och skickar in",
+    WriterPart.WRITE: "Skriver",
+    WriterPart.COMMENT: "Läser och kommenterar",
 }
-FORMER_WORDS = {Part.FORMER: "Har lämnat över insatsen"}
+FORMER_WORDS = {WriterPart.FORMER: "Har lämnat över insatsen"}
 
 
 class Stance(StrEnum):
@@ -445,7 +445,7 @@ class Access:
     state: ApplicationState
     on_paper: bool = False
     completion_open: bool = False
-    parts: Mapping[int, Part] = field(default_factory=dict)
+    parts: Mapping[int, WriterPart] = field(default_factory=dict)
     former: frozenset[int] = frozenset()
     body_ids: frozenset[int] = frozenset()
     asked: frozenset[str] = frozenset()

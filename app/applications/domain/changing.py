@@ -13,7 +13,7 @@ from enum import StrEnum
 from itertools import product
 from typing import Any
 
-from app.applications.domain import Kind
+from app.applications.domain import ApplicationKind
 from app.applications.domain.form import Answers, Column, Content, Field, Section, ShownTable, Sort
 from app.applications.domain.refusals import Lack, error, warning
 from app.kernel.money import kronor, summed
@@ -181,9 +181,9 @@ class Change:
     moved: tuple[tuple[Line, int], ...] = ()  # by the office, and counted into ``before``
 
     @property
-    def kind(self) -> Kind:
+    def kind(self) -> ApplicationKind:
         """Return the kind that lists count it as."""
-        return Kind.EXTENSION if self.topic is Topic.TIME else Kind.CHANGE
+        return ApplicationKind.EXTENSION if self.topic is Topic.TIME else ApplicationKind.CHANGE
 
     @property
     def has_amounts(self) -> bool:
@@ -356,7 +356,7 @@ def whole_form_lacks(before: Grant, content: Content, *, starts_as: date | None)
     head = content.get("initiative") or {}
     number = (content.get("organisation") or {}).get("organisation_number")
     ends_on, starts_on = head.get("ends_on"), head.get("starts_on")
-    moved = head.get("kind") == Kind.CHANGE and starts_on not in {None, str(starts_as)}
+    moved = head.get("kind") == ApplicationKind.CHANGE and starts_on not in {None, str(starts_as)}
     other = number and before.owner_number not in {"", number}
     for wrong, page, field, what in (
         (other, "organisation", "organisation_number", "Byte av huvudman"),

@@ -12,7 +12,7 @@ from datetime import date, timedelta
 from enum import StrEnum
 from typing import Any
 
-from app.applications.domain import INHERITING, Kind, budget, tailoring
+from app.applications.domain import ApplicationKind, budget, tailoring
 from app.applications.domain.answering import CUT
 from app.applications.domain.form import BUDGET, PURPOSES, Answers, Content, Field, Section, Sort
 from app.applications.domain.refusals import Lack, error, warning
@@ -105,15 +105,18 @@ def _ask(field: Field) -> str:
 KIND_CODE = "kind.nothing_to_go_on_from"
 """The code of the lack that is shown beside the choice itself: nothing is left to fill in."""
 
-_GOES_ON = {Kind.EXTENSION: "En förlängning", Kind.CHANGE: "En ändring"}
+_GOES_ON: Mapping[Any, str] = {
+    ApplicationKind.EXTENSION: "En förlängning",
+    ApplicationKind.CHANGE: "En ändring",
+}
 
 
 def _check_kind(content: Content) -> Iterator[Lack]:
     """Refuse an extension or a change that was not begun from what it extends or changes."""
     chosen = (content.get("initiative") or {}).get("kind")
-    if chosen in INHERITING:
+    if what := _GOES_ON.get(chosen):
         text = (
-            f"{_GOES_ON[Kind(chosen)]} söks från en beviljad insats. Öppna insatsen och välj "
+            f"{what} söks från en beviljad insats. Öppna insatsen och välj "
             "”Ansök om förlängning eller ändring”, eller välj ”Ny insats” här."
         )
         yield error("initiative", "kind", KIND_CODE, text)

@@ -152,14 +152,14 @@ _MOST = 4_000  # words and spaces; longer texts are shown whole, which is read f
 
 
 @dataclass(frozen=True, slots=True)
-class Part:
+class TextPiece:
     """A piece of text, and whether it differs from the other version."""
 
     text: str
     changed: bool = False
 
 
-def marked(before: str, after: str) -> tuple[tuple[Part, ...], tuple[Part, ...]]:
+def marked(before: str, after: str) -> tuple[tuple[TextPiece, ...], tuple[TextPiece, ...]]:
     """Return the two texts in parts, where what was taken away and what was put in are changed."""
     old, new = _PIECES.findall(before), _PIECES.findall(after)
     if len(old) + len(new) > _MOST or not old or not new:
@@ -170,12 +170,12 @@ def marked(before: str, after: str) -> tuple[tuple[Part, ...], tuple[Part, ...]]
     return left, right
 
 
-def _whole(text: str) -> tuple[Part, ...]:
-    return (Part(text, changed=True),) if text else ()
+def _whole(text: str) -> tuple[TextPiece, ...]:
+    return (TextPiece(text, changed=True),) if text else ()
 
 
-def _parts(pieces: Iterator[tuple[bool, Sequence[str]]]) -> tuple[Part, ...]:
-    return tuple(Part("".join(words), changed) for changed, words in pieces if words)
+def _parts(pieces: Iterator[tuple[bool, Sequence[str]]]) -> tuple[TextPiece, ...]:
+    return tuple(TextPiece("".join(words), changed) for changed, words in pieces if words)
 
 
 Both = tuple[str, str, str, str]

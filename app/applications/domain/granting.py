@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date
 from types import MappingProxyType
 
-from app.applications.domain import DecisionKind, Kind, Outcome, changing
+from app.applications.domain import ApplicationKind, DecisionKind, Outcome, changing
 from app.applications.domain.budget import ASSOCIATION, TOGETHER, Budget
 from app.applications.domain.changing import Change, Grant, Line, Topic
 from app.kernel import money
@@ -318,7 +318,7 @@ class Matter:
 
     organisation: str
     name: str
-    kind: Kind = Kind.NEW
+    kind: ApplicationKind = ApplicationKind.NEW
     starts_on: date | None = None
     ends_on: date | None = None
     change: Change | None = None
@@ -462,9 +462,9 @@ def _grant_in_part(ruling: Ruling, matter: Matter, lines: Sequence[AppliedLine])
 
 
 def _prolong(matter: Matter) -> Iterable[str]:
-    if matter.kind is Kind.EXTENSION and matter.ends_on:
+    if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
         yield f"förlänga insatsen {matter.name} till och med den {day_words(matter.ends_on)}"
-    elif matter.kind is Kind.CHANGE:
+    elif matter.kind is ApplicationKind.CHANGE:
         yield f"godkänna den sökta ändringen av insatsen {matter.name}"
 
 
@@ -514,13 +514,13 @@ def asked(matter: Matter, applied_ore: int) -> str:
         what = changing.TOPIC_WORDS[matter.change.topic].lower()
         return f"{matter.applicant}, huvudman för insatsen {matter.name}, ansöker om {what}."
     amount = f"{kronor(applied_ore)} i medfinansiering" if applied_ore else "beslut"
-    if matter.kind is Kind.EXTENSION and matter.ends_on:
+    if matter.kind is ApplicationKind.EXTENSION and matter.ends_on:
         more = f" och om {amount}" if applied_ore else ""
         return (
             f"{matter.organisation} ansöker om förlängning av insatsen {matter.name} till och med "
             f"den {day_words(matter.ends_on)}{more}."
         )
-    if matter.kind is Kind.CHANGE and not applied_ore:
+    if matter.kind is ApplicationKind.CHANGE and not applied_ore:
         return f"{matter.organisation} ansöker om ändring av insatsen {matter.name}."
     return f"{matter.organisation} ansöker om {amount} för insatsen {matter.name}{_period(matter)}."
 

@@ -49,7 +49,7 @@ class Wanted:
     text: str = ""
     year: int | None = None  # of submission
     standing: Standing | None = None
-    kind: domain.Kind | None = None
+    kind: domain.ApplicationKind | None = None
     direction: domain.Direction | None = None
     municipality: str = ""
 
@@ -77,7 +77,7 @@ class Listed(NamedTuple):
     name: str
     organisation: str
     organisation_number: str
-    kind: domain.Kind
+    kind: domain.ApplicationKind
     direction: domain.Direction | None
     state: domain.ApplicationState
     outcome: domain.Outcome | None

@@ -5,7 +5,14 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind, changing, form
+from app.applications.domain import (
+    DIRECTION_WORDS,
+    KIND_WORDS,
+    ApplicationKind,
+    Direction,
+    changing,
+    form,
+)
 from app.kernel.money import to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 
@@ -24,7 +31,7 @@ class Granted:
     name: str
     organisation: str
     organisation_number: str
-    kind: Kind
+    kind: ApplicationKind
     direction: Direction | None
     summary: str
     purposes: tuple[str, ...]

@@ -339,11 +339,11 @@ def _plain(name: str) -> tuple[str, ...]:
 def same_organisation(one: str, other: str) -> bool:
     """Say whether two names mean the same organisation: equal, or the one stands in the other."""
     short, long = sorted((_plain(one), _plain(other)), key=len)
-    if not short or (len(short) == 1 and not _telling(short[0])):
+    if not short or (len(short) == 1 and not _distinctive(short[0])):
         return False
     starts = range(len(long) - len(short) + 1)
     return any(long[at : at + len(short)] == short for at in starts)
 
 
-def _telling(word: str) -> bool:
+def _distinctive(word: str) -> bool:
     return len(word) >= _SHORT and word not in _GENERIC

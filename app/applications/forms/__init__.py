@@ -5,7 +5,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar
 
 from sqlalchemy.orm import Session
 
-from app.applications.domain import Part
+from app.applications.domain import WriterPart
 from app.applications.models import Application
 from app.applications.notifications import letter_place
 from app.applications.services import collaborating, explain
@@ -34,7 +34,7 @@ class NamedForm(Form):
     @property
     def given(self) -> dict[str, Any]:
         """Return the person as a ``colleague``."""
-        part = Part(self["part"].data) if "part" in self else Part.SUBMIT
+        part = WriterPart(self["part"].data) if "part" in self else WriterPart.SUBMIT
         return {"colleague": collaborating.Colleague(*self.who, part)}
 
     @property

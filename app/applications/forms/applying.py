@@ -10,7 +10,7 @@ from flask_wtf.file import FileField, FileRequired
 from wtforms import BooleanField, MultipleFileField, RadioField, SelectField
 from wtforms.validators import InputRequired
 
-from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, Part, tailoring
+from app.applications.domain import INHERITING, KIND_WORDS, PART_WORDS, WriterPart, tailoring
 from app.applications.forms import NamedForm, NumbersForm
 from app.applications.models import Call
 from app.documents.domain import ACCEPT, ALLOWED_WORDS
@@ -49,7 +49,7 @@ class ColleagueForm(NamedForm):
         "Uppgift",
         [InputRequired("Välj vad kollegan ska kunna göra.")],
         choices={str(part): words for part, words in PART_WORDS.items()},
-        default=str(Part.WRITE),
+        default=str(WriterPart.WRITE),
     )
 
 

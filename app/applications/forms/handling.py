@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 from wtforms import BooleanField, Field, RadioField, SearchField, SelectField
 from wtforms.validators import InputRequired
 
-from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, Direction, Kind, asking
+from app.applications.domain import DIRECTION_WORDS, KIND_WORDS, ApplicationKind, Direction, asking
 from app.applications.domain.listing import STANDING_WORDS, Standing, Wanted
 from app.applications.domain.tailoring import Start
 from app.applications.forms import NamedForm, NumbersForm
@@ -246,7 +246,7 @@ class ListForm(Form):
             text=self.text.data or "",
             year=int(self.year.data) if self.year.data and self.year.data in years else None,
             standing=_choice(Standing, self.standing.data),
-            kind=_choice(Kind, self.kind.data),
+            kind=_choice(ApplicationKind, self.kind.data),
             direction=_choice(Direction, self.direction.data),
             municipality=self.municipality.data if self.municipality.data in kommuner else "",
         )

@@ -7,7 +7,7 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.applications import models
-from app.applications.domain import Access, ApplicationState, CompletionState, Part
+from app.applications.domain import Access, ApplicationState, CompletionState, WriterPart
 from app.applications.models import Application, ApplicationFile, Collaborator, Submission
 from app.kernel import db
 from app.kernel.history import AuditEntry
@@ -50,8 +50,8 @@ def access(session: Session, application: Application) -> Access:
         state=application.state,
         on_paper=application.on_paper,
         completion_open=asked is not None,
-        parts={person_id: part for person_id, part in parts if part is not Part.FORMER},
-        former=frozenset(person_id for person_id, part in parts if part is Part.FORMER),
+        parts={person_id: part for person_id, part in parts if part is not WriterPart.FORMER},
+        former=frozenset(person_id for person_id, part in parts if part is WriterPart.FORMER),
         body_ids=frozenset(session.scalars(select(models.Preparation.body_id).filter_by(**own))),
         asked=frozenset(point.key for point in asked.points) if asked else frozenset(),
     )
@@ -83,7 +83,9 @@ def collaborators(session: Session, application_id: int) -> Sequence[Collaborato
     """Return those on the applicant's side, in the order that they came."""
     return session.scalars(
         select(Collaborator)
-        .where(Collaborator.application_id == application_id, Collaborator.part != Part.FORMER)
+        .where(
+            Collaborator.application_id == application_id, Collaborator.part != WriterPart.FORMER
+        )
         .options(joinedload(Collaborator.person))
         .order_by(Collaborator.id)
     ).all()

@@ -95,7 +95,7 @@ def to_state(session: Session) -> list[WaitingRow]:
     )
 
 
-def to_tell(session: Session) -> list[WaitingRow]:
+def without_letter(session: Session) -> list[WaitingRow]:
     """Return the applications whose decision nobody has told; tabling needs no letter."""
     told = exists().where(models.DecisionLetter.decision_id == ApplicationDecision.id)
     return _rows(

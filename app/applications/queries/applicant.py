@@ -8,7 +8,13 @@ from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
 from app.applications import models
-from app.applications.domain import GRANTED, AgreementState, ApplicationState, Part, place_name
+from app.applications.domain import (
+    GRANTED,
+    AgreementState,
+    ApplicationState,
+    WriterPart,
+    place_name,
+)
 from app.applications.domain.calls import CallState
 from app.applications.domain.changing import STILL_CHANGED
 from app.applications.domain.preparing import TO_GROUP, TO_GROUP_NO_MORE
@@ -21,7 +27,7 @@ from app.kernel.errors import NotFound
 
 
 def _written_by(actor: Actor) -> Select[Application]:
-    writes = models.Collaborator.part.in_([Part.WRITE, Part.SUBMIT])
+    writes = models.Collaborator.part.in_([WriterPart.WRITE, WriterPart.SUBMIT])
     return (
         select(Application)
         .join(models.Collaborator)
@@ -88,7 +94,7 @@ def offered_to(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the applications whose agreements wait for a person's side to sign."""
     waits = (
         models.Agreement.state == AgreementState.OFFERED,
-        models.Collaborator.part == Part.SUBMIT,
+        models.Collaborator.part == WriterPart.SUBMIT,
     )
     offered = _written_by(actor).join(models.Agreement).where(*waits)
     return session.scalars(offered.order_by(Application.id)).all()

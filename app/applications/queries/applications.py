@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, Select, Text, and_, case, cast, false, fun
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 from app.applications import domain, models, queries
-from app.applications.domain import ApplicationState, CompletionState, Direction, Kind
+from app.applications.domain import ApplicationKind, ApplicationState, CompletionState, Direction
 from app.applications.domain.listing import COLUMNS, OUTCOMES_OF, STATES_OF, Listed, Wanted
 from app.applications.models import Application, AppliedYear, Call, SavedView, Submission
 from app.applications.queries.frame import standing_grants
@@ -225,7 +225,7 @@ _GRANTED = func.sum(case((_KEPT, func.coalesce(Application.granted_ore, 0)), els
 class KindSum(NamedTuple):
     """What applications of one kind and direction sum to, in öre."""
 
-    kind: Kind
+    kind: ApplicationKind
     direction: Direction | None
     applied: int
     granted: int

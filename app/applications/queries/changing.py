@@ -7,7 +7,14 @@ from dataclasses import dataclass
 from sqlalchemy import and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import GRANTED, UNDECIDED, ApplicationState, Part, agreeing, changing
+from app.applications.domain import (
+    GRANTED,
+    UNDECIDED,
+    ApplicationState,
+    WriterPart,
+    agreeing,
+    changing,
+)
 from app.applications.domain.changing import STILL_CHANGED, Change, Grant, Line, Topic
 from app.applications.domain.form import Content, ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, granted_after
@@ -55,7 +62,7 @@ class InForce:
 
     def is_written_by(self, actor: Actor) -> bool:
         """Say whether somebody writes for the owner."""
-        writing = (one for one in self.people if one.part is not Part.COMMENT)
+        writing = (one for one in self.people if one.part is not WriterPart.COMMENT)
         return any(one.person_id == actor.person_id for one in writing)
 
 
@@ -89,7 +96,7 @@ def under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Appl
     ).all()
 
 
-def declined_untold(session: Session) -> Sequence[Application]:
+def declined_unnoted(session: Session) -> Sequence[Application]:
     """Return the grants that have been declined, and that no later § has noted."""
     noted = exists().where(
         RecordedDecision.case_id == Application.case_id,

@@ -8,7 +8,7 @@ from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.applications import domain, models
-from app.applications.domain import DecisionKind, Kind, Stage, changing, form, granting
+from app.applications.domain import ApplicationKind, DecisionKind, Stage, changing, form, granting
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import Change, Grant
 from app.applications.domain.differences import FieldChange, asked_otherwise
@@ -302,7 +302,7 @@ def asked_changes(session: Session, application: Application) -> tuple[FieldChan
         return ()
     before = inherited(session, application.extends)
     now = answers(session, application.id)
-    if application.kind is Kind.EXTENSION:  # its time begins where the earlier one ends
+    if application.kind is ApplicationKind.EXTENSION:  # its time begins where the earlier one ends
         starts_on = now.get("initiative", {}).get("starts_on")
         before["initiative"] = {**before.get("initiative", {}), "starts_on": starts_on}
     return asked_otherwise(application.form, before, now)

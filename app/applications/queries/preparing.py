@@ -255,7 +255,7 @@ def group_meeting_of(session: Session, *, body_id: int, held_on: date) -> GroupM
     )
 
 
-def cases_holding(session: Session, document_id: int) -> list[int]:
+def cases_with(session: Session, document_id: int) -> list[int]:
     """Return the ids of the cases in which a version of a document is registered."""
     rows = session.scalars(
         select(Record.case_id)

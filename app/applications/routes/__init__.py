@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from app.applications import documents, models, notifications, queries
 from app.applications.documents.board import board_filename
-from app.applications.domain import Access, ApplicationState, Part, tailoring
+from app.applications.domain import Access, ApplicationState, WriterPart, tailoring
 from app.documents.domain import DOCX
 from app.documents.kinds import DocumentKind
 from app.documents.services import RenderedFile, fill
@@ -72,7 +72,7 @@ def _removed(session: Session, application: models.Application, facts: Access) -
     leading = " eller ".join(
         f"{one.person.name} ({one.person.email})" if one.person.email else one.person.name
         for one in queries.collaborators(session, application.id)
-        if one.part is Part.SUBMIT
+        if one.part is WriterPart.SUBMIT
     )
     ask = f"Hör av dig till {leading or 'förbundets kansli'}, som kan bjuda in dig igen."
     return f"Du arbetar inte längre med {name}. {ask}"

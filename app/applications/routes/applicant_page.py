@@ -55,12 +55,12 @@ _NEXT = {
     ),
     Act.READ_DECISION: NextStep(
         "Läs beslutet",
-        "applications.told",
+        "applications.sent_letter",
         "Här står vad styrelsen beslutade, varför, och vad som händer nu.",
     ),
     Act.SIGN: NextStep(
         "Läs överenskommelsen",
-        "applications.agreement_told",
+        "applications.offered_agreement",
         "Beslutet får genomföras när överenskommelsen är undertecknad.",
     ),
 }
@@ -117,7 +117,7 @@ def applicant_page(session: Session, application: Application, access: Access, a
         may_decline=leads
         and application.awaits_agreement
         and may_decline(session, actor, application),
-        told=_told(session, application, seen, act),
+        told=_to_read(session, application, seen, act),
         refused=_refused(session, application),
         sections=_sections(application, draft) if draft else (),
         closes_on=application.last_day,
@@ -254,16 +254,16 @@ def _next(
     return {"label": step.label, "href": href, "text": step.text}
 
 
-def _told(
+def _to_read(
     session: Session, application: Application, seen: Seen, act: Act
 ) -> list[tuple[str, str]]:
     """Return (words, address) of what can be read about the decision, besides the next step."""
     offered = seen.agreement not in {None, AgreementState.DRAFT}
     prepared = application.outcome is not None and preparing.rounds(session, application.id)
     found = (
-        ("Läs beslutet", "told", seen.letter_sent and act is not Act.READ_DECISION),
-        ("Läs överenskommelsen", "agreement_told", offered and act is not Act.SIGN),
-        ("Läs yttrandena om ansökan", "opinions_told", bool(prepared)),
+        ("Läs beslutet", "sent_letter", seen.letter_sent and act is not Act.READ_DECISION),
+        ("Läs överenskommelsen", "offered_agreement", offered and act is not Act.SIGN),
+        ("Läs yttrandena om ansökan", "given_opinions", bool(prepared)),
     )
     return [
         (words, url_for(f"applications.{page}", application_id=application.id))
@@ -286,7 +286,7 @@ def _sections(application: Application, draft: Checked) -> list[dict[str, str]]:
 
 
 @view(f"{ONE}/besked", policies.READ_APPLICATION)
-def told(application: Application, _: Access) -> Answer:
+def sent_letter(application: Application, _: Access) -> Answer:
     """Show the letter about the decision as it was sent; before that it is not there (rule DEC)."""
     sent = db.required(deciding.sent_letter(db.session(), application.id))
     data = db.required(sent.file_version.data)
@@ -294,7 +294,7 @@ def told(application: Application, _: Access) -> Answer:
 
 
 @view(f"{ONE}/overenskommelse/las", policies.READ_APPLICATION)
-def agreement_told(application: Application, _: Access) -> Answer:
+def offered_agreement(application: Application, _: Access) -> Answer:
     """Show the agreement as it was offered; a draft is the office's own."""
     session = db.session()
     row = db.required(deciding.agreement(session, application.id))
@@ -311,7 +311,7 @@ def agreement_told(application: Application, _: Access) -> Answer:
 
 
 @view(f"{ONE}/yttranden", policies.READ_APPLICATION)
-def opinions_told(application: Application, _: Access) -> Answer:
+def given_opinions(application: Application, _: Access) -> Answer:
     """Show the opinions, public records since the § was attested; 404 before."""
     session = db.session()
     if application.outcome is None:

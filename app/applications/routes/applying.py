@@ -5,7 +5,7 @@ from typing import Any
 from flask import flash, request
 
 from app.applications import domain, policies, queries, routes
-from app.applications.domain import PART_WORDS, Access, Kind, Part, completing
+from app.applications.domain import PART_WORDS, Access, ApplicationKind, WriterPart, completing
 from app.applications.forms.applying import ColleagueForm, PartForm, RemarkForm, StartForm
 from app.applications.forms.handling import ContactForm
 from app.applications.models import Application
@@ -50,7 +50,7 @@ def start() -> Answer:
             drafting.create_draft,
             actor=acting(),
             call_id=form.call_id.data or None,
-            kind=Kind(form.kind.data),
+            kind=ApplicationKind(form.kind.data),
             extends_id=earlier.id if earlier else None,
             on_paper=on_paper,
             as_file=on_paper and earlier is None and bool(form.as_file.data),
@@ -124,7 +124,7 @@ def collaborator_part(application: Application, access: Access, person_id: int) 
         actor=acting(),
         application_id=application.id,
         person_id=person_id,
-        part=Part(form.part.data),
+        part=WriterPart(form.part.data),
     ):
         return routes.see_page("applications.collaborators", application.id, "Uppgiften är ändrad.")
     refused.refusal_sentences += [text for _, text in form.summary_errors]

@@ -214,7 +214,7 @@ def decision(found: Application, _: Access) -> Answer:
     row, stated = deciding.proposal(session, found.id), deciding.decision(session, found.id)
     form = _form(found, stated, instead=row)
     if _saves(form) and (made := form.saves(decisions.state_decision, found)):
-        return see_done(_told(made), "applications.decision", application_id=found.id)
+        return see_done(_what_follows(made), "applications.decision", application_id=found.id)
     on_agenda = found.state is ApplicationState.ON_AGENDA
     proposed = deciding.ruling_of(row) if row else None
     return _ruling_page(
@@ -233,7 +233,7 @@ def decision(found: Application, _: Access) -> Answer:
     )
 
 
-def _told(stated: decisions.Stated) -> str:
+def _what_follows(stated: decisions.Stated) -> str:
     if stated.applied:
         return "Beslutet gäller nu: paragrafen är justerad."
     if stated.worded:

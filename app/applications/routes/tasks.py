@@ -139,7 +139,7 @@ def applicant_tasks(session: Session, actor: Actor, today: date) -> list[Task]:
     found += [
         Task(
             text=f"Låt underteckna överenskommelsen om {one.name}",
-            href=url_for("applications.agreement_told", application_id=one.id),
+            href=url_for("applications.offered_agreement", application_id=one.id),
             rule="beslutet får genomföras först när den är undertecknad",
             mine=True,
         )
@@ -169,7 +169,7 @@ def board_tasks(session: Session, actor: Actor, _today: date) -> list[Task]:
                 due=next_working_day(row.recorded_on),
                 rule="sökanden ska underrättas så snart som möjligt",
             )
-            for row in afterwards_queries.to_tell(session)
+            for row in afterwards_queries.without_letter(session)
         ),
         *(
             Task(
@@ -229,7 +229,7 @@ def deadlines(session: Session) -> dict[int, Deadline]:
     found = {
         one.application_id: Deadline("Avtal saknas") for one in afterwards_queries.to_agree(session)
     }
-    for one in afterwards_queries.to_tell(session):
+    for one in afterwards_queries.without_letter(session):
         found[one.application_id] = Deadline("Ge besked", next_working_day(one.recorded_on))
     for round_ in preparing.open_rounds(session):
         found[round_.application_id] = Deadline("Bereds", round_.by_when, ours=False)

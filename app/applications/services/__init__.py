@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from sqlalchemy.orm import Session
 
 from app.applications import domain, queries
-from app.applications.domain import ApplicationEvent, ApplicationFacts, Part
+from app.applications.domain import ApplicationEvent, ApplicationFacts, WriterPart
 from app.applications.models import Application, ApplicationFile, Collaborator
 from app.applications.notifications import page_of
 from app.applications.queries.deciding import case_id_of
@@ -54,7 +54,11 @@ def advance(
 
 
 def join(
-    session: Session, actor: Actor | None, application: Application, person_id: int, part: Part
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    person_id: int,
+    part: WriterPart,
 ) -> Collaborator:
     """Make somebody one of those who write an application."""
     made = Collaborator(application_id=application.id, person_id=person_id, part=part)

@@ -399,7 +399,7 @@ def _release_old_owner(session: Session, application: Application) -> None:
         "från och med i dag.",
     )
     for one in queries.collaborators(session, application.id):
-        one.part = domain.Part.FORMER
+        one.part = domain.WriterPart.FORMER
     session.flush()
 
 

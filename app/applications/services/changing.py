@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries, services
 from app.applications.documents import application as papers
-from app.applications.domain import ApplicationEvent, Part
+from app.applications.domain import ApplicationEvent, WriterPart
 from app.applications.domain.changing import Change, Topic, as_text, declined
 from app.applications.models import Application
 from app.applications.queries import changing, deciding
@@ -73,7 +73,7 @@ def welcome_owner(
         given, _, family = one.name.rpartition(" ")
         colleague = collaborating.Colleague(given, family, one.email)
         person = collaborating.let_in(session, actor=actor, colleague=colleague, link_of=link_of)
-        collaborating.add(session, actor, application, person, Part.SUBMIT)
+        collaborating.add(session, actor, application, person, WriterPart.SUBMIT)
     first = "Ni har tagit över som huvudman. " if takes_over else ""
     heading, then = (
         (f"Insatsen {application.name} är inställd", "Ni behöver inte göra något mer.")
@@ -147,8 +147,8 @@ def decline(session: Session, *, actor: Actor, application_id: int, reason: str)
 def declines_waiting(session: Session) -> tuple[AgendaMatter, ...]:
     """Return the declined grants that the board has not been told of and no agenda has."""
     return tuple(
-        _told_to_board(session, one, day)
-        for one in changing.declined_untold(session)
+        _for_the_board(session, one, day)
+        for one in changing.declined_unnoted(session)
         if (day := one.declined_on)
         and not any(
             meeting.held_on >= day and meeting.held_on != one.decided_on
@@ -157,7 +157,7 @@ def declines_waiting(session: Session) -> tuple[AgendaMatter, ...]:
     )
 
 
-def _told_to_board(session: Session, application: Application, day: date) -> AgendaMatter:
+def _for_the_board(session: Session, application: Application, day: date) -> AgendaMatter:
     table = as_text(declined(deciding.granted_by_year(session, [application.id])))
     return AgendaMatter(
         case_id=deciding.case_id_of(application),

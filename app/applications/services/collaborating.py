@@ -13,7 +13,7 @@ from app.accounts import queries as accounts
 from app.accounts import services as people
 from app.accounts.services import PersonFacts
 from app.applications import notifications, queries
-from app.applications.domain import PART_WORDS, Part, completing
+from app.applications.domain import PART_WORDS, WriterPart, completing
 from app.applications.models import Application, Collaborator, SectionComment
 from app.applications.queries import applicant
 from app.applications.services import IN_ANSWERS, join, note, refuse_personal_numbers
@@ -34,7 +34,7 @@ class Colleague:
     given_name: str
     family_name: str
     email: str
-    part: Part = Part.SUBMIT
+    part: WriterPart = WriterPart.SUBMIT
 
 
 def add_collaborator(
@@ -109,10 +109,14 @@ def _person(session: Session, actor: Actor | None, colleague: Colleague) -> tupl
 
 
 def add(
-    session: Session, actor: Actor | None, application: Application, person: Person, part: Part
+    session: Session,
+    actor: Actor | None,
+    application: Application,
+    person: Person,
+    part: WriterPart,
 ) -> Collaborator:
     """Put somebody among those who write an application."""
-    former = {"application_id": application.id, "person_id": person.id, "part": Part.FORMER}
+    former = {"application_id": application.id, "person_id": person.id, "part": WriterPart.FORMER}
     session.execute(delete(Collaborator).filter_by(**former))  # she goes on with the new owner
     made = join(session, actor, application, person.id, part)
     sentence = f"bjöd in {person.name}: {PART_WORDS[part].lower()}"
@@ -149,7 +153,7 @@ def colleague(session: Session, application_id: int, person_id: int) -> Collabor
 
 
 def change_part(
-    session: Session, *, actor: Actor, application_id: int, person_id: int, part: Part
+    session: Session, *, actor: Actor, application_id: int, person_id: int, part: WriterPart
 ) -> None:
     """Change what a colleague may do; somebody who can submit must remain.
 
@@ -158,7 +162,7 @@ def change_part(
         NotFound: the person does not work with the application.
     """
     application = queries.application_for_update(session, application_id)
-    found = _found(session, application_id, person_id, leaves=part is not Part.SUBMIT)
+    found = _found(session, application_id, person_id, leaves=part is not WriterPart.SUBMIT)
     if found.part is part:
         return
     found.part = part
@@ -187,7 +191,9 @@ def _found(session: Session, application_id: int, person_id: int, *, leaves: boo
     """Return a colleague; refuse when nobody would be left who can submit."""
     found = colleague(session, application_id, person_id)
     submitting = [
-        one for one in queries.collaborators(session, application_id) if one.part is Part.SUBMIT
+        one
+        for one in queries.collaborators(session, application_id)
+        if one.part is WriterPart.SUBMIT
     ]
     if leaves and submitting == [found]:
         raise DomainError("application.last_to_submit")
@@ -217,8 +223,8 @@ def replace_contact(
     if person.id == leaving_id:
         raise DomainError("application.replaced_by_same", field="email", name=person.name)
     there = {one.person_id: one for one in queries.collaborators(session, application_id)}
-    found = there.get(person.id) or add(session, actor, application, person, Part.SUBMIT)
-    found.part = Part.SUBMIT
+    found = there.get(person.id) or add(session, actor, application, person, WriterPart.SUBMIT)
+    found.part = WriterPart.SUBMIT
     leaving = there.get(leaving_id or 0)
     instead = ""
     if leaving is not None:

@@ -11,7 +11,14 @@ from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
 from app.applications import models, queries, services
-from app.applications.domain import GRANTED, INHERITING, ApplicationState, Direction, Kind, Part
+from app.applications.domain import (
+    GRANTED,
+    INHERITING,
+    ApplicationKind,
+    ApplicationState,
+    Direction,
+    WriterPart,
+)
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import (
@@ -46,7 +53,7 @@ def create_draft(
     *,
     actor: Actor,
     call_id: int | None = None,
-    kind: Kind = Kind.NEW,
+    kind: ApplicationKind = ApplicationKind.NEW,
     extends_id: int | None = None,
     on_paper: bool = False,
     as_file: bool = False,
@@ -88,7 +95,7 @@ def create_draft(
     session.flush()
     person_id = collaborator_id if collaborator_id or on_paper else actor.person_id
     if person_id is not None:
-        join(session, actor, made, person_id, Part.SUBMIT)
+        join(session, actor, made, person_id, WriterPart.SUBMIT)
     if earlier is not None:
         _inherit(session, actor, earlier, made)
     elif as_last_time and (last := applicant.last_sent_by(session, actor)):
@@ -135,7 +142,7 @@ def _inherit(session: Session, actor: Actor, earlier: Application, made: Applica
         content = deepcopy(answers)
         if key == "initiative":
             content["kind"] = str(made.kind)
-        if made.kind is Kind.EXTENSION and not change:
+        if made.kind is ApplicationKind.EXTENSION and not change:
             content = {n: v for n, v in content.items() if n not in _NEW_FOR_AN_EXTENSION}
             if key == "initiative" and earlier.ends_on:
                 content["starts_on"] = (earlier.ends_on + timedelta(days=1)).isoformat()
@@ -274,7 +281,7 @@ def _write_change(session: Session, application: Application, change: Change) ->
 
 def _write_initiative(session: Session, application: Application, content: Answers) -> None:
     application.name = content.get("name") or ""
-    application.kind = Kind(content.get("kind") or application.kind)
+    application.kind = ApplicationKind(content.get("kind") or application.kind)
     direction = content.get("direction")
     application.direction = Direction(direction) if direction else None
     application.starts_on = _day(content.get("starts_on"))

@@ -62,7 +62,7 @@ def carry(
     session.flush()
     about = {
         "name": grant.name,
-        "kind": str(domain.Kind.NEW),
+        "kind": str(domain.ApplicationKind.NEW),
         "direction": str(grant.direction),
         "starts_on": grant.starts_on.isoformat(),
         "ends_on": grant.ends_on.isoformat(),

@@ -372,7 +372,7 @@ def _cases(
     session: Session, actor: Actor, meeting: GroupMeeting, version: FileVersion
 ) -> list[int]:
     found = {case_id_of(one.application) for one in queries.treated(session, meeting.id)}
-    found.update(queries.cases_holding(session, version.document_id))
+    found.update(queries.cases_with(session, version.document_id))
     if not found:
         heading = f"Möte i {meeting.body.name} {meeting.held_on.isoformat()}"
         found = {registry.open_case(session, actor=actor, heading=heading).id}

@@ -10,7 +10,13 @@ from sqlalchemy.orm import Session
 
 from app.accounts import queries as accounts
 from app.applications import notifications, queries
-from app.applications.domain import Access, ApplicationEvent, ApplicationState, Kind, Stance
+from app.applications.domain import (
+    Access,
+    ApplicationEvent,
+    ApplicationKind,
+    ApplicationState,
+    Stance,
+)
 from app.applications.domain.granting import asked
 from app.applications.domain.preparing import (
     TO_GROUP,
@@ -48,7 +54,7 @@ def ask(
     """
     what, ends = asked(matter_of(application), application.applied_ore), ""
     earlier = application.extends
-    if application.kind is Kind.EXTENSION and earlier and earlier.ends_on:
+    if application.kind is ApplicationKind.EXTENSION and earlier and earlier.ends_on:
         ends = f" Insatsen är beviljad till och med den {day_words(earlier.ends_on)}."
     due = f" senast den {day_words(by_when)}" if by_when else ""
     return notifications.mail(

@@ -7,7 +7,7 @@ from functools import partial
 from sqlalchemy.orm import Session
 
 from app.applications import notifications, queries, services
-from app.applications.domain import OpinionState, Part, completing
+from app.applications.domain import OpinionState, WriterPart, completing
 from app.applications.models import Agreement, Application, CompletionRequest, Preparation
 from app.applications.notifications import link_to, page_of
 from app.applications.queries import awaiting, preparing
@@ -56,7 +56,9 @@ def _letter(
     )
 
 
-def _writers(session: Session, application: Application, *parts: Part) -> list[tuple[str, str]]:
+def _writers(
+    session: Session, application: Application, *parts: WriterPart
+) -> list[tuple[str, str]]:
     return [
         (one.person.name, one.person.email or "")
         for one in queries.collaborators(session, application.id)
@@ -160,7 +162,7 @@ def _draft_letter(
         found,
         text,
         heading=f"skicka in ansökan {_name(found)}",
-        people=_writers(session, found, Part.SUBMIT, Part.WRITE),
+        people=_writers(session, found, WriterPart.SUBMIT, WriterPart.WRITE),
     )
 
 

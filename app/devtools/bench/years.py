@@ -13,7 +13,7 @@ from sqlalchemy import func, insert, select
 from sqlalchemy.orm import Session
 
 from app.applications import domain, models
-from app.applications.domain import ApplicationState, DecisionKind, Kind, Outcome, Stage
+from app.applications.domain import ApplicationKind, ApplicationState, DecisionKind, Outcome, Stage
 from app.association.models import Body, NoticeBoard
 from app.documents.domain import DOCX
 from app.documents.models import Document, FileVersion
@@ -223,7 +223,7 @@ def _applications(start: date, first: _First) -> Iterator[_Row]:
             name=f"Insatsen Vägen {n + 1}",
             organisation="Medlefors folkhögskola" if n % 3 else "Norsjö kommun",
             organisation_number="894701-8480",
-            kind=(Kind.NEW, Kind.EXTENSION, Kind.ESF)[n % 3],
+            kind=(ApplicationKind.NEW, ApplicationKind.EXTENSION, ApplicationKind.ESF)[n % 3],
             direction=domain.Direction.STRUCTURAL if n % 5 == 0 else domain.Direction.INDIVIDUAL,
             starts_on=start + timedelta(days=220),
             ends_on=start + timedelta(days=580),

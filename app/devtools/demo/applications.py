@@ -5,7 +5,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
-from app.applications.domain import DecisionKind, Outcome, Part, SignedBy, Stance
+from app.applications.domain import DecisionKind, Outcome, SignedBy, Stance, WriterPart
 from app.applications.domain.granting import Cell, Ruling, in_full
 from app.applications.domain.preparing import Ground
 from app.applications.models import Application, Preparation
@@ -155,7 +155,7 @@ class Desk:
             actor=self.applicant,
             application_id=made.id,
             colleague=collaborating.Colleague(
-                person.given_name, person.family_name, person.email, Part.WRITE
+                person.given_name, person.family_name, person.email, WriterPart.WRITE
             ),
             link_of=lambda token: f"{base}/inbjudan/{token}",
             page=f"{base}/ansokningar/{made.id}",

@@ -9,7 +9,7 @@ from zlib import crc32
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import DIRECTION_WORDS, Direction, Kind
+from app.applications.domain import DIRECTION_WORDS, ApplicationKind, Direction
 from app.applications.queries import answers as application_answers
 from app.association import queries as association
 from app.books import queries as books
@@ -153,7 +153,11 @@ def _described(session: Session, found: Initiative) -> Facts:
     applied = {
         "target_group": " ".join((group.get("description") or "").split()) or None,
         "method": _METHODS.get(answers.get("follow_up", {}).get("method", "")),
-        "esf": None if found.moved_in else "Ja" if found.application.kind is Kind.ESF else "Nej",
+        "esf": None
+        if found.moved_in
+        else "Ja"
+        if found.application.kind is ApplicationKind.ESF
+        else "Nej",
         "planned": sum(planned) if planned else None,
         "planned_women": group.get("women"),
         "planned_men": group.get("men"),

@@ -6,7 +6,7 @@ import io
 
 import pytest
 
-from app.applications.domain import ApplicationState, Part
+from app.applications.domain import ApplicationState, WriterPart
 from app.applications.models import Collaborator
 from app.applications.services import drafting
 from app.kernel import clock
@@ -120,7 +120,7 @@ def test_a_title_of_several_files_stands_before_their_names(client, draft):
 def test_attachments_of_what_has_been_sent_stay(client, db_session, writer, draft):
     upload(client, draft, "a.pdf")
     sent = create_application(db_session, state=ApplicationState.SUBMITTED, actor=writer)
-    join(db_session, sent, writer.person_id, Part.SUBMIT)
+    join(db_session, sent, writer.person_id, WriterPart.SUBMIT)
 
     address = f"/ansokningar/{sent.id}/bilagor"
     assert "Lägg till bilagor" not in client.get(address).words

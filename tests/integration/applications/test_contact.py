@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from app.accounts.models import Person
 from app.applications import queries
-from app.applications.domain import ApplicationState, Part
+from app.applications.domain import ApplicationState, WriterPart
 from tests.factories.applications import create_application
 
 
@@ -24,7 +24,7 @@ def test_a_new_contact_takes_over_and_everybody_is_told(
     assert office.post(f"{page}/byt-kontakt", data=form).status_code == 303
 
     (only,) = queries.collaborators(db_session, made.id)
-    assert (only.person.name, only.part) == ("Nils Nyström", Part.SUBMIT)
+    assert (only.person.name, only.part) == ("Nils Nyström", WriterPart.SUBMIT)
     told = {letter.recipient: letter.heading for letter in outbox()}
     assert told["fatima@medlefors.example"] == "Ansökan har fått en ny kontakt"
     assert told["nils@medlefors.example"] == "Du är inbjuden till en ansökan"

@@ -10,7 +10,7 @@ from sqlalchemy.exc import IntegrityError
 
 from app.accounts.models import Person
 from app.applications import queries
-from app.applications.domain import ApplicationState, Kind, Outcome, Part
+from app.applications.domain import ApplicationKind, ApplicationState, Outcome, WriterPart
 from app.applications.domain.completing import FILES, titles
 from app.applications.domain.differences import fingerprints
 from app.applications.domain.refusals import AnswersRefused
@@ -66,8 +66,8 @@ def save(session, actor, application, key, content, version=0, seen=None):
 def test_who_begins_a_draft_may_write_and_submit_it(db_session, fatima, draft):
     (one,) = queries.collaborators(db_session, draft.id)
 
-    assert (one.person_id, one.part) == (fatima.person_id, Part.SUBMIT)
-    assert (draft.state, draft.kind) == (ApplicationState.DRAFT, Kind.NEW)
+    assert (one.person_id, one.part) == (fatima.person_id, WriterPart.SUBMIT)
+    assert (draft.state, draft.kind) == (ApplicationState.DRAFT, ApplicationKind.NEW)
     assert history.events(db_session, draft)[0].sentence == "började skriva en ansökan"
 
 
@@ -92,7 +92,7 @@ def test_the_whole_of_vagen_vidare_is_kept_and_its_head_written(db_session, fati
     assert queries.answers(db_session, draft.id) == VAGEN_VIDARE
     assert (draft.name, draft.organisation) == ("Vägen vidare", "Medlefors folkhögskola")
     assert draft.organisation_number == "894701-8480"
-    assert (draft.kind, draft.direction) == (Kind.ESF, "individual")
+    assert (draft.kind, draft.direction) == (ApplicationKind.ESF, "individual")
     assert (str(draft.starts_on), str(draft.ends_on)) == ("2017-04-03", "2020-03-31")
     assert draft.applied_ore == 60_000_000
     years = db_session.scalars(select(AppliedYear).order_by(AppliedYear.year)).all()
@@ -111,7 +111,7 @@ def test_the_head_follows_when_answers_are_taken_away(db_session, fatima, draft)
     save(db_session, fatima, draft, "budget", {"applied": {"2018": 500}}, row.version_id)
 
     assert (draft.name, draft.direction, draft.starts_on) == ("", None, None)
-    assert draft.kind is Kind.ESF
+    assert draft.kind is ApplicationKind.ESF
     assert db_session.scalars(select(ApplicationPlace)).all() == []
     assert [y.year for y in db_session.scalars(select(AppliedYear))] == [2018]
     assert draft.applied_ore == 500
@@ -304,7 +304,7 @@ def test_only_what_is_asked_for_can_be_completed(db_session, fatima):
     assert refused.value.code == "application.section_not_asked"
 
 
-@pytest.mark.parametrize("kind", [Kind.EXTENSION, Kind.CHANGE])
+@pytest.mark.parametrize("kind", [ApplicationKind.EXTENSION, ApplicationKind.CHANGE])
 @pytest.mark.usefixtures("clock")
 def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fatima, kind):
     earlier = create_application(db_session, state=ApplicationState.DECIDED, actor=fatima)
@@ -320,7 +320,9 @@ def test_an_extension_or_a_change_inherits_everything_but_money(db_session, fati
     the_day_after = earlier.ends_on + timedelta(days=1)
     extended = (the_day_after, None)
     same = (earlier.starts_on, earlier.ends_on)
-    assert (made.starts_on, made.ends_on) == (extended if kind is Kind.EXTENSION else same)
+    assert (made.starts_on, made.ends_on) == (
+        extended if kind is ApplicationKind.EXTENSION else same
+    )
     assert queries.answers(db_session, earlier.id)["initiative"]["kind"] == "esf"
 
 
@@ -332,13 +334,15 @@ def test_only_what_was_granted_can_be_extended(db_session, fatima, outcome):
     )
 
     with pytest.raises(DomainError) as refused:
-        drafting.create_draft(db_session, actor=fatima, kind=Kind.EXTENSION, extends_id=earlier.id)
+        drafting.create_draft(
+            db_session, actor=fatima, kind=ApplicationKind.EXTENSION, extends_id=earlier.id
+        )
     assert refused.value.code == "application.cannot_extend"
 
 
 def test_an_extension_of_nothing_is_refused(db_session, fatima):
     with pytest.raises(DomainError):
-        drafting.create_draft(db_session, actor=fatima, kind=Kind.CHANGE)
+        drafting.create_draft(db_session, actor=fatima, kind=ApplicationKind.CHANGE)
 
 
 def test_answers_are_stored_once_for_each_page(db_session, fatima, draft):

@@ -194,13 +194,13 @@ def test_a_meeting_without_matters_gets_a_case_of_its_own_once(db_session, world
     save(db_session, world, meeting)
     made = services.make_report(db_session, actor=office(world), meeting_id=meeting.id)
     db_session.flush()
-    cases = queries.cases_holding(db_session, made.document_id)
+    cases = queries.cases_with(db_session, made.document_id)
     db_session.expire(meeting)
     services.make_report(db_session, actor=office(world), meeting_id=meeting.id)
     db_session.flush()
 
     assert len(cases) == 1
-    assert queries.cases_holding(db_session, made.document_id) == cases
+    assert queries.cases_with(db_session, made.document_id) == cases
 
 
 def test_a_report_waits_for_the_meeting_and_for_those_who_were_there(

@@ -6,7 +6,7 @@ import pytest
 
 from app.accounts.models import Person
 from app.applications import queries
-from app.applications.domain import ApplicationState, Part
+from app.applications.domain import ApplicationState, WriterPart
 from app.applications.models import Collaborator, CompletionPoint, CompletionRequest
 from app.applications.services import collaborating, drafting
 from app.devtools.seed_applications import VAGEN_VIDARE
@@ -33,7 +33,7 @@ def asked(db_session, writer):
         Collaborator(
             application_id=made.id,
             person_id=writer.person_id,
-            part=Part.SUBMIT,
+            part=WriterPart.SUBMIT,
             added_at=clock.now(),
             added_by="Kansliet",
         )
@@ -150,7 +150,7 @@ def test_a_removed_colleague_keeps_the_text_and_learns_whom_to_ask(
     other_browser = new_client()
     other = sign_in(other_browser, Role.APPLICANT)
     colleague = db_session.get_one(Person, other.person_id)
-    add_part(db_session, made, colleague, Part.WRITE)
+    add_part(db_session, made, colleague, WriterPart.WRITE)
     address = page(made, "need")
     typed = {
         **other_browser.get(address).form(address),
@@ -177,7 +177,7 @@ def test_who_may_only_read_from_now_on_keeps_the_text(client, db_session, writer
     made = drafting.create_draft(db_session, actor=writer)
     address = page(made, "need")
     typed = {**client.get(address).form(address), "need": "Det gäller 78 personer."}
-    queries.collaborators(db_session, made.id)[0].part = Part.COMMENT
+    queries.collaborators(db_session, made.id)[0].part = WriterPart.COMMENT
     db_session.flush()
 
     answer = client.post(address, data=typed)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from app.applications import queries
-from app.applications.domain import ApplicationState, Part
+from app.applications.domain import ApplicationState, WriterPart
 from app.applications.domain.tailoring import Form, sections
 from app.applications.models import Collaborator
 from app.applications.services import drafting
@@ -245,7 +245,7 @@ def join(session, application, person_id, part):
 def colleague(db_session, new_client, sign_in, full):
     other = new_client()
     actor = sign_in(other, Role.APPLICANT)
-    join(db_session, full, actor.person_id, Part.WRITE)
+    join(db_session, full, actor.person_id, WriterPart.WRITE)
     return other
 
 
@@ -340,7 +340,7 @@ def test_a_page_without_its_fingerprints_still_saves(client, db_session, draft):
 
 def test_who_only_comments_reads_and_does_not_write(client, new_client, sign_in, db_session, full):
     other = new_client()
-    join(db_session, full, sign_in(other, Role.APPLICANT).person_id, Part.COMMENT)
+    join(db_session, full, sign_in(other, Role.APPLICANT).person_id, WriterPart.COMMENT)
 
     shown = other.get(page(full, "goals"))
     assert "Andel deltagare i arbete" in shown.words
@@ -356,7 +356,7 @@ def test_who_only_comments_reads_and_does_not_write(client, new_client, sign_in,
 
 def test_what_has_been_sent_is_read(client, db_session, writer):
     sent = create_application(db_session, state=ApplicationState.SUBMITTED, actor=writer)
-    join(db_session, sent, writer.person_id, Part.SUBMIT)
+    join(db_session, sent, writer.person_id, WriterPart.SUBMIT)
 
     assert "Ansökan är inskickad och kan bara läsas." in client.get(page(sent, "need")).words
     answer = client.post(page(sent, "need"), data={"need": "Annat", "version": "1"})

@@ -9,11 +9,8 @@ from sqlalchemy import select
 
 from app.accounts.models import Person
 from app.applications import queries
-from app.applications.domain import ApplicationState, Part
-from app.applications.models import (
-    Application,
-    Collaborator,
-)
+from app.applications.domain import ApplicationState, WriterPart
+from app.applications.models import Application, Collaborator
 from app.kernel import clock as kernel_clock
 from app.kernel.actor import Role
 from tests.factories.applications import create_application
@@ -36,7 +33,7 @@ class TestStart:
         (made,) = db_session.scalars(select(Application))
         assert (made.call_id, made.kind, made.on_paper) == (call.id, "pre_study", False)
         (member,) = db_session.scalars(select(Collaborator))
-        assert (member.person_id, member.part) == (fatima.id, Part.SUBMIT)
+        assert (member.person_id, member.part) == (fatima.id, WriterPart.SUBMIT)
 
     def test_the_next_one_begins_with_who_sent_the_last(self, client, db_session, fatima):
         open_call(db_session)
@@ -180,7 +177,7 @@ class TestColleagues:
     def test_only_those_who_lead_invite(self, new_client, sign_in, db_session, application, people):
         reader = new_client()
         actor = sign_in(reader, Role.APPLICANT)
-        add_part(db_session, application, db_session.get(Person, actor.person_id), Part.WRITE)
+        add_part(db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE)
         page = reader.get(people)
         assert "Bjud in en kollega" not in page.words
         assert reader.post(people, data={"email": "x@y.se"}).status_code == 404

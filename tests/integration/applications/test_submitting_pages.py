@@ -9,7 +9,7 @@ import pytest
 
 from app.accounts.models import Person
 from app.applications import queries
-from app.applications.domain import ApplicationState, Part
+from app.applications.domain import ApplicationState, WriterPart
 from app.applications.services import submitting
 from app.kernel.actor import Role
 from tests.factories.applications import create_application, full_answers
@@ -105,7 +105,7 @@ class TestCheckAndPreview:
 
     def test_somebody_who_only_comments_gets_no_links_to_write(self, client, db_session, fatima):
         application = create_application(db_session, answers={})
-        add_part(db_session, application, fatima, Part.COMMENT)
+        add_part(db_session, application, fatima, WriterPart.COMMENT)
         page = client.get(f"/ansokningar/{application.id}/kontroll")
         assert "/del/" not in page.text
 
@@ -176,7 +176,7 @@ class TestSubmit:
     ):
         writer = new_client()
         actor = sign_in(writer, Role.APPLICANT)
-        add_part(db_session, application, db_session.get(Person, actor.person_id), Part.WRITE)
+        add_part(db_session, application, db_session.get(Person, actor.person_id), WriterPart.WRITE)
         assert writer.get(address).status_code == 404
         assert writer.post(address, data={"confirmed": "y"}).status_code == 404
         assert office.get(address).status_code == 404

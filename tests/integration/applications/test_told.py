@@ -6,7 +6,7 @@ from datetime import date, timedelta
 
 import pytest
 
-from app.applications.domain import DecisionKind, Part
+from app.applications.domain import DecisionKind, WriterPart
 from app.applications.queries import deciding
 from app.applications.routes.tasks import applicant_tasks
 from app.applications.services import agreeing, lettering
@@ -111,7 +111,7 @@ class TestToDo:
         create_application(db_session, applicant=fatima, call_id=call.id)
         create_application(db_session, applicant=fatima, answers={})
         others = create_application(db_session)
-        add_part(db_session, others, fatima, Part.COMMENT)
+        add_part(db_session, others, fatima, WriterPart.COMMENT)
         today = kernel_clock.today()
         with app.test_request_context():
             found = applicant_tasks(db_session, applicant, today)

@@ -12,14 +12,20 @@ from docx import Document
 from sqlalchemy import select, text
 
 from app.applications import exchange
-from app.applications.domain import ApplicationEvent, DecisionKind, Kind, Part, SignedBy
+from app.applications.domain import (
+    ApplicationEvent,
+    ApplicationKind,
+    DecisionKind,
+    SignedBy,
+    WriterPart,
+)
 from app.applications.domain.changing import Topic
 from app.applications.models import Application
 from app.applications.queries import afterwards as afterwards_queries
 from app.applications.queries import deciding
 from app.applications.queries import frame as frame_queries
 from app.applications.queries import granted as granted_queries
-from app.applications.queries.changing import declined_untold
+from app.applications.queries.changing import declined_unnoted
 from app.applications.services import (
     advance,
     agreeing,
@@ -339,7 +345,7 @@ def test_a_new_owner_takes_over_and_the_old_one_is_let_go(story, outbox):
     public = plain(story.owner.get("/beviljade-insatser").words)
     assert "Sökande Medlefors folkhögskola Ny huvudman Älvby kommun" in public
     assert public.count("med Älvby kommun som huvudman") == 2
-    collaborating.add(story.session, story.actor, made, story.user.person, Part.WRITE)
+    collaborating.add(story.session, story.actor, made, story.user.person, WriterPart.WRITE)
     assert story.owner.get(f"/insatser/{found.id}").status_code == 200
 
 
@@ -364,7 +370,7 @@ def test_changes_come_one_at_a_time_and_each_begins_from_the_last(story):
         story.session,
         actor=story.actor,
         collaborator_id=story.user.person_id,
-        kind=Kind.CHANGE,
+        kind=ApplicationKind.CHANGE,
         extends_id=story.first.id,
     )
     assert (whole.topic, whole.extends, whole.ends_on) == (None, more, date(2020, 9, 30))
@@ -461,7 +467,7 @@ def test_what_cannot_be_changed_says_why_also_at_a_direct_link(story):
 
     services.end(session, actor=story.actor, initiative_id=story.initiative.id)
     assert "Insatsen är avslutad" in story.owner.get(choose).words
-    queries.owner_side(session, story.initiative)[0].part = Part.COMMENT
+    queries.owner_side(session, story.initiative)[0].part = WriterPart.COMMENT
     assert story.owner.get(choose).status_code == 404
 
 
@@ -521,7 +527,7 @@ def test_rule_frame_a_referral_is_told_and_a_declined_grant_gives_its_room_back(
     (mail,) = (one for one in outbox() if one.heading == "Ni har avstått: Vägen vidare")
     assert mail.attachments[0]["filename"] == "Anmälan om avstående Vägen vidare.docx"
     assert (
-        afterwards_queries.to_tell(story.session)
+        afterwards_queries.without_letter(story.session)
         == afterwards_queries.to_agree(story.session)
         == []
     )
@@ -547,7 +553,7 @@ def test_a_declined_grant_is_told_to_the_board_once(applied):
     assert board.clauses_of(session, meeting, made.case_id) == (
         "lägga meddelandet till handlingarna",
     )
-    assert (declined_untold(session), story.frame, made.outcome) == ([], {}, "granted")
+    assert (declined_unnoted(session), story.frame, made.outcome) == ([], {}, "granted")
     assert "Avstådd" in story.office.get(f"/ansokningar/{made.id}").words
 
 

@@ -10,7 +10,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from app.accounts.models import Person
-from app.applications.domain import Direction, Kind, SignedBy
+from app.applications.domain import ApplicationKind, Direction, SignedBy
 from app.applications.domain.agreeing import SignedAgreement
 from app.applications.models import Agreement, Application
 from app.applications.queries import deciding
@@ -283,7 +283,7 @@ def test_an_application_without_period_begins_nothing(db_session, world):
         services.begin_or_extend(
             db_session, cycle.office(world), _signed(db_session, world, application)
         )
-    assert application.kind is Kind.ESF
+    assert application.kind is ApplicationKind.ESF
 
 
 def test_the_pages_of_initiatives(new_client, sign_in, db_session, world, initiative, clock):

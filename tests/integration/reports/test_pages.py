@@ -10,7 +10,7 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from app.applications.domain import Part
+from app.applications.domain import WriterPart
 from app.applications.models import Collaborator
 from app.devtools.demo.reporting import invented
 from app.figures.models import FigureBatch
@@ -176,7 +176,7 @@ def test_who_reads_what(db_session, office, found, first, owner, as_, client):
     ).one()
     record.confidentiality_provision, record.confidentiality_authority = "OSL 21:1", "Förbundet"
     record.confidentiality_marked_on = date(2017, 8, 16)
-    db_session.scalars(select(Collaborator)).one().part = Part.COMMENT
+    db_session.scalars(select(Collaborator)).one().part = WriterPart.COMMENT
     assert "15 av 20" not in board.get(f"/insatser/{found.id}").words
     assert "sekretessmarkering" in board.get(first).words
     assert board.get(f"{first}/version-1.docx").status_code == 404

@@ -12,7 +12,7 @@ from app.applications.domain import (
     AgreementEvent,
     AgreementState,
     ApplicationState,
-    Part,
+    WriterPart,
 )
 from app.applications.policies import HANDLE_APPLICATION, MANAGE_FRAME, SEE_MONEY
 from app.kernel.actor import OFFICE, Actor, Role
@@ -35,7 +35,9 @@ def _actor(role: Role) -> Actor:
 @pytest.mark.parametrize(("state", "event", "role"), list(product(_S, _E, Role)))
 def test_every_state_event_and_role_of_an_agreement(state, event, role):
     """Only the office handles agreements, and only along the arrows; signed is the end."""
-    access = Access(1, ApplicationState.DECIDED, parts={1: Part.SUBMIT}, body_ids=frozenset({7}))
+    access = Access(
+        1, ApplicationState.DECIDED, parts={1: WriterPart.SUBMIT}, body_ids=frozenset({7})
+    )
     may = HANDLE_APPLICATION.allows(_actor(role), access)
     assert may == (role in OFFICE)
     target = ALLOWED.get((state, event))

@@ -6,7 +6,7 @@ from datetime import date
 
 import pytest
 
-from app.applications.domain import DecisionKind, Kind
+from app.applications.domain import ApplicationKind, DecisionKind
 from app.applications.domain.budget import ASSOCIATION, Budget, Cost
 from app.applications.domain.granting import (
     SHARED,
@@ -178,13 +178,13 @@ def test_what_a_kind_has_no_use_for_is_left_out():
         ),
         (
             Ruling(DecisionKind.GRANT),
-            Matter("A", "B", Kind.EXTENSION, date(2017, 1, 1), date(2017, 5, 31)),
+            Matter("A", "B", ApplicationKind.EXTENSION, date(2017, 1, 1), date(2017, 5, 31)),
             (),
             ["förlänga insatsen B till och med den 31 maj 2017"],
         ),
         (
             Ruling(DecisionKind.GRANT),
-            Matter("A", "B", Kind.CHANGE),
+            Matter("A", "B", ApplicationKind.CHANGE),
             (),
             ["godkänna den sökta ändringen av insatsen B"],
         ),
@@ -249,12 +249,12 @@ def test_parts_of_sentences():
         (MATTER, 100, "ansöker om 1\xa0kr i medfinansiering för insatsen Vägen ut under perioden"),
         (Matter("A", "B"), 0, "A ansöker om beslut för insatsen B."),
         (
-            Matter("A", "B", Kind.EXTENSION, ends_on=date(2017, 5, 31)),
+            Matter("A", "B", ApplicationKind.EXTENSION, ends_on=date(2017, 5, 31)),
             100,
             "om förlängning av insatsen B till och med den 31 maj 2017 och om 1\xa0kr",
         ),
         (
-            Matter("A", "B", Kind.EXTENSION, ends_on=date(2017, 5, 31)),
+            Matter("A", "B", ApplicationKind.EXTENSION, ends_on=date(2017, 5, 31)),
             0,
             "om förlängning av insatsen B till och med den 31 maj 2017.",
         ),
@@ -284,5 +284,5 @@ def test_costs_that_nobody_else_pays_are_lines_of_their_own():
 
 
 def test_a_change_of_content_without_money_is_asked_for_as_a_change():
-    matter = Matter("Medlefors", "Bron", Kind.CHANGE)
+    matter = Matter("Medlefors", "Bron", ApplicationKind.CHANGE)
     assert asked(matter, 0) == "Medlefors ansöker om ändring av insatsen Bron."

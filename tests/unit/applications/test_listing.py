@@ -6,7 +6,7 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from app.applications.domain import ApplicationState, Direction, Kind, Outcome
+from app.applications.domain import ApplicationKind, ApplicationState, Direction, Outcome
 from app.applications.domain.listing import (
     EXPORT_HEAD,
     Listed,
@@ -30,7 +30,7 @@ def listed(**values: object) -> Listed:
         "name": "Vägen vidare",
         "organisation": "Medlefors folkhögskola",
         "organisation_number": "894701-8480",
-        "kind": Kind.ESF,
+        "kind": ApplicationKind.ESF,
         "direction": Direction.INDIVIDUAL,
         "state": ApplicationState.REGISTERED,
         "outcome": None,
@@ -46,7 +46,9 @@ def listed(**values: object) -> Listed:
 
 
 def test_a_choice_of_filters_becomes_an_address_with_only_what_narrows():
-    wanted = Wanted(text="väg & led", year=2017, standing=Standing.PENDING, kind=Kind.ESF)
+    wanted = Wanted(
+        text="väg & led", year=2017, standing=Standing.PENDING, kind=ApplicationKind.ESF
+    )
 
     assert wanted.query == "text=v%C3%A4g+%26+led&year=2017&standing=pending&kind=esf"
     assert wanted.narrows

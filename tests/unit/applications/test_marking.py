@@ -6,26 +6,26 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from app.applications.domain.differences import Part, marked
+from app.applications.domain.differences import TextPiece, marked
 
 
 def test_the_changed_words_are_marked_on_both_sides():
     left, right = marked("Sjuttio män och tio kvinnor", "Nio män och tio kvinnor")
-    assert left == (Part("Sjuttio", changed=True), Part(" män och tio kvinnor"))
-    assert right == (Part("Nio", changed=True), Part(" män och tio kvinnor"))
+    assert left == (TextPiece("Sjuttio", changed=True), TextPiece(" män och tio kvinnor"))
+    assert right == (TextPiece("Nio", changed=True), TextPiece(" män och tio kvinnor"))
 
 
 def test_what_is_only_added_is_marked_on_the_right():
     left, right = marked("Tio män", "Tio män och kvinnor")
-    assert left == (Part("Tio män"),)
-    assert right == (Part("Tio män"), Part(" och kvinnor", changed=True))
+    assert left == (TextPiece("Tio män"),)
+    assert right == (TextPiece("Tio män"), TextPiece(" och kvinnor", changed=True))
 
 
 @pytest.mark.parametrize(
     ("before", "after", "left", "right"),
     [
-        ("", "Nytt", (), (Part("Nytt", changed=True),)),
-        ("Gammalt", "", (Part("Gammalt", changed=True),), ()),
+        ("", "Nytt", (), (TextPiece("Nytt", changed=True),)),
+        ("Gammalt", "", (TextPiece("Gammalt", changed=True),), ()),
         ("", "", (), ()),
     ],
 )
@@ -36,8 +36,8 @@ def test_what_was_empty_is_new_as_a_whole(before, after, left, right):
 def test_very_long_texts_are_shown_whole():
     before, after = "a " * 3_000, "b " * 3_000
     assert marked(before, after) == (
-        (Part(before, changed=True),),
-        (Part(after, changed=True),),
+        (TextPiece(before, changed=True),),
+        (TextPiece(after, changed=True),),
     )
 
 

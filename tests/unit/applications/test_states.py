@@ -15,7 +15,7 @@ from app.applications.domain import (
     ApplicationState,
     CompletionEvent,
     CompletionState,
-    Part,
+    WriterPart,
     applicants_word,
 )
 from app.applications.policies import (
@@ -66,7 +66,7 @@ def actor(role: Role) -> Actor:
     return Actor(1, PERSON, "Åsa Öberg", frozenset({(role, inside.get(role))}))
 
 
-def access(state: S, role: Role, part: Part = Part.SUBMIT, **values) -> Access:
+def access(state: S, role: Role, part: WriterPart = WriterPart.SUBMIT, **values) -> Access:
     """The facts of an application whose applicant is the actor, when that is her role."""
     parts = {PERSON: part} if role is Role.APPLICANT else {}
     return Access(1, state, parts=parts, body_ids=frozenset({GROUP}), **values)
@@ -171,7 +171,11 @@ def test_a_request_is_answered_by_the_applicant_or_taken_back_by_the_office(stat
 
 @pytest.mark.parametrize(
     ("part", "writes", "sends"),
-    [(Part.SUBMIT, True, True), (Part.WRITE, True, False), (Part.COMMENT, False, False)],
+    [
+        (WriterPart.SUBMIT, True, True),
+        (WriterPart.WRITE, True, False),
+        (WriterPart.COMMENT, False, False),
+    ],
 )
 def test_what_a_collaborator_may_do_follows_from_the_part(part, writes, sends):
     facts = access(S.REGISTERED, Role.APPLICANT, part, completion_open=True)
