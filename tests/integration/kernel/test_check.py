@@ -12,7 +12,8 @@ import pytest
 from app.documents import services as documents
 from app.kernel import conditions, health, schema
 from app.kernel.health import Condition, State
-from app.kernel.storage import storage
+from app.kernel.settings import settings
+from app.kernel.storage import place
 from tests.support import postgres
 from tests.support.health import ask_only
 from tests.support.rights import closed
@@ -139,7 +140,7 @@ def test_files_that_rows_name_and_nobody_finds_are_named(app, db_session, here):
     )
     db_session.commit()
     assert "Alla 1 filer finns" in checked(app).output
-    storage()._path(made.sha256).unlink()
+    place(settings().storage_dir, made.sha256).unlink()
 
     assert "1 av 1 filer saknas" in (told := checked(app).output)
     assert "budget.txt" in told
