@@ -26,7 +26,7 @@ from app.applications import exchange as of_applications
 from app.association.models import Body, MemberOrganisation
 from app.economy.queries import payments_missing
 from app.kernel import backup, backup_database, clock, db, schema
-from app.kernel.actor import Actor
+from app.kernel.actor import Actor, applicant, office
 from app.minutes import exchange as of_minutes
 from app.reports.queries import every_schedule
 from tests.browser import samples
@@ -109,17 +109,20 @@ def test_a_backup_opens_whole(restored: tuple[Flask, backup.Manifest]):
 
 def opened(app: Flask) -> dict[str, TestResponse]:
     """Open every page as somebody who may, or else as nobody; return the answers by address."""
-    signed_in, nobody, answers = everybody(app), (None, app.test_client()), {}
+    signed_in, answers = [*everybody(app), (None, app.test_client())], {}
     for address in samples.addresses(app):
         door = app.view_functions[address.endpoint].permission  # test_permissions.py tries it
-        for one in [*(one for one in signed_in if door.allows(one[0])), nobody]:
-            with one[1].get(address.path) as answer:
+        missing = False
+        for actor, client in signed_in:
+            # What is not there for the office can only be an applicant's own.
+            if actor and (not door.allows(actor) or (missing and not applicant(actor, None))):
+                continue
+            with client.get(address.path) as answer:
                 answer.get_data()  # and let the file go that it may come from
             answers[address.path] = answer
-            if answer.status_code < 400 and "/logga-in" not in (answer.location or ""):
-                # Who may see this may see the next.
-                signed_in.sort(key=lambda other, first=one: other is not first)
+            if not 400 <= answer.status_code < 500 and "/logga-in" not in (answer.location or ""):
                 break
+            missing |= answer.status_code in {404, 410} and office(actor, None)
     return answers
 
 
