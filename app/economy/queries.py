@@ -1,7 +1,5 @@
 """Every question about requests and payments, with a deterministic order."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,14 +1,43 @@
 """The office's pages of breakdowns."""
 
-from flask import Blueprint, render_template
+from dataclasses import replace
 
-from app.figures import domain, forms, queries, services
+from flask import Blueprint, render_template
+from wtforms import RadioField
+from wtforms.validators import NumberRange, Optional
+
+from app.figures import domain, queries, services
 from app.kernel import db
 from app.kernel.authz import acting, requires
+from app.kernel.forms import Form, Text, Whole
 from app.kernel.web import BOTH, Answer, see_done
 
 pages = Blueprint("figures", __name__, url_prefix="/indelningar")
 _NEW = {"ny-orsak": domain.Listing.REASON, "ny-remittent": domain.Listing.REFERRER}
+_YEAR = [Optional(), NumberRange(2000, 2100, "Skriv året med fyra siffror, till exempel 2026.")]
+
+
+class BreakdownForm(Form):
+    """A reason to end, or somebody who refers."""
+
+    name = Text("Namn", "Skriv vad alternativet ska heta.", limit=80)
+    common = RadioField(
+        "Räknas som",
+        choices={one.value: word for one, word in domain.COMMON_WORDS.items()},
+        description="Gör att åren kan jämföras även när förbundet byter indelning.",
+    )
+    first_year = Whole("Första år", _YEAR)
+    last_year = Whole("Sista år", _YEAR)
+
+    def choice(self, before: domain.Choice) -> domain.Choice:
+        """Return the breakdown as it was typed."""
+        return replace(
+            before,
+            name=self.name.data or "",
+            common=domain.Common(self.common.data) if "common" in self else before.common,
+            first_year=self.first_year.data,
+            last_year=self.last_year.data,
+        )
 
 
 @pages.get("")
@@ -31,7 +60,7 @@ def edit(key: str) -> Answer:
     """Add or change a breakdown."""
     known = {one.key: one for one in queries.choices(db.session())}
     found = domain.Choice("", _NEW[key], "") if key in _NEW else db.required(known.get(key))
-    form = forms.BreakdownForm(obj=found)
+    form = BreakdownForm(obj=found)
     if found.listing is domain.Listing.REFERRER:
         del form.common
     if form.validate_on_submit() and form.does(

@@ -1,7 +1,5 @@
 """Questions about reports: which an initiative owes, and what those that are sent come to."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

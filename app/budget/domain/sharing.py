@@ -1,7 +1,5 @@
 """What each member pays: the key, and how far the money has come. Pure, in öre."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

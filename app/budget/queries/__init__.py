@@ -1,7 +1,5 @@
 """Questions about budgets, contributions and samråd; the table of the year is in ``outlook``."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date

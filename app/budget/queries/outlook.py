@@ -1,7 +1,5 @@
 """The posts of a year's money, one statement for each source however many rows there are."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date

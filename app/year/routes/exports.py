@@ -1,8 +1,10 @@
 """Pages of what the office carries to Uppföljning Finsam and to SCB."""
 
 from dataclasses import replace
+from typing import Any
 
 from flask import Blueprint, flash, render_template, request, url_for
+from wtforms.validators import NumberRange, Optional
 
 from app.annual_report.domain.outline import moved
 from app.budget.queries import known_year
@@ -10,14 +12,41 @@ from app.figures import services as figures
 from app.kernel import clock, db, history
 from app.kernel.authz import acting, requires
 from app.kernel.errors import DomainError, sentence
+from app.kernel.forms import Form, Money, Text, Whole
 from app.kernel.web import BOTH, Answer, download_xlsx, see_done, see_other, wants_json, year_tabs
-from app.year import forms, services
+from app.year import services
 from app.year.domain import exports
-from app.year.domain.exports import TOOLS
+from app.year.domain.exports import TOOLS, Kind, Value
 from app.year.queries import exports as queries
 
 pages = Blueprint("exports", __name__, url_prefix="/aret")
 _PAGE = "/<int:year>/export/<any(finsam, scb):name>"
+_LABEL = "Eget värde"
+_HELP = "Lämna tomt för att använda det som Klubba har."
+_NONE_BELOW = NumberRange(min=0, message="Ett antal är aldrig mindre än noll.")
+_FIELDS = {
+    Kind.MONEY: Money(_LABEL, [Optional()], description=f"Skriv hela beloppet i kronor. {_HELP}"),
+    Kind.COUNT: Whole(_LABEL, [Optional(), _NONE_BELOW], description=_HELP),
+    Kind.TEXT: Text(_LABEL, limit=1000, description=_HELP),
+}
+
+
+class OwnForm(Form):
+    """One value; each kind has its own field."""
+
+    own: Any
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return it as it is stored."""
+        return {"own": None if self.own.data in {None, ""} else str(self.own.data)}
+
+
+def own_form(value: Value) -> OwnForm:
+    """Return the form that suits a value, filled with the office's own."""
+    kind, own = value.field.kind, value.kept.own
+    shown = own if own is None or kind is Kind.TEXT else int(own)
+    return OwnForm.with_fields({"own": _FIELDS[kind]}, own=shown)
 
 
 @pages.get(_PAGE)
@@ -71,7 +100,7 @@ def tick(year: int, name: str, key: str) -> Answer:
 def own(year: int, name: str, key: str) -> Answer:
     """Give a value that Klubba has not, or has otherwise."""
     value = queries.value(db.session(), name, known_year(year), key)
-    form = forms.own_form(value)
+    form = own_form(value)
     if form.submits(services.set_own, name=name, year=year, key=key):
         return see_done(
             "Värdet är sparat.", "exports.page", year=year, name=name, _anchor=f"rad-{key}"
