@@ -20,6 +20,7 @@ from app.registry import services as registry
 from tests.factories import meetings
 from tests.factories.cycle import office
 from tests.factories.people import World
+from tests.support.kept import kept
 
 SCAN = services.Upload("Underskrifter.pdf", one_page_pdf("Underskrifter"))
 AUDIT = services.Upload("Revisionsberättelse.pdf", one_page_pdf("Revisionsberättelse"))
@@ -68,6 +69,7 @@ def written(
     return found
 
 
+@kept
 def frozen(session: Session, world: World) -> YearDocument:
     """Freeze the årsredovisning, whose result is 100 000 kr."""
     book(session, world)
@@ -95,6 +97,7 @@ def decide(session: Session, found: YearDocument, clauses: Sequence[str] = (), *
     )
 
 
+@kept
 def adopted(session: Session, world: World) -> YearDocument:
     """Let the board adopt the årsredovisning today."""
     found = frozen(session, world)
@@ -110,6 +113,7 @@ def on_paper(session: Session, world: World, found: YearDocument, part: slice) -
     signing.sign_on_paper(session, **at, person_ids=who, day=clock.today(), file=SCAN)
 
 
+@kept
 def signed(session: Session, world: World) -> YearDocument:
     """Let every regular sign."""
     found = adopted(session, world)

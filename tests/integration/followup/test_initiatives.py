@@ -25,8 +25,7 @@ from tests.factories import board, cycle
 from tests.factories.applications import full_answers
 from tests.factories.meetings import PDF, create_meeting
 from tests.factories.people import create_login, create_person, create_seat, create_world
-
-pytestmark = pytest.mark.both_databases
+from tests.support.kept import kept
 
 
 @pytest.fixture
@@ -37,8 +36,13 @@ def world(db_session, clock):
 
 def agreed(session, world, clock, application: Application) -> Agreement:
     """Write, offer and sign the agreement of a decided application."""
-    actor, own = cycle.office(world), {"application_id": application.id}
     clock.stop(f"{application.decided_on + timedelta(days=3)}T12:00")
+    return signed(session, world, application)
+
+
+@kept
+def signed(session, world, application: Application) -> Agreement:
+    actor, own = cycle.office(world), {"application_id": application.id}
     row = agreeing.begin_agreement(session, actor=actor, **own)
     terms = terms_of(row)
     values = {name: getattr(terms, name) for name in ("budget", "reports", "payments", "terms")}
@@ -61,12 +65,17 @@ def agreed(session, world, clock, application: Application) -> Agreement:
     )
 
 
+@kept
+def decided(session, world) -> Application:
+    person = create_person(session, "Fatima Hadad", email="fatima@medlefors.example")
+    application = board.ready(session, world, applicant=person)
+    board.decided(session, world, application=application)
+    return application
+
+
 @pytest.fixture
 def initiative(db_session, world, clock) -> Initiative:
-    person = create_person(db_session, "Fatima Hadad", email="fatima@medlefors.example")
-    application = board.ready(db_session, world, applicant=person)
-    board.decided(db_session, world, application=application)
-    agreed(db_session, world, clock, application)
+    agreed(db_session, world, clock, decided(db_session, world))
     return db_session.scalars(select(Initiative)).one()
 
 
@@ -86,6 +95,7 @@ def test_rule_agr_a_signed_agreement_begins_the_initiative(initiative):
     assert initiative.goals[0]["target"] == "40 procent"
 
 
+@pytest.mark.both_databases
 def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
     """Rule AGR: around the service, by SQL, with an agreement that is only offered."""
     application = board.decided(db_session, world)
@@ -122,6 +132,7 @@ def test_rule_agr_the_database_asks_for_a_signed_agreement(db_session, world):
         "DELETE FROM initiative",
     ],
 )
+@pytest.mark.both_databases
 def test_rule_agr_and_type_what_is_signed_stands(db_session, initiative, statement):
     """Rules AGR, TYPE: the database itself refuses."""
     assert initiative.id
@@ -129,6 +140,7 @@ def test_rule_agr_and_type_what_is_signed_stands(db_session, initiative, stateme
         db_session.execute(text(statement))
 
 
+@pytest.mark.both_databases
 def test_the_same_signature_twice_begins_one_initiative(db_session, world, initiative):
     signed = SignedAgreement(
         initiative.agreement_id, initiative.application_id, initiative.agreement_signed_on
@@ -149,6 +161,7 @@ def test_rule_agr_it_starts_on_its_day_and_ends(db_session, world, initiative, c
     assert initiative.state is InitiativeState.ENDED
 
 
+@pytest.mark.both_databases
 def test_a_granted_extension_adds_to_the_same_initiative(db_session, world, initiative, clock):
     application = _extension(db_session, world, initiative)
     clock.stop("2019-10-01T12:00")
@@ -342,6 +355,7 @@ def _owner(session, initiative) -> Person:
     return person
 
 
+@pytest.mark.both_databases
 def test_an_auditor_follows_a_krona_to_its_paragraph_its_case_and_back(
     new_client, sign_in, db_session, world, initiative
 ):

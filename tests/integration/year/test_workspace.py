@@ -22,6 +22,7 @@ from app.statements.domain import EXHIBITS, PaperKind
 from tests.factories import cycle, year_documents
 from tests.factories.people import create_world
 from tests.factories.statements import plain, printed
+from tests.support.kept import kept
 
 
 @pytest.fixture
@@ -31,7 +32,7 @@ def office(db_session, clock):
 
 @pytest.fixture
 def last_year(db_session, office):
-    bench_figures.fill(db_session, office, range(2016, 2017), initiatives=2)
+    kept(bench_figures.fill)(db_session, office, range(2016, 2017), initiatives=2)
 
 
 def words(client, path):
