@@ -118,10 +118,13 @@ def office_pdf(content: bytes, suffix: str) -> bytes:
     if kept is not None:
         return storage().get(kept)
     made = to_pdf(content, suffix=suffix)
-    stored = storage().put(made)
-    with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
-        session.add(PdfCopy(source_sha256=sha256, pdf_sha256=stored))
+    _keep(sha256, storage().put(made))
     return made
+
+
+def _keep(source: str, made: str) -> None:
+    with suppress(IntegrityError), db.own_transaction() as session:  # another worker may be first
+        session.add(PdfCopy(source_sha256=source, pdf_sha256=made))
 
 
 packets = Jobs(Packet)

@@ -423,7 +423,7 @@ def verify_postings(session: Session) -> list[Verified]:
     told = queries.logged_postings(session)
     postings = queries.every_posting(session)
     findings = [
-        Finding(f"posting {one.id}", f"{_words(one)} {what}")
+        Finding(f"posting {one.id}", f"Anslaget om {one.paragraphs} från {one.meeting_on}: {what}")
         for one in postings
         for what in _wrong(one, told.get(one.id))
     ]
@@ -433,10 +433,6 @@ def verify_postings(session: Session) -> list[Verified]:
         for number in gone
     ]
     return [Verified(f"{len(postings)} anslag", tuple(findings))]
-
-
-def _words(one: Posting) -> str:
-    return f"Anslaget om {one.paragraphs} från {one.meeting_on.isoformat()}:"
 
 
 def _wrong(one: Posting, told: str | None) -> Iterator[str]:

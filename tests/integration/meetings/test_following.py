@@ -129,3 +129,15 @@ def test_what_was_a_committees_first_meeting_lays_the_minutes_of_a_newer_first_o
     )
     later = planned(date(2017, 10, 20))
     assert headings(september) == headings(later)
+
+
+def test_a_committee_gets_no_second_item_on_the_previous_minutes(db_session, world, director):
+    body = create_body(db_session, "Arbetsutskottet", BodyKind.COMMITTEE)
+    later = make.create_meeting(db_session, world, body_id=body.id, held_on=SEPTEMBER)
+    own = StandingPart.PREVIOUS_MINUTES
+    services.add_item(db_session, actor=director, meeting=later, heading="Protokoll", standing=own)
+
+    make.create_meeting(db_session, world, body_id=body.id, held_on=JUNE)
+
+    rows = queries.agenda(db_session, later.id)
+    assert [row.heading for row in rows if row.standing is own] == ["Protokoll"]

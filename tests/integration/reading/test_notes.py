@@ -153,7 +153,8 @@ def test_an_item_of_another_meeting_is_none_of_this_one(member, db_session, worl
 
     other = make.create_meeting(db_session, world, held_on=date(2017, 6, 2))
     foreign = meetings.agenda(db_session, other.id)[0]
-    save(member, f"{PAGE}/anteckning/{foreign.id}", "Fel dag")
+    for _ in range(2):  # sent again, as when the answer is lost
+        save(member, f"{PAGE}/anteckning/{foreign.id}", "Fel dag")
 
     (row,) = db_session.scalars(select(PrivateNote)).all()
     assert (row.agenda_item_id, row.meeting_id) == (None, meeting.id)

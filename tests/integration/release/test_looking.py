@@ -7,9 +7,10 @@ import pytest
 from app.documents import services as documents
 from app.documents.domain import TXT
 from app.kernel.errors import DomainError
-from app.kernel.finding import in_text
+from app.kernel.finding import What, in_text
 from app.release import queries, services
 from app.release.services.files import look_at_next
+from tests.support import tampering
 
 
 def store(session, content: bytes):
@@ -34,6 +35,17 @@ def test_a_new_annex_is_looked_through_once(app, db_session, clock):
 
     (found,) = queries.in_files(db_session, {file.sha256: "Bilaga 1, Lista"})
     assert found.words == "Bilaga 1, Lista: personnummer (811228-…)"
+
+
+def test_a_file_that_is_gone_is_pointed_out_as_unread(app, db_session, clock):
+    file = store(db_session, b"Anna 811228-9874")
+    db_session.commit()
+    tampering.stored(file.sha256).unlink()
+
+    assert look_at_next()
+
+    (found,) = queries.in_files(db_session, {file.sha256: "Bilaga 1"})
+    assert found.what is What.UNREAD
 
 
 def test_the_reason_that_lets_something_out_holds_no_personnummer(app, db_session, clock):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import zipfile
 from io import BytesIO
 
 import docx
@@ -109,3 +110,32 @@ def test_text_in_every_encoding_that_is_taken_as_an_annex(encoding):
 def test_what_cannot_be_read():
     assert finds_in(b"%PDF-1.7 trasig", PDF) == [(What.UNREAD, "", "")]
     assert finds_in(b"", "image/png") == []
+
+
+def test_pages_past_the_limit_are_pointed_out_as_unread():
+    pdf = pikepdf.new()
+    for _ in range(501):
+        pdf.add_blank_page()
+
+    assert finds_in(saved(pdf), PDF) == [(What.UNREAD, "från sidan 501", "")]
+
+
+def packed(name: str, content: bytes) -> bytes:
+    stream = BytesIO()
+    with zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        archive.writestr(name, content)
+    return stream.getvalue()
+
+
+def test_a_part_past_the_limit_is_pointed_out_as_unread():
+    large = packed("word/document.xml", bytes(50 * 1024 * 1024 + 1))
+
+    assert finds_in(large, DOCX) == [(What.UNREAD, "", "")]
+
+
+def test_a_hidden_slide_is_pointed_out_and_notes_with_only_their_number_are_not():
+    slide = packed("ppt/slides/slide1.xml", b'<sld show="0"/>')
+    notes = packed("ppt/notesSlides/notesSlide1.xml", b"<notes><t>1</t></notes>")
+
+    assert finds_in(slide, PPTX) == [(What.HIDDEN, "", "en bild som inte visas")]
+    assert finds_in(notes, PPTX) == []
