@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import cache, partial
+from typing import NamedTuple
 
 import pytest
 from flask import Flask
@@ -58,8 +59,28 @@ def belongs(endpoint: str, part: str) -> bool:
     return part in {ALL, capability if capability in PARTS else REST}
 
 
-def pages(app: Flask, client: HtmlClient, part: str) -> Iterator[tuple[str, int, list[str]]]:
-    """Yield the addresses worth looking at, with their status and their kinds of elements.
+class Met(NamedTuple):
+    """An address, what it answered, and what its main part and the frame around it are made of."""
+
+    path: str
+    status: int
+    main: tuple[str, ...]
+    frame: tuple[str, ...]
+
+
+def made_of(page: Page) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Return the kinds of elements in the main part, and those of the frame with their words."""
+    body = next(page.tree.iter("body"))
+    main = {body, *next(body.iter("main"), body).iter()}
+    inner = {f"{e.tag} {e.get('class')}" for e in main}
+    outer = {
+        f"{e.tag} {e.get('class')} {(e.text or '').strip()}" for e in body.iter() if e not in main
+    }
+    return tuple(sorted(inner)), tuple(sorted(outer))
+
+
+def pages(app: Flask, client: HtmlClient, part: str) -> Iterator[Met]:
+    """Yield the addresses worth looking at.
 
     A page of the same route is looked at again when its parts differ (other classes), for the
     office; each refusal once.
@@ -72,17 +93,12 @@ def pages(app: Flask, client: HtmlClient, part: str) -> Iterator[tuple[str, int,
         if answer.location or answer.mimetype != "text/html":
             continue
         refused = answer.status_code >= 400
-        shape = sorted({f"{e.tag} {e.get('class')}" for e in answer.tree.iter()})
-        key: object = answer.status_code if refused else address.endpoint
-        if part and not refused:
-            key = key, tuple(shape)
+        what = str(answer.status_code) if refused else address.endpoint
+        main, frame = made_of(answer)
+        key = (what, main, frame) if part and not refused else what
         if key not in seen:
             seen.add(key)
-            yield (
-                address.path,
-                answer.status_code,
-                [str(answer.status_code if refused else address.endpoint), *shape],
-            )
+            yield Met(address.path, answer.status_code, (what, *main), frame)
 
 
 @pytest.mark.parametrize(("role", "part"), CASES)
@@ -99,12 +115,14 @@ def test_every_page_is_accessible_and_fits(
         acts.hand_over(client, app, visitor.context)
 
     met = list(pages(app, client, part))
-    for path, status, shape in met:
-        with looks_with_scripts.first(*shape) as new:  # it shows one role what it shows another
-            if new:
+    first = looks_with_scripts.first
+    for path, status, main, frame in met:
+        # One role is mostly shown what another is, in a frame of its own.
+        with first(*main) as new_main, first(*frame) as new_frame:
+            if new_main or new_frame:
                 assert visitor.page.goto(path).status == status, path
                 visitor.arrive()
 
     house.close()
     assert len(met) > 5
-    assert 500 not in [status for _, status, _ in met]
+    assert 500 not in [one.status for one in met]
