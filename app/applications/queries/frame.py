@@ -81,7 +81,7 @@ def decided_for(session: Session, years: Sequence[int]) -> list[DecidedRow]:
         .having(ore != 0)
         .order_by(GrantLine.year, Application.decided_on, Application.id)
     )
-    return [DecidedRow(*row) for row in session.execute(statement)]
+    return [DecidedRow(year, one, ore) for year, one, ore in session.execute(statement)]
 
 
 def standing_grants() -> Select[*tuple[Any, ...]]:
