@@ -20,7 +20,8 @@ TEST = re.compile(r"def (test_\w+)")
 
 def texts(folder: Path) -> list[str]:
     """Return the text of the files of a folder, or of one module."""
-    files = folder.rglob("*.py") if folder.is_dir() else [folder.with_suffix(".py")]
+    # A package that became a module may have left a folder of compiled files.
+    files = [*folder.rglob("*.py")] or [folder.with_suffix(".py")]
     return [path.read_text() for path in files]
 
 
