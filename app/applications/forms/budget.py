@@ -202,7 +202,6 @@ def budget_form(page: Section, answers: Answers, version: int, initiative: Answe
 
 
 def _class_of(page: Section) -> type[BudgetForm]:
-
     category = _instead_of(CostRow.category, OneOf("Slag", cost_kinds(page)))
     row = type("OwnCostRow", (CostRow,), {"category": category})
     costs = _instead_of(BudgetForm.costs, FieldList(FormField(row), "Kostnader"))

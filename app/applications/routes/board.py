@@ -57,7 +57,6 @@ def ruling_changes(
 
 
 def _amounts(before: Ruling, after: Ruling, lines: Sequence[AppliedLine]) -> list[Change]:
-
     texts = {line.position: line.text for line in lines}
     return [
         (
