@@ -7,9 +7,10 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from typing import Any
+from zlib import crc32
 
 from flask_wtf.file import FileField
-from wtforms import BooleanField, RadioField, SelectField
+from wtforms import BooleanField, Field, HiddenField, RadioField, SelectField
 from wtforms.validators import InputRequired, NumberRange, Optional, StopValidation
 from wtforms.widgets import TelInput, URLInput
 
@@ -39,6 +40,50 @@ def _one_of(
     return RadioField(label, coerce=kind, choices=choices, **messages)
 
 
+def _mark(value: object) -> str:
+    return f"{crc32(str(value or '').encode()):x}"
+
+
+def _stored_words(field: Field) -> str:
+    stored = field.object_data
+    if isinstance(stored, bool):
+        return "ja" if stored else "nej"
+    text = str(stored or 0) if isinstance(field, Whole) else str(stored or "")
+    return str(getattr(field, "choices", {}).get(text, text))
+
+
+class StoredForm(Form):
+    """A form about what has no version of its own, which undoes nobody's save without saying so.
+
+    Its ``version`` is a fingerprint of each value that was stored when the page was shown.
+    """
+
+    version = HiddenField()
+
+    def __init__(self, *args: Any, obj: object = None, **kwargs: Any) -> None:
+        super().__init__(*args, obj=obj, **kwargs)
+        self._shown = (self.version.data or "").split()
+        self._stored = [one for one in self if obj and hasattr(obj, one.name)]
+        self.version.data = " ".join(_mark(one.object_data) for one in self._stored)
+
+    def validate(self, extra_validators: Any = None) -> bool:
+        """Point out, once, each field that would take the place of what has been saved since."""
+        super().validate(extra_validators)
+        for field, shown in zip(self._stored, self._shown, strict=False):
+            if _mark(field.object_data) not in {shown, _mark(field.data)}:
+                told = (
+                    f"”{field.label.text}” har ändrats till ”{_stored_words(field)}” sedan du "
+                    "öppnade sidan. Ange det som ska gälla och spara igen."
+                )
+                field.errors = [*field.errors, told]
+        return not self.errors
+
+    @property
+    def given(self) -> dict[str, Any]:
+        """Return what is filled in by name."""
+        return self.given_but("version")
+
+
 class SetUpAssociationForm(Form):
     """What is known about the legal person."""
 
@@ -65,7 +110,7 @@ class AssociationForm(SetUpAssociationForm, VersionForm):
     """A change of the same facts."""
 
 
-class MemberForm(Form):
+class MemberForm(StoredForm):
     """One member organisation."""
 
     name = Text("Namn", "Fyll i medlemmens namn.", limit=200)
@@ -84,7 +129,7 @@ class MemberEditForm(MemberForm):
     left_on = Day("Sista dag som medlem", description="Lämna tomt så länge medlemskapet gäller.")
 
 
-class BoardForm(Form):
+class BoardForm(StoredForm):
     """The board: it neither ends nor becomes anything else."""
 
     name = Text("Namn", "Fyll i organets namn.", limit=200)
@@ -107,7 +152,7 @@ class BodyForm(NewBodyForm):
     ended_on = Day("Sista dag", description="Lämna tomt så länge organet finns.")
 
 
-class NewNoticeBoardForm(Form):
+class NewNoticeBoardForm(StoredForm):
     """A board on which the association announces (rule F7)."""
 
     name = Text("Namn", "Fyll i anslagstavlans namn.", limit=200)
@@ -130,7 +175,7 @@ def _number_or_none(value: Any) -> int | None:
     return int(value) if value not in (None, "", "None") else None
 
 
-class AssignmentForm(Form):
+class AssignmentForm(StoredForm):
     """A role outside bodies; the choices depend on where it is."""
 
     nobody = "Ingen"
@@ -362,7 +407,7 @@ def _count(name: str, help_text: str = "", required: str = "") -> Whole:
     return Whole(_called(name), [InputRequired(required)], description=help_text)
 
 
-class SettingsForm(Form):
+class SettingsForm(StoredForm):
     """What the charter and the rules of procedure decide; field names are the Charter's."""
 
     summons_days = _count("summons_days", "Så många dagar före sammanträdet ska den vara skickad.")
@@ -497,7 +542,7 @@ class SettingsForm(Form):
     term_starts = Text(
         _called("term_starts"),
         "Skriv månad och dag.",
-        limit=5,
+        limit=30,
         description="Månad och dag, till exempel 04-01.",
     )
 

@@ -29,9 +29,12 @@ def _free(
     code: str,
     row_id: int | None = None,
 ) -> None:
-    """Refuse a name that another row of the same kind has."""
-    if session.scalar(select(kind.id).where(kind.name == name)) not in {None, row_id}:
-        raise DomainError(code, field="name", name=name)
+    """Refuse a new name that another row of the same kind has, whatever its capitals."""
+    names = dict(session.execute(select(kind.id, kind.name)).all())
+    if names.pop(row_id or 0, None) != name:
+        for other in names.values():
+            if other.casefold() == name.casefold():
+                raise DomainError(code, field="name", name=other)
 
 
 def _change(row: Base, values: Mapping[str, object]) -> dict[str, str]:
@@ -67,6 +70,8 @@ def edit_member(
     """Change a member organisation; with a last day it stays in what has been."""
     member = queries.one(session, models.MemberOrganisation, member_id)
     _free(session, models.MemberOrganisation, name, "association.member_exists", member_id)
+    if joined_on and left_on and left_on < joined_on:
+        raise DomainError("association.left_before_joining", field="left_on")
     days = {"joined_on": joined_on, "left_on": left_on}
     before = _change(member, {"name": name, "party_type": party_type, **days})
     _note(session, actor, member, "edit_member", f"ändrade medlemmen {name}", before=before)

@@ -375,6 +375,7 @@ SENTENCES = {
     ),
     "association.members_missing": "Skriv minst en medlem.",
     "association.member_exists": "{name} finns redan bland medlemmarna.",
+    "association.left_before_joining": "Sista dagen ligger före den första. Rätta en av dem.",
     "association.body_exists": "Det finns redan ett organ som heter {name}.",
     "association.one_board": "Förbundet har redan en styrelse. Ändra den i stället.",
     "association.board_kept": "Styrelsen kan inte bli något annat eller upphöra.",

@@ -93,7 +93,7 @@ class TestMembers:
         form = {"name": "Sörsele kommun", "party_type": PartyType.MUNICIPALITY}
         assert client.post("/forbundet/medlemmar/ny", data=form).status_code == 303
         assert queries.members(db_session)[-1].name == "Sörsele kommun"
-        page = client.post("/forbundet/medlemmar/ny", data=form)
+        page = client.post("/forbundet/medlemmar/ny", data=form | {"name": "sörsele KOMMUN"})
         assert page.words.count("Sörsele kommun finns redan bland medlemmarna.") == 2
 
     @pytest.mark.parametrize("party", ["", "planet"])
@@ -113,6 +113,10 @@ class TestMembers:
         form = client.get(address).form()
         wrong = client.post(address, data=form | {"left_on": "2017-06-31"})
         assert "Datumet 2017-06-31 finns inte." in wrong.words
+        wrong = client.post(
+            address, data=form | {"joined_on": "2018-01-01", "left_on": "2017-02-01"}
+        )
+        assert "Sista dagen ligger före den första." in wrong.words
         assert client.post(address, data=form | {"left_on": "2017-02-01"}).status_code == 303
         names = [m.name for m in queries.members(db_session, date(2017, 2, 2))]
         assert "Norrsele kommun" not in names
@@ -125,6 +129,16 @@ class TestMembers:
         form = client.get(address).form() | {"name": "Älvby kommun"}
         assert client.post(address, data=form).status_code == 422
         assert client.post(address, data=form | {"name": "Norrsele"}).status_code == 303
+
+    def test_an_older_page_does_not_undo_a_save_unseen(
+        self, client: HtmlClient, world: World, office: Actor
+    ) -> None:
+        address = f"/forbundet/medlemmar/{world.members[4].id}"
+        form = client.get(address).form()
+        client.post(address, data=form | {"party_type": PartyType.REGION})
+        page = client.post(address, data=form | {"name": "Norrsele"})
+        assert "”Slag av medlem” har ändrats till ”Region”" in page.words
+        assert client.post(address, data=page.form()).status_code == 303
 
     def test_the_order_is_changed_by_buttons_and_by_dragging(
         self, client: HtmlClient, db_session: Session, world: World, office: Actor

@@ -76,11 +76,25 @@ class TestSettings:
         page = client.get("/forbundet/installningar")
         assert "Förvalt: 7" in page.words
         assert client.post("/forbundet/installningar", data=other).status_code == 303
-        one = form | {"summons_days": "10"}
+        one = form | {"summons_days": "10", "version": page.value("version")}
         assert client.post("/forbundet/installningar", data=one).status_code == 303
         assert queries.charter(db_session) == Charter(summons_days=10)
+        form["version"] = client.get("/forbundet/installningar").value("version")
         assert client.post("/forbundet/installningar", data=form).status_code == 303
         assert queries.charter(db_session) == Charter()
+
+    def test_an_older_page_says_what_it_would_undo_before_it_does(
+        self, client: HtmlClient, db_session: Session, office: Actor
+    ) -> None:
+        form = client.get("/forbundet/installningar").form()
+        first = {"summons_days": "10", "decision_first": "y"}
+        client.post("/forbundet/installningar", data=form | first)
+        page = client.post("/forbundet/installningar", data=form | {"group_days": "9"})
+        assert "”Kallelse senast” har ändrats till ”10” sedan du öppnade sidan" in page.words
+        assert "har ändrats till ”ja”" in page.words
+        assert queries.charter(db_session).summons_days == 10
+        client.post("/forbundet/installningar", data=page.form() | {"summons_days": "10"})
+        assert queries.charter(db_session) == Charter(summons_days=10, group_days=9)
 
     def test_rule_o9_the_pattern_of_case_numbers_is_written_in_swedish(
         self, client: HtmlClient, db_session: Session, office: Actor
