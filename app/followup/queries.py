@@ -9,18 +9,12 @@ from sqlalchemy import ColumnElement, Subquery, case, func, select
 from sqlalchemy.orm import Session, joinedload, selectinload
 
 from app.accounts.models import Person
+from app.applications import models
 from app.applications import queries as applications
 from app.applications.domain import WriterPart, agreeing
 from app.applications.domain.agreeing import GrantedLine, Payment, Report, Terms, counting
 from app.applications.domain.budget import Budget, budget_of
 from app.applications.domain.changing import Grant, Line, Topic
-from app.applications.models import (
-    Agreement,
-    AgreementPayment,
-    AgreementReport,
-    Application,
-    Collaborator,
-)
 from app.applications.queries import TOPIC, changing, deciding
 from app.followup.domain import HANDED_OVER, OVER, InitiativeAccess, InitiativeState
 from app.followup.models import Initiative, InitiativeExtension
@@ -77,8 +71,8 @@ def every(session: Session) -> Sequence[Initiative]:
 def owned_by(person_id: int, *, writing: bool = False) -> ColumnElement[bool]:
     """Hold for the initiatives on whose owner's side somebody is, or is as one who writes."""
     without = {WriterPart.FORMER, WriterPart.COMMENT} if writing else {WriterPart.FORMER}
-    own = select(Collaborator.application_id).where(
-        Collaborator.person_id == person_id, Collaborator.part.not_in(sorted(without))
+    own = select(models.Collaborator.application_id).where(
+        models.Collaborator.person_id == person_id, models.Collaborator.part.not_in(sorted(without))
     )
     sides = _sides()
     return Initiative.id.in_(select(sides.c.initiative_id).where(sides.c.application_id.in_(own)))
@@ -100,8 +94,8 @@ def _sides() -> Subquery:
     """
     parts = signed_applications()
     taken_over = (
-        select(InitiativeExtension.initiative_id, func.max(Application.id).label("since"))
-        .join(Application, Application.id == InitiativeExtension.application_id)
+        select(InitiativeExtension.initiative_id, func.max(models.Application.id).label("since"))
+        .join(models.Application, models.Application.id == InitiativeExtension.application_id)
         .where(TOPIC.in_([Topic.OWNER.value]))
         .group_by(InitiativeExtension.initiative_id)
         .subquery()
@@ -109,22 +103,24 @@ def _sides() -> Subquery:
     since = func.coalesce(taken_over.c.since, 0)
     return (
         select(parts)
-        .join(Application, Application.id == parts.c.application_id)
+        .join(models.Application, models.Application.id == parts.c.application_id)
         .outerjoin(taken_over, taken_over.c.initiative_id == parts.c.initiative_id)
-        .where((Application.id == since) | ((Application.id > since) & TOPIC.is_(None)))
+        .where(
+            (models.Application.id == since) | ((models.Application.id > since) & TOPIC.is_(None))
+        )
         .subquery()
     )
 
 
-def owner_side(session: Session, found: Initiative) -> list[Collaborator]:
+def owner_side(session: Session, found: Initiative) -> list[models.Collaborator]:
     """Return each person on the owner's side once, with the part that was given last."""
     sides = _sides()
     rows = session.scalars(
-        select(Collaborator)
-        .join(sides, sides.c.application_id == Collaborator.application_id)
-        .where(sides.c.initiative_id == found.id, Collaborator.part != WriterPart.FORMER)
-        .options(joinedload(Collaborator.person))
-        .order_by(Collaborator.id)
+        select(models.Collaborator)
+        .join(sides, sides.c.application_id == models.Collaborator.application_id)
+        .where(sides.c.initiative_id == found.id, models.Collaborator.part != WriterPart.FORMER)
+        .options(joinedload(models.Collaborator.person))
+        .order_by(models.Collaborator.id)
     )
     return list({one.person_id: one for one in rows}.values())
 
@@ -132,12 +128,13 @@ def owner_side(session: Session, found: Initiative) -> list[Collaborator]:
 def former_owners(session: Session, found: Initiative) -> list[tuple[str, Person]]:
     """Return those who have handed the initiative over, each after the owner's name then."""
     changes = {one.application_id: one.application.form.change for one in found.extensions}
-    rows = select(Collaborator).where(
-        Collaborator.application_id.in_(changes), Collaborator.part == WriterPart.FORMER
+    rows = select(models.Collaborator).where(
+        models.Collaborator.application_id.in_(changes),
+        models.Collaborator.part == WriterPart.FORMER,
     )
     return [
         (change.before.owner, one.person)
-        for one in session.scalars(rows.order_by(Collaborator.id))
+        for one in session.scalars(rows.order_by(models.Collaborator.id))
         if (change := changes[one.application_id])
     ]
 
@@ -147,7 +144,7 @@ def is_marked_case() -> ColumnElement[bool]:
     return Initiative.case.has(Case.confidentiality_provision != "")
 
 
-def owners_application(found: Initiative) -> Application:
+def owners_application(found: Initiative) -> models.Application:
     """Return the application where today's owner has named its people and its account."""
     handed = [one.application for one in found.extensions if one.application.topic is Topic.OWNER]
     return handed[-1] if handed else found.application
@@ -182,8 +179,8 @@ def open_initiatives(session: Session) -> dict[int, Initiative]:
     parts = signed_applications()
     rows = session.execute(
         select(parts.c.application_id, parts.c.initiative_id, Case.confidentiality_provision)
-        .join(Application, Application.id == parts.c.application_id)
-        .join(Case, Case.id == Application.case_id)
+        .join(models.Application, models.Application.id == parts.c.application_id)
+        .join(Case, Case.id == models.Application.case_id)
     ).all()
     known = {one.id: one for one in session.scalars(select(Initiative))}
     marked = {row.initiative_id for row in rows if row.confidentiality_provision}
@@ -225,22 +222,22 @@ def granted_by_year(session: Session, found: Initiative) -> dict[int, int]:
     return deciding.granted_by_year(session, application_ids(found))
 
 
-def _counting(session: Session, found: Initiative) -> Sequence[Agreement]:
+def _counting(session: Session, found: Initiative) -> Sequence[models.Agreement]:
     """Return its signed agreements that still say something, in the order they were signed."""
     ids = [found.agreement_id, *(one.agreement_id for one in found.extensions)]
-    parts = selectinload(Agreement.reports), selectinload(Agreement.payments)
-    asked = select(Agreement).where(Agreement.id.in_(ids)).options(*parts)
+    parts = selectinload(models.Agreement.reports), selectinload(models.Agreement.payments)
+    asked = select(models.Agreement).where(models.Agreement.id.in_(ids)).options(*parts)
     rows = db.remembered(session, f"agreements {ids}", lambda: session.scalars(asked).all())
     known = {one.id: one for one in rows}
     return counting([known[one] for one in ids])
 
 
-def report_days(session: Session, found: Initiative) -> list[AgreementReport]:
+def report_days(session: Session, found: Initiative) -> list[models.AgreementReport]:
     """Return the reports that are to be made, by day, after all changes: the only place for it."""
     return agreeing.report_days([(one, one.reports) for one in _counting(session, found)])
 
 
-def planned_payments(session: Session, found: Initiative) -> list[AgreementPayment]:
+def planned_payments(session: Session, found: Initiative) -> list[models.AgreementPayment]:
     """Return the payments that are planned, by day, after all changes: the only place for it."""
     rows = (payment for one in _counting(session, found) for payment in one.payments)
     return sorted(rows, key=lambda one: (one.due_on, one.id))
@@ -298,7 +295,7 @@ def signed_moves(session: Session, found: Initiative) -> Counter[Line]:
     moves: Counter[Line] = Counter()
     for one in found.extensions:
         if change := one.application.form.change:
-            budget = budget_of(session.get_one(Agreement, one.agreement_id).budget)
+            budget = budget_of(session.get_one(models.Agreement, one.agreement_id).budget)
             moves.update(dict(change.moved))
             moves.update({(x.text, x.year): x.ore for x in agreeing.granted_lines([budget])})
             moves.subtract(deciding.after_change(session, one.application, change).amounts)
@@ -321,8 +318,8 @@ def unused(session: Session) -> list[tuple[int, int]]:
 class GrantRow:
     """One grant of the initiative: which application, which §, which agreement."""
 
-    application: Application
-    agreement: Agreement
+    application: models.Application
+    agreement: models.Agreement
     granted_ore: int
     ends_on: date | None
 
@@ -332,9 +329,11 @@ def grants(session: Session, found: Initiative) -> list[GrantRow]:
     agreements = {
         one.id: one
         for one in session.scalars(
-            select(Agreement)
-            .where(Agreement.application_id.in_(application_ids(found)))
-            .options(selectinload(Agreement.reports), joinedload(Agreement.signed_file))
+            select(models.Agreement)
+            .where(models.Agreement.application_id.in_(application_ids(found)))
+            .options(
+                selectinload(models.Agreement.reports), joinedload(models.Agreement.signed_file)
+            )
         )
     }
     first = found.application

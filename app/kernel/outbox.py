@@ -9,17 +9,10 @@ import sqlalchemy as sa
 from sqlalchemy import CheckConstraint, ColumnElement, Index, Select, func, select, update
 from sqlalchemy.orm import Mapped, Session, mapped_column
 
-from app.kernel import clock, storage
+from app.kernel import clock, mail_states, storage
 from app.kernel.db import Base
 from app.kernel.hiding import LetterText
-from app.kernel.mail_states import (
-    KEPT,
-    SET_ASIDE,
-    STANDS_STILL,
-    UNCERTAIN,
-    LetterState,
-    letter_state,
-)
+from app.kernel.mail_states import LetterState
 
 LEASE = timedelta(minutes=45)  # longer than the slowest server may take for one letter
 KEPT_UP = timedelta(days=60)  # what did not arrive longer ago concerns nobody any more
@@ -95,7 +88,7 @@ def queue_mail(
 
 def letter_of(message: OutboxMessage) -> LetterState:
     """Return how far a letter has come, as pages show it."""
-    return letter_state(message.sent_at, message.failed_at, message.last_error)
+    return mail_states.letter_state(message.sent_at, message.failed_at, message.last_error)
 
 
 def _waiting() -> tuple[ColumnElement[bool], ...]:
@@ -137,7 +130,7 @@ def claim(session: Session) -> OutboxMessage | None:
 def mark_sent(message: OutboxMessage, *, kept: bool = False) -> None:
     """Note that the mail has left, or that it was ``kept`` as a file instead."""
     message.sent_at = clock.now()
-    message.last_error = KEPT if kept else None
+    message.last_error = mail_states.KEPT if kept else None
 
 
 def mark_refused(message: OutboxMessage, error: str) -> None:
@@ -164,7 +157,7 @@ def release(message: OutboxMessage, error: str, *, rest: timedelta) -> None:
 
 def _kept_in_mind(message: OutboxMessage, error: str | None) -> str | None:
     """Return what is told of a letter that waits: that it may have arrived outlasts the rest."""
-    return UNCERTAIN if message.last_error == UNCERTAIN else error
+    return mail_states.UNCERTAIN if message.last_error == mail_states.UNCERTAIN else error
 
 
 def postpone(session: Session, error: str, *, until: datetime) -> None:
@@ -174,7 +167,8 @@ def postpone(session: Session, error: str, *, until: datetime) -> None:
         .where(*_due(clock.now()))
         .values(
             last_error=sa.case(
-                (OutboxMessage.last_error == UNCERTAIN, UNCERTAIN), else_=STANDS_STILL + error
+                (OutboxMessage.last_error == mail_states.UNCERTAIN, mail_states.UNCERTAIN),
+                else_=mail_states.STANDS_STILL + error,
             ),
             next_try_at=until,
         )
@@ -189,11 +183,15 @@ def at_rest(session: Session) -> tuple[str, datetime] | None:
         .order_by(OutboxMessage.next_try_at)
         .limit(1)
     ).first()
-    return (str(row.last_error).removeprefix(STANDS_STILL), row.next_try_at) if row else None
+    return (
+        (str(row.last_error).removeprefix(mail_states.STANDS_STILL), row.next_try_at)
+        if row
+        else None
+    )
 
 
 def _postponed() -> tuple[ColumnElement[bool], ...]:
-    return *_waiting(), OutboxMessage.last_error.startswith(STANDS_STILL)
+    return *_waiting(), OutboxMessage.last_error.startswith(mail_states.STANDS_STILL)
 
 
 def wake(session: Session) -> None:
@@ -210,15 +208,15 @@ def send_again(message: OutboxMessage) -> None:
 def set_aside(message: OutboxMessage) -> bool:
     """Note that a refused letter is not needed; returns whether that was news."""
     noted = message.last_error or ""
-    if message.failed_at is None or noted.startswith(SET_ASIDE):
+    if message.failed_at is None or noted.startswith(mail_states.SET_ASIDE):
         return False
-    message.last_error = SET_ASIDE + noted
+    message.last_error = mail_states.SET_ASIDE + noted
     return True
 
 
 def undelivered() -> tuple[ColumnElement[bool], ...]:
     """Hold for letters that did not arrive and that somebody has to decide about."""
-    set_aside = func.coalesce(OutboxMessage.last_error, "").startswith(SET_ASIDE)
+    set_aside = func.coalesce(OutboxMessage.last_error, "").startswith(mail_states.SET_ASIDE)
     return OutboxMessage.failed_at > clock.now() - KEPT_UP, sa.not_(set_aside)
 
 

@@ -19,15 +19,8 @@ from app.minutes import queries as minutes
 from app.minutes import services as minutes_services
 from app.minutes.domain.freezing import attestation_dates
 from app.minutes.domain.terms import signed_for
-from app.review import notifications, queries
+from app.review import models, notifications, queries
 from app.review.domain import WaitingSigner, fingerprints, labels_of, to_remind
-from app.review.models import (
-    ReviewComment,
-    ReviewMark,
-    ReviewReading,
-    ReviewRefusal,
-    ReviewReminder,
-)
 from app.review.notifications import Letter
 
 if TYPE_CHECKING:
@@ -101,7 +94,7 @@ def _locked(session: Session, version_id: int, signer: Actor | None = None) -> M
 
 def comment(
     session: Session, *, actor: Actor, version_id: int, paragraph_id: int | None, text: str
-) -> ReviewComment:
+) -> models.ReviewComment:
     """Write a comment at a §, or at the front page when ``paragraph_id`` is None.
 
     Whoever signs the version writes as a signer, everybody else as the office.
@@ -115,7 +108,7 @@ def comment(
         raise DomainError("review.no_text", field="text")
     label = _label(session, version, paragraph_id)
     signer = version.is_signer(actor.person_id)
-    made = ReviewComment(
+    made = models.ReviewComment(
         minutes_version_id=version.id,
         paragraph_id=paragraph_id,
         person_id=actor.person_id,
@@ -142,7 +135,7 @@ def _label(session: Session, version: MinutesVersion, paragraph_id: int | None) 
     return label
 
 
-def resolve(session: Session, *, actor: Actor, comment_id: int) -> ReviewComment:
+def resolve(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
     """Note that a comment has been seen to; a second time changes nothing."""
     found = queries.comment(session, comment_id)
     if found.resolved_at is None:
@@ -151,7 +144,7 @@ def resolve(session: Session, *, actor: Actor, comment_id: int) -> ReviewComment
     return found
 
 
-def reopen(session: Session, *, actor: Actor, comment_id: int) -> ReviewComment:
+def reopen(session: Session, *, actor: Actor, comment_id: int) -> models.ReviewComment:
     """Take back that a comment has been seen to."""
     found = queries.comment(session, comment_id)
     if found.resolved_at is not None:
@@ -169,7 +162,7 @@ def mark_ready(session: Session, *, actor: Actor, version_id: int) -> None:
     version = _locked(session, version_id, actor)
     if queries.mark(session, version_id=version.id, person_id=actor.person_id) is None:
         session.add(
-            ReviewMark(
+            models.ReviewMark(
                 minutes_version_id=version.id, person_id=actor.person_id, marked_at=clock.now()
             )
         )
@@ -189,7 +182,7 @@ def take_back_ready(session: Session, *, actor: Actor, version_id: int) -> None:
         _note(session, actor, version.meeting, "not_ready", "tog tillbaka sin klarmarkering")
 
 
-def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> ReviewRefusal:
+def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> models.ReviewRefusal:
     """Send the version back to the secretary: it is void, with the signatures given (rule UNL).
 
     The office gets a letter.
@@ -200,7 +193,7 @@ def refuse(session: Session, *, actor: Actor, version_id: int, reason: str) -> R
     version = _locked(session, version_id, actor)
     if not reason.strip():
         raise DomainError("review.no_reason", field="reason")
-    made = ReviewRefusal(
+    made = models.ReviewRefusal(
         minutes_version_id=version.id,
         person_id=actor.person_id,
         name=actor.name,
@@ -223,7 +216,9 @@ def _unlock(session: Session, actor: Actor, version: MinutesVersion, reason: str
         )
 
 
-def _queue_to_office(session: Session, version: MinutesVersion, refusal: ReviewRefusal) -> None:
+def _queue_to_office(
+    session: Session, version: MinutesVersion, refusal: models.ReviewRefusal
+) -> None:
     letter = _letter(session, version, WRITE_PATH)
     office = association.office_at(session, clock.today())
     for email, name in {row.email: row.name for row in office if row.email}.items():
@@ -237,7 +232,7 @@ def note_reading(session: Session, *, version: MinutesVersion, person_id: int) -
     if queries.has_read(session, version_id=version.id, person_id=person_id):
         return
     session.add(
-        ReviewReading(
+        models.ReviewReading(
             minutes_version_id=version.id,
             person_id=person_id,
             read_at=clock.now(),
@@ -275,7 +270,9 @@ def remind(session: Session) -> None:
 def _remind(session: Session, signer: WaitingSigner, today: date) -> None:
     version = minutes.version(session, signer.version_id)
     session.add(
-        ReviewReminder(minutes_version_id=version.id, person_id=signer.person_id, sent_on=today)
+        models.ReviewReminder(
+            minutes_version_id=version.id, person_id=signer.person_id, sent_on=today
+        )
     )
     letter = _letter(session, version, PATH if version.paragraph_id else SIGN_PATH)
     notifications.remind(session, letter, (signer.name, signer.email))

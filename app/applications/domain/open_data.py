@@ -5,14 +5,8 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any
 
-from app.applications.domain import (
-    DIRECTION_WORDS,
-    KIND_WORDS,
-    ApplicationKind,
-    Direction,
-    changing,
-    form,
-)
+from app.applications import domain
+from app.applications.domain import ApplicationKind, Direction, changing, form
 from app.kernel.money import to_kronor
 from app.kernel.spreadsheets import Cell, Ore
 
@@ -57,12 +51,12 @@ class Granted:
     @property
     def kind_word(self) -> str:
         """Return what was applied for in words."""
-        return changing.TOPIC_WORDS[self.topic] if self.topic else KIND_WORDS[self.kind]
+        return changing.TOPIC_WORDS[self.topic] if self.topic else domain.KIND_WORDS[self.kind]
 
     @property
     def direction_word(self) -> str:
         """Return the direction in a word, or nothing."""
-        return DIRECTION_WORDS[self.direction] if self.direction else ""
+        return domain.DIRECTION_WORDS[self.direction] if self.direction else ""
 
 
 @dataclass(frozen=True, slots=True)

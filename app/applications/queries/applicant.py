@@ -7,14 +7,8 @@ from datetime import date, datetime, timedelta
 from sqlalchemy import ColumnElement, Select, and_, func, or_, select
 from sqlalchemy.orm import Session, joinedload
 
-from app.applications import models
-from app.applications.domain import (
-    GRANTED,
-    AgreementState,
-    ApplicationState,
-    WriterPart,
-    place_name,
-)
+from app.applications import domain, models
+from app.applications.domain import AgreementState, ApplicationState, WriterPart
 from app.applications.domain.calls import CallState
 from app.applications.domain.changing import STILL_CHANGED
 from app.applications.domain.preparing import TO_GROUP, TO_GROUP_NO_MORE
@@ -39,7 +33,7 @@ def granted_of(session: Session, actor: Actor) -> Sequence[Application]:
     """Return the person's own granted applications, which can be extended or changed."""
     ended = clock.today() - STILL_CHANGED
     granted = _written_by(actor).where(
-        Application.outcome.in_(GRANTED),
+        Application.outcome.in_(domain.GRANTED),
         Application.declined_on.is_(None),
         or_(Application.ends_on.is_(None), Application.ends_on >= ended),
     )
@@ -129,7 +123,9 @@ def comment(session: Session, application_id: int, comment_id: int) -> SectionCo
 def places(session: Session, day: date) -> list[str]:
     """Return the kommuner that belong to the association, as places: "Norsjö"."""
     members = association.members(session, day)
-    return [place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY]
+    return [
+        domain.place_name(one.name) for one in members if one.party_type is PartyType.MUNICIPALITY
+    ]
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,14 +7,8 @@ from dataclasses import dataclass
 from sqlalchemy import and_, exists, or_, select
 from sqlalchemy.orm import Session
 
-from app.applications.domain import (
-    GRANTED,
-    UNDECIDED,
-    ApplicationState,
-    WriterPart,
-    agreeing,
-    changing,
-)
+from app.applications import domain
+from app.applications.domain import ApplicationState, WriterPart, agreeing, changing
 from app.applications.domain.changing import STILL_CHANGED, Change, Grant, Line, Topic
 from app.applications.domain.form import Content, ShownTable
 from app.applications.domain.granting import GRANTING, Ruling, granted_after
@@ -85,12 +79,14 @@ def replaced_by(session: Session, application: Application) -> Application | Non
 
 def under_way(session: Session, application_ids: Sequence[int]) -> Sequence[Application]:
     """Return the changes of these that have been sent and are neither signed nor at an end."""
-    unsigned = and_(Application.state == ApplicationState.DECIDED, Application.outcome.in_(GRANTED))
+    unsigned = and_(
+        Application.state == ApplicationState.DECIDED, Application.outcome.in_(domain.GRANTED)
+    )
     return session.scalars(
         select(Application)
         .where(
             Application.extends_id.in_(application_ids),
-            or_(Application.state.in_(UNDECIDED), unsigned),
+            or_(Application.state.in_(domain.UNDECIDED), unsigned),
         )
         .order_by(Application.id)
     ).all()

@@ -10,15 +10,8 @@ from typing import Any
 from sqlalchemy import delete
 from sqlalchemy.orm import Session
 
-from app.applications import models, queries, services
-from app.applications.domain import (
-    GRANTED,
-    INHERITING,
-    ApplicationKind,
-    ApplicationState,
-    Direction,
-    WriterPart,
-)
+from app.applications import domain, models, queries, services
+from app.applications.domain import ApplicationKind, ApplicationState, Direction, WriterPart
 from app.applications.domain.answering import numbers_in, read_answers
 from app.applications.domain.budget import budget_of
 from app.applications.domain.changing import (
@@ -76,7 +69,9 @@ def create_draft(
         NotFound: when there is no such earlier application.
     """
     earlier = queries.application(session, extends_id) if extends_id is not None else None
-    if (earlier is None and kind in INHERITING) or (earlier and earlier.outcome not in GRANTED):
+    if (earlier is None and kind in domain.INHERITING) or (
+        earlier and earlier.outcome not in domain.GRANTED
+    ):
         raise DomainError("application.cannot_extend")
     earlier = earlier and _latest(session, earlier)
     asks_as = earlier or (applicant.call(session, call_id) if call_id is not None else None)

@@ -16,18 +16,10 @@ from app.applications.domain import (
     ApplicationKind,
     ApplicationState,
     Stance,
+    preparing,
 )
 from app.applications.domain.granting import asked
-from app.applications.domain.preparing import (
-    TO_GROUP,
-    TO_GROUP_NO_MORE,
-    Sitting,
-    check_due,
-    check_stance,
-    involved,
-    member_reasons,
-    reasons,
-)
+from app.applications.domain.preparing import Sitting
 from app.applications.models import Application, Opinion, Preparation
 from app.applications.notifications import Recipient, letter_place
 from app.applications.queries import preparing as rows
@@ -60,7 +52,7 @@ def ask(
     return notifications.mail(
         session,
         application,
-        f"{TO_GROUP}{application.name}",
+        f"{preparing.TO_GROUP}{application.name}",
         f"{what}{ends}\n\n"
         f"{body.name} bereder ansökan, och varje medlem i gruppen yttrar sig{due}. Ni som "
         "företräder samma medlem lämnar ett yttrande tillsammans.\n\n"
@@ -75,7 +67,7 @@ def call_off(session: Session, *, application: Application, preparation: Prepara
     notifications.mail(
         session,
         application,
-        f"{TO_GROUP_NO_MORE}{application.name}",
+        f"{preparing.TO_GROUP_NO_MORE}{application.name}",
         f"{application.organisation} har återtagit ansökan. Ni behöver inte yttra er om den.",
         to=_people(session, preparation.body_id),
         why="var med och beredde",
@@ -113,7 +105,7 @@ def assign(
     members = rows.seated_members(session, body_id=body.id, day=clock.today())
     if not members:
         raise DomainError("preparation.nobody_seated", field="body_id", body=body.name)
-    check_due(due_on, meets_on, today=clock.today())
+    preparing.check_due(due_on, meets_on, today=clock.today())
     _begin(session, actor, application, body)
     last = rows.last_preparation(session, application.id)
     made = Preparation(
@@ -162,7 +154,7 @@ def reschedule(
         DomainError: on ``due_on``; ``preparation.none_open``.
     """
     found = going_on(rows.open_preparation(session, application_id))
-    check_due(due_on, meets_on, today=clock.today())
+    preparing.check_due(due_on, meets_on, today=clock.today())
     found.meeting = meeting_of_day(session, actor=actor, body=found.body, day=meets_on)
     found.due_on = due_on
     when = f"senast den {due_on.isoformat()}" if due_on else "utan sista dag"
@@ -201,7 +193,9 @@ def set_position(
     text, notes = text.strip(), notes.strip()
     place = letter_place(found.application)
     refuse_personal_numbers(session, place, IN_OPINION, text=text, notes=notes)
-    ore = check_stance(stance, ore, text, found.application.applied_ore) if stance else None
+    ore = (
+        preparing.check_stance(stance, ore, text, found.application.applied_ore) if stance else None
+    )
     mine = (stance, ore, text, notes)
     theirs = (found.position, found.position_ore, found.position_text, found.notes)
     fields = [
@@ -272,7 +266,7 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
     application = queries.application_of_case(session, case_id)
     if application is None:
         return ()
-    about = involved(queries.answers(session, application.id))
+    about = preparing.involved(queries.answers(session, application.id))
     writing = queries.writers(session, application.id)
     board = association.board(session)
     seats = association.seats_at(session, body_id=board.id, day=clock.today())
@@ -281,7 +275,7 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
     for seat in seats:
         members = (seat.member_organisation,) if seat.member_organisation else ()
         sitting = Sitting(seat.name, seat.email, employers.get(seat.person_id, ""), members)
-        words = (*_written_by(seat.person_id, writing), *reasons(sitting, about))
+        words = (*_written_by(seat.person_id, writing), *preparing.reasons(sitting, about))
         if words:
             found.append(RecusalHint(seat.person_id, seat.name, "; ".join(words)))
     return tuple(found)
@@ -289,11 +283,11 @@ def board_hints(session: Session, case_id: int) -> tuple[RecusalHint, ...]:
 
 def own_hints(session: Session, *, access: Access, person_id: int, member: str) -> tuple[str, ...]:
     """Return what points to a recusal of a member organisation or of who writes for it."""
-    about = involved(queries.answers(session, access.application_id))
+    about = preparing.involved(queries.answers(session, access.application_id))
     person = accounts.person(session, person_id)
     sitting = Sitting(person.name, person.email, person.organisation)
-    found = (*_written_by(person_id, access.parts), *reasons(sitting, about))
-    return (*member_reasons(member, about), *(f"Du {reason}" for reason in found))
+    found = (*_written_by(person_id, access.parts), *preparing.reasons(sitting, about))
+    return (*preparing.member_reasons(member, about), *(f"Du {reason}" for reason in found))
 
 
 def _written_by(person_id: int, writing: Collection[int]) -> tuple[str, ...]:

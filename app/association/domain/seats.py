@@ -6,14 +6,8 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 
-from app.association.domain import (
-    MISSING_WORDS,
-    REGULAR_SEATS,
-    ROLE_WORDS,
-    Charter,
-    PartyType,
-    term_end,
-)
+from app.association import domain
+from app.association.domain import Charter, PartyType
 from app.kernel import reading
 from app.kernel.actor import Role
 from app.kernel.errors import DomainError
@@ -58,7 +52,7 @@ def check_seat(new: SeatFacts, others: Collection[SeatFacts]) -> None:
     for other in others:
         if not new.meets(other):
             continue
-        words = {"name": other.name, "role": ROLE_WORDS[other.role], "span": other.span}
+        words = {"name": other.name, "role": domain.ROLE_WORDS[other.role], "span": other.span}
         if other.person_id == new.person_id:
             raise DomainError("association.seat_overlaps", field="person_id", **words)
         if other.role == new.role and new.role in {Role.CHAIR, Role.VICE_CHAIR}:
@@ -98,14 +92,16 @@ def _missing_parties(present: set[PartyType]) -> Iterator[Shortcoming]:
     """Rule F1: all four party types are members."""
     for party in PartyType:
         if party not in present:
-            yield Shortcoming("F1", f"Bland medlemmarna saknas {MISSING_WORDS[party]}.", "members")
+            yield Shortcoming(
+                "F1", f"Bland medlemmarna saknas {domain.MISSING_WORDS[party]}.", "members"
+            )
 
 
 def _unseated(
     members: Mapping[int, tuple[str, PartyType]], seats: Sequence[SeatFacts]
 ) -> Iterator[Shortcoming]:
     """Rule F9: every member has at least one regular and one substitute."""
-    regular = {seat.member_organisation_id for seat in seats if seat.role in REGULAR_SEATS}
+    regular = {seat.member_organisation_id for seat in seats if seat.role in domain.REGULAR_SEATS}
     substitute = {seat.member_organisation_id for seat in seats if seat.role is Role.SUBSTITUTE}
     for member_id, (name, _) in members.items():
         lacking = [
@@ -120,7 +116,7 @@ def _unseated(
 
 def _vacant(seats: Sequence[SeatFacts], wanted: int) -> Iterator[Shortcoming]:
     """Rule F13: vacant ordinary seats count when it is told whether the board may decide."""
-    filled = sum(seat.role in REGULAR_SEATS for seat in seats)
+    filled = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
     if filled < wanted:
         text = f"{filled} av styrelsens {wanted} ordinarie platser är besatta."
         yield Shortcoming("F13", text, "board")
@@ -128,7 +124,7 @@ def _vacant(seats: Sequence[SeatFacts], wanted: int) -> Iterator[Shortcoming]:
 
 def _uneven(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
     """Rule F9: as many substitutes as regulars."""
-    regulars = sum(seat.role in REGULAR_SEATS for seat in seats)
+    regulars = sum(seat.role in domain.REGULAR_SEATS for seat in seats)
     substitutes = sum(seat.role is Role.SUBSTITUTE for seat in seats)
     if seats and regulars != substitutes:
         text = (
@@ -153,7 +149,7 @@ def _two_members(seats: Sequence[SeatFacts]) -> Iterator[Shortcoming]:
 
 def _beyond_term(seats: Sequence[SeatFacts], charter: Charter, day: date) -> Iterator[Shortcoming]:
     """Rule F11: nobody sits longer than the term of office; when most do, the setting is wrong."""
-    ends = [(seat, term_end(seat.valid_from, charter)) for seat in seats]
+    ends = [(seat, domain.term_end(seat.valid_from, charter)) for seat in seats]
     beyond = [(seat, last) for seat, last in ends if seat.valid_to is None or seat.valid_to > last]
     if len(beyond) > max(2, len(seats) / 2):
         text = (
@@ -192,7 +188,7 @@ def ending_soon(seats: Sequence[SeatFacts], day: date) -> dict[date, list[str]]:
 
 def next_to_fill(members: Sequence[int], seats: Collection[SeatFacts]) -> tuple[Role, int | None]:
     """Return role and member of the first seat in the board that nobody has (rule F9)."""
-    held = {(seat.role in REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
+    held = {(seat.role in domain.REGULAR_SEATS, seat.member_organisation_id) for seat in seats}
     wanted = ((role, member) for member in members for role in (Role.REGULAR, Role.SUBSTITUTE))
     free = (one for one in wanted if (one[0] is Role.REGULAR, one[1]) not in held)
     return next(free, (Role.REGULAR, None))

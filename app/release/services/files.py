@@ -13,20 +13,9 @@ import pypdf
 from lxml import etree
 from sqlalchemy.exc import IntegrityError
 
+from app.documents import domain
 from app.documents import services as documents
-from app.documents.domain import (
-    CSV,
-    DOCX,
-    ODP,
-    ODS,
-    ODT,
-    PDF,
-    PPTX,
-    TXT,
-    XLSX,
-    decoded,
-    strangers_xml,
-)
+from app.documents.domain import CSV, PDF
 from app.documents.pdf.shown import as_shown, names_of_unseen
 from app.kernel import clock, db
 from app.kernel.finding import What, in_text
@@ -87,7 +76,7 @@ def _office(content: bytes) -> Iterator[Seen]:
             if part.file_size > _LARGEST_PART:
                 yield What.UNREAD, "", ""
                 continue
-            yield from _part(part.filename, strangers_xml(archive.read(part)))
+            yield from _part(part.filename, domain.strangers_xml(archive.read(part)))
 
 
 def _part(name: str, root: etree._Element) -> Iterator[Seen]:
@@ -133,13 +122,15 @@ def _hides_text(vanish: etree._Element) -> bool:
 
 
 def _plain(content: bytes) -> Iterator[Seen]:
-    yield from _numbers(decoded(content) or content.decode("cp1252", "replace"))
+    yield from _numbers(domain.decoded(content) or content.decode("cp1252", "replace"))
 
 
 _READERS: Mapping[str, Callable[[bytes], Iterator[Any]]] = {
     PDF: _pdf,
-    **dict.fromkeys((DOCX, XLSX, PPTX, ODT, ODS, ODP), _office),
-    **dict.fromkeys((TXT, CSV), _plain),
+    **dict.fromkeys(
+        (domain.DOCX, domain.XLSX, domain.PPTX, domain.ODT, domain.ODS, domain.ODP), _office
+    ),
+    **dict.fromkeys((domain.TXT, CSV), _plain),
 }
 
 

@@ -6,13 +6,8 @@ from dataclasses import asdict, replace
 from itertools import chain
 from typing import Any
 
-from app.earlier.domain import (
-    CAPACITY_WORDS,
-    EarlierAttendee,
-    EarlierCapacity,
-    EarlierFacts,
-    EarlierParagraphFacts,
-)
+from app.earlier import domain
+from app.earlier.domain import EarlierAttendee, EarlierCapacity, EarlierFacts, EarlierParagraphFacts
 from app.kernel.errors import DomainError
 from app.kernel.finding import MASKED
 from app.moving_in.domain.minutes import front, layout, paragraphs
@@ -60,7 +55,7 @@ GROUPS = (
         "Närvaro",
         (
             Field("name", "Namn", required=True),
-            Field("capacity", "Uppdrag", Type.CHOICE, True, CAPACITY_WORDS),
+            Field("capacity", "Uppdrag", Type.CHOICE, True, domain.CAPACITY_WORDS),
             Field("title", "Titel"),
             Field("replaces", "Tjänstgör för"),
             Field("absent", "Frånvarande", Type.YES),
